@@ -237,7 +237,11 @@ describe('authentication', () => {
       await expect(meet(tls('stranger'), tls('client'))).rejects.toMatchObject({
         code: 'RPC_PEER_REFUSED',
         detail: { reason: 'certificate' },
+        message: expect.stringContaining(
+          `"stranger" is signed by "stranger", which is not in this agent's tls.ca_file`,
+        ),
       });
+      await until(() => sentences().some((each) => /refused this agent: .*is not in its tls.ca_file/.test(each)));
     });
 
     test('refuses a peer without a certificate', async () => {
@@ -260,7 +264,9 @@ describe('authentication', () => {
       const server = await agents.server(endpoints, { security: tls('server-global') });
       await expect(agents.client().call(addressOf(server), Who, null)).rejects.toThrow();
       await until(() => sentences().length === 1);
-      expect(sentences()).toEqual(['rpc peer 127.0.0.1 refused: it does not speak TLS']);
+      expect(sentences()).toEqual([
+        'rpc peer 127.0.0.1 refused: it does not speak TLS; set tls.rpc alike on all agents',
+      ]);
       await expect(meet({}, tls('client'))).rejects.toMatchObject({ code: 'RPC_PEER_REFUSED' });
     });
 

@@ -238,7 +238,9 @@ describe('calls between agents', () => {
     await new Promise((resolve) => socket.once('close', resolve));
     await expect(client.call(address, Echo, { text: 'ok' })).resolves.toEqual({ text: 'ok' });
     expect(agents.count(RPC_METRICS.peerRefused, { reason: 'protocol' })).toBe(1);
-    expect(agents.logger.messages('warn')).toEqual(['rpc peer 127.0.0.1 refused: it does not speak this protocol']);
+    expect(agents.logger.messages('warn')).toEqual([
+      expect.stringContaining('refused: it sent an HTTP request to the RPC port'),
+    ]);
   });
 
   test('open calls fail when a server is lost, and the next call reconnects after its restart', async () => {

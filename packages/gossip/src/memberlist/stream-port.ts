@@ -68,8 +68,8 @@ export class StreamPort {
       else stream?.destroy();
       onDone(result);
     };
-    const fail = (reason: string, cause?: Error): void => {
-      const text = `${reason}: ${to.host}:${to.port}`;
+    const fail = (reason: string, cause?: Error, advice?: string): void => {
+      const text = `${reason}: ${to.host}:${to.port}${advice === undefined ? '' : `; ${advice}`}`;
       finish(gossipError({ code: 'GOSSIP_STREAM_FAILED', address: `${to.host}:${to.port}` }, text, cause));
     };
     const onOpen = (opened: GossipStream): void => {
@@ -77,8 +77,8 @@ export class StreamPort {
       metrics.incrCounter(GOSSIP_METRICS.tcpConnect);
       timer = clock.setTimer(timeoutMs, () => fail('i/o timeout'));
       const reader = codec.reader('reply', (result) => {
-        if (result.type === 'rejected') fail(`bad reply (${result.reason})`);
-        else if (result.type === 'error') fail(`remote error: ${result.error}`);
+        if (result.type === 'rejected') fail(`bad reply (${result.reason})`, undefined, adviceFor(result.reason));
+        else if (result.type === 'error') fail(`remote error: ${result.error}`, undefined, adviceFor(result.error));
         else finish(result);
       });
       opened.onData = (chunk) => reader.push(chunk);
@@ -127,7 +127,12 @@ export class StreamPort {
     const reader = codec.reader('request', (result) => {
       if (result.type === 'rejected') {
         metrics.incrCounter(GOSSIP_METRICS.streamsClosed);
-        logger.warn('refusing a stream', { from: stream.remote.host, reason: result.reason });
+        const advice = adviceFor(result.reason);
+        logger.warn('refusing a stream', {
+          from: stream.remote.host,
+          reason: result.reason,
+          ...(advice && { advice }),
+        });
         if (result.errorReply === undefined) stream.destroy();
         else send({ type: 'error', error: result.errorReply });
         return;
@@ -167,3 +172,9 @@ export class StreamPort {
     return bytes;
   }
 }
+
+/** A peer that is no member, such as an agent that dials the wrong port, looks like one with another key. */
+const adviceFor = (reason: string): string | undefined =>
+  /(?:en|de)crypt/i.test(reason)
+    ? 'the gossip keys differ, or the port is wrong: all servers need the same server.encrypt, which a saved serf.keyring overrides'
+    : undefined;

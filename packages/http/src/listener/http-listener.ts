@@ -14,6 +14,7 @@ import type { RequestHandler } from '../hosting/request-handler.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
 import { declineUpgrade } from '../socket/decline-upgrade.js';
 import { ConnectionLimiter } from './connection-limiter.js';
+import { ConnectionMistakes } from './connection-mistakes.js';
 import { rawResponse } from './raw-reply.js';
 import type { TlsSettings } from './tls-settings.js';
 import { loadTlsOptions } from './tls-settings.js';
@@ -65,6 +66,7 @@ export class HttpListener implements Startable {
   readonly #options: HttpListenerOptions;
   readonly #deps: HttpListenerDeps;
   readonly #limiter: ConnectionLimiter;
+  readonly #mistakes: ConnectionMistakes;
   readonly #listeners: TcpServer[] = [];
   readonly #sockets = new Set<Socket>();
   /** In-flight responses by connection. */
@@ -77,6 +79,7 @@ export class HttpListener implements Startable {
     this.#options = options;
     this.#deps = deps;
     this.#limiter = new ConnectionLimiter({ limit: options.maxConnectionsPerClient }, deps);
+    this.#mistakes = new ConnectionMistakes(deps);
   }
 
   /** The bound addresses. */
@@ -170,6 +173,8 @@ export class HttpListener implements Startable {
       const first = socket.read(1) as Buffer | null;
       if (first === null) return;
       if (first[0] !== TLS_HANDSHAKE) {
+        const rest = (socket.read() as Buffer | null) ?? Buffer.alloc(0);
+        this.#mistakes.wrongProtocol(socket.remoteAddress ?? '', Buffer.concat([first, rest]), true);
         socket.end(PLAIN_ON_TLS);
         return;
       }
@@ -216,7 +221,13 @@ export class HttpListener implements Startable {
     });
     server.on('clientError', (error, socket) => this.#rejectMalformed(error, socket));
     server.on('connect', (request, socket) => this.#rejectMalformed(new UnsupportedMethod(request.url ?? ''), socket));
-    server.on('tlsClientError', (error: Error) => this.#deps.logger.debug('tls handshake failed', { error }));
+    // First, because Node.js closes the socket, and with it forgets the address.
+    server.prependListener('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
+      this.#deps.logger.debug('tls handshake failed', { error });
+      // An error code, although it is typed as an `Error`.
+      const verification = socket.authorizationError as unknown as string | null;
+      this.#mistakes.handshakeFailed(rawSocket(socket).remoteAddress ?? '', verification ?? error.code ?? '');
+    });
     return server;
   }
 
@@ -235,7 +246,8 @@ export class HttpListener implements Startable {
   }
 
   /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */
-  #rejectMalformed(error: Error, socket: Duplex): void {
+  #rejectMalformed(error: Error & { readonly rawPacket?: Buffer }, socket: Duplex): void {
+    if (error.rawPacket) this.#mistakes.wrongProtocol((socket as Socket).remoteAddress ?? '', error.rawPacket, false);
     const responses = this.#responses.get(rawSocket(socket as Socket)) ?? [];
     if ([...responses].some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
     else this.#deps.onParseError(error, socket);

@@ -7,7 +7,7 @@ import { connect as connectTls } from 'node:tls';
 import type { RefusalReason, RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import { greetListener } from '../handshake/dialler-handshake.js';
-import { ConnectionEnded, PeerRefusedUs } from '../handshake/handshake-channel.js';
+import { PeerRefusedUs } from '../handshake/handshake-channel.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcIdentity, RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { Refusal } from '../handshake/refusal.js';
@@ -16,6 +16,7 @@ import { securityNow } from '../handshake/security.js';
 import { ALPN, contextOptions, tlsReason } from '../handshake/tls.js';
 import type { CallMeter } from '../session/call-meter.js';
 import { splitAddress } from './address.js';
+import { dialAdvice } from './dial-advice.js';
 
 export interface DiallerOptions {
   /** Timeout for connecting, including the handshake, in milliseconds. Nomad's `rpc.dial_timeout`. */
@@ -98,16 +99,16 @@ export class Dialler {
   }
 
   #failure(address: string, error: unknown, { tls }: ConnectionSecurity): RpcError {
-    const { meter, logger } = this.#deps;
+    const { meter, logger, clock } = this.#deps;
+    const advice = dialAdvice(address, error, tls, clock.now());
     const refused = refusalOf(error);
     if (refused === undefined) {
       const reason = codeOf(error) === 'ECONNREFUSED' ? 'connect: connection refused' : errorMessage(error);
-      // A TLS listener drops a plain connection without an answer.
-      const hint = error instanceof ConnectionEnded && tls === undefined ? ' (does it require tls.rpc?)' : '';
-      const message = `dial tcp ${address}: ${reason}${hint}`;
+      const message = `dial tcp ${address}: ${reason}${advice}`;
       return rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, message, error);
     }
-    const { reason, sentence } = refused;
+    const { reason } = refused;
+    const sentence = `${refused.sentence}${advice}`;
     meter.peerRefused(reason);
     logger.warn(`rpc session with ${address} not opened: ${sentence}`, { reason });
     return rpcError({ code: 'RPC_PEER_REFUSED', address, reason }, `rpc: ${address}: ${sentence}`, error);
@@ -121,7 +122,8 @@ function openSocket(address: string, region: string, { tls }: ConnectionSecurity
     host,
     port,
     ...contextOptions(tls),
-    rejectUnauthorized: true,
+    // Node.js would drop the certificate and tell the peer nothing. `greetListener` refuses it before the hello.
+    rejectUnauthorized: false,
     ALPNProtocols: [ALPN],
     servername: `server.${region}.nomad`,
     // The valid names depend on what the peer announces, so they are checked in the handshake.

@@ -1,7 +1,7 @@
 import type { Secret } from '@steppe/domain';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { checkCertificate } from './peer-certificate.js';
+import { checkCertificate, checkTrusted } from './peer-certificate.js';
 import { transcriptOf } from './challenge.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
@@ -61,6 +61,8 @@ async function greet(
     canStandBy,
   });
   channel.writePreface();
+  // Before the hello: an untrusted listener learns only why it is refused.
+  if (tls !== undefined) checkTrusted(socket as TLSSocket);
   channel.writeBytes(ours);
   const theirs = await channel.read();
   const hello = decodeHello(theirs.value);

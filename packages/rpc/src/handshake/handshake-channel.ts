@@ -1,14 +1,20 @@
 import type { Socket } from 'node:net';
 import { parseJson } from '../wire/failure.js';
 import { fieldsOf } from './hello.js';
-import { Refusal } from './refusal.js';
+import { HTTP_ON_RPC, Refusal, RPC_ON_HTTP } from './refusal.js';
 
 /** The first bytes that a dialler sends. The digit is the version. */
 const PREFACE = Buffer.from('STEPPE-RPC 1\r\n');
 /** Maximum size of a handshake message. It is small because the peer is not authenticated yet. */
 const MAX_HANDSHAKE_BYTES = 4_096;
 /** Messages of the peer are truncated to this length before they are shown. */
-const MAX_SENTENCE_LENGTH = 200;
+const MAX_SENTENCE_LENGTH = 400;
+const TLS_RECORD = Buffer.from([0x16, 0x03]);
+const HTTP_REQUEST = /^(?:GET|HEAD|PUT|POST|DELETE) \//;
+/** Every client of the HTTP API shows this text. */
+const HTTP_REPLY =
+  'HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain\r\n\r\n' +
+  'this is the RPC port of an agent: the address must name its HTTP port, 4646 by default';
 
 export interface HandshakeMessage {
   readonly value: unknown;
@@ -31,12 +37,21 @@ export class HandshakeChannel {
   /** @throws Refusal `protocol` */
   async readPreface(): Promise<void> {
     const bytes = await this.#read(PREFACE.length);
-    if (!bytes.equals(PREFACE)) throw new Refusal('protocol', 'it does not speak this protocol');
+    if (bytes.equals(PREFACE)) return;
+    if (bytes.subarray(0, TLS_RECORD.length).equals(TLS_RECORD)) {
+      throw new Refusal('protocol', 'it uses TLS, and this agent does not; set tls.rpc alike on all agents');
+    }
+    if (!HTTP_REQUEST.test(bytes.toString('latin1'))) throw new Refusal('protocol', 'it does not speak this protocol');
+    // Unread data would reset the connection before the reply arrives.
+    this.#socket.resume().end(HTTP_REPLY);
+    throw new Refusal('protocol', HTTP_ON_RPC);
   }
 
   /** @throws Refusal `protocol`, or the peer's refusal */
   async read(): Promise<HandshakeMessage> {
-    const length = (await this.#read(2)).readUInt16BE();
+    const start = await this.#read(2);
+    if (start.toString('latin1') === 'HT') throw new Refusal('protocol', RPC_ON_HTTP);
+    const length = start.readUInt16BE();
     if (length > MAX_HANDSHAKE_BYTES) throw new Refusal('protocol', 'it does not speak this protocol');
     const bytes = await this.#read(length);
     const message = parseJson(bytes);
@@ -71,8 +86,8 @@ export class HandshakeChannel {
   }
 
   /** Tells the peer the reason, then closes the connection. */
-  refuse({ message }: Refusal): void {
-    if (this.#socket.writable) this.write({ refused: message });
+  refuse({ toPeer }: Refusal): void {
+    if (this.#socket.writable) this.write({ refused: toPeer });
     this.#socket.destroySoon();
   }
 

@@ -1,3 +1,4 @@
+import { certificateFault, timestamp } from '@steppe/runtime/tls/internal';
 import type { TLSSocket } from 'node:tls';
 import type { PeerRole } from '../method/rpc-method.js';
 import type { RpcIdentity } from './peer-identity.js';
@@ -33,13 +34,32 @@ export function agentNames(subjectAltName: string): readonly AgentName[] {
  * @throws Refusal `certificate`, `role`, `region`
  */
 export function checkCertificate(socket: TLSSocket, identity: RpcIdentity, tls: RpcTls): void {
-  const { subjectaltname = '' } = socket.getPeerCertificate();
-  if (!socket.authorized) {
-    // An error code, although it is typed as an `Error`.
-    const reason = socket.authorizationError as unknown as string | null;
-    throw new Refusal('certificate', `TLS failed: ${reason ?? 'no certificate'}`);
-  }
-  checkCertificateNames(subjectaltname, identity, tls.verifyServerHostname);
+  checkTrusted(socket);
+  checkCertificateNames(socket.getPeerCertificate().subjectaltname ?? '', identity, tls.verifyServerHostname);
+}
+
+/** Verifies that the peer's certificate is valid, and that a known CA has signed it. @throws Refusal `certificate` */
+export function checkTrusted(socket: TLSSocket): void {
+  if (socket.authorized) return;
+  // An error code, although it is typed as an `Error`.
+  const code = (socket.authorizationError as unknown as string | null) ?? '';
+  const peer = socket.getPeerCertificate(true);
+  if (!('raw' in peer)) throw new Refusal('certificate', 'TLS failed: no certificate; agents need tls.cert_file');
+  // OpenSSL has used the system's clock.
+  const nowMs = Date.now();
+  const fault = certificateFault(code, peer, nowMs);
+  if (fault === undefined) throw new Refusal('certificate', `TLS failed: ${code}`);
+  const sentence = (owner: string, verifier: string): string => {
+    const time = `, and ${verifier} time is ${timestamp(nowMs)}`;
+    const rest = {
+      expired: `${time}; renew ${owner} tls.cert_file and reload, or correct the clock`,
+      early: `${time}; correct the clock that is wrong`,
+      untrusted: `, which is not in ${verifier} tls.ca_file; both agents need the same CA`,
+      usage: `; ${owner} tls.cert_file needs serverAuth and clientAuth`,
+    }[fault.kind];
+    return `TLS failed: ${owner} certificate ${fault.text}${rest} (${code})`;
+  };
+  throw new Refusal('certificate', sentence('its', "this agent's"), { toPeer: sentence("this agent's", 'its') });
 }
 
 /**

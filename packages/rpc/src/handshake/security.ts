@@ -7,6 +7,8 @@ export interface RpcTls {
   readonly ca: string | Buffer;
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
+  /** Where `cert` comes from, for messages. */
+  readonly certFile?: string;
   /** Default: `TLSv1.2`, the lowest version allowed. */
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3';
   /** OpenSSL cipher list. Default: that of Node.js. */

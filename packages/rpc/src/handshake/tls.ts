@@ -2,6 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { createServer } from 'node:tls';
+import { HTTP_ON_RPC, RPC_ON_HTTP } from './refusal.js';
 import type { RpcTls } from './security.js';
 
 /** The protocol that both sides negotiate within TLS. */
@@ -41,11 +42,18 @@ export function acceptTls(raw: Socket, tls: RpcTls): Promise<TLSSocket> {
 const CERTIFICATE_CODES =
   /^(?:ERR_SSL_|ERR_TLS_|CERT_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|INVALID_CA|HOSTNAME_MISMATCH|EPROTO)/;
 
+const NO_TLS = 'it does not speak TLS; set tls.rpc alike on all agents';
+
 /** Describes a failed TLS handshake without OpenSSL's details; `undefined` for any other error. */
 export function tlsReason(error: unknown): string | undefined {
   const code = typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
   if (!CERTIFICATE_CODES.test(code)) return undefined;
-  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER' || code === 'ERR_SSL_HTTP_REQUEST') return 'it does not speak TLS';
   const reason = /:SSL routines:[^:]*:([^:]+):/.exec(errorMessage(error))?.[1] ?? errorMessage(error);
-  return `TLS failed: ${reason}`;
+  if (/wrong version number|packet length too long/.test(reason)) return NO_TLS;
+  if (reason === 'http request') return HTTP_ON_RPC;
+  // The alert comes from the listener, and the other reason is its own.
+  if (reason.endsWith('alert no application protocol')) return RPC_ON_HTTP;
+  if (reason === 'no application protocol') return HTTP_ON_RPC;
+  const isMismatch = /protocol version|unsupported protocol|no shared cipher|handshake failure/.test(reason);
+  return `TLS failed: ${reason}${isMismatch ? '; compare tls_min_version and tls_cipher_suites of both agents' : ''}`;
 }

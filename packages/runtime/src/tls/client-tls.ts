@@ -1,5 +1,6 @@
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import tls from 'node:tls';
+import { UNKNOWN_CA } from './certificate-fault.js';
 import type { TrustedCas } from './trusted-cas.js';
 import { readTrustedCas, TRUST_VARIABLES } from './trusted-cas.js';
 
@@ -25,7 +26,6 @@ interface SystemTrust extends TrustedCas {
 
 /** Each context holds a copy of all CAs, and rotated client certificates leave theirs behind. */
 const MAX_CONTEXTS = 8;
-const UNKNOWN_CA = /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT|DEPTH_ZERO_SELF_SIGNED)/;
 
 let system: SystemTrust | undefined;
 

@@ -2,5 +2,6 @@
  * The CAs that Steppe's TLS clients trust. Not a public API. A separate entry, because `@steppe/api` bundles it.
  * @packageDocumentation
  */
+export { certificateFault, expiredOn, timestamp } from './certificate-fault.js';
 export { clientTls, proxyTls, trustSystemByDefault, withTrustProblems } from './client-tls.js';
 export { TRUST_VARIABLES } from './trusted-cas.js';

@@ -108,7 +108,7 @@ function tunnelTls(
 ): TunnelTls | undefined {
   const { current } = certificates;
   if (current !== undefined) {
-    const { ca, cert, key, verifyServerHostname: _, ...rest } = current;
+    const { ca, cert, key, verifyServerHostname: _, certFile: _path, ...rest } = current;
     // The same CA signs the certificates of clients and users.
     return { ...rest, ca: String(ca), cert: String(cert), key: String(key), isNameNeeded: true };
   }
