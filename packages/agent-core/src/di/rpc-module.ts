@@ -5,6 +5,7 @@ import { ContainerModule } from 'inversify';
 import { ClientKeys } from '../rpc/client-keys.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
 import { SecurityWarnings } from '../rpc/security-warnings.js';
+import { TlsMonitor } from '../tls/tls-monitor.js';
 import { AgentIdentity, LocalMember, Reloadable } from './tokens.js';
 
 /** The identity, credentials and options with which an agent of either role makes and accepts calls. */
@@ -14,7 +15,15 @@ export const rpcModule = new ContainerModule(({ bind }) => {
     region,
     id: serverId,
   }));
-  provide(bind(RpcCertificates), { config: AgentConfig }, ({ config }) => new RpcCertificates(config));
+  provide(bind(RpcCertificates), { config: AgentConfig, monitor: TlsMonitor }, ({ config, monitor }) => {
+    try {
+      return new RpcCertificates(config);
+    } catch (error) {
+      // The full check says which file is wrong, and why.
+      monitor.assertUsable();
+      throw error;
+    }
+  });
   bind(Reloadable).toService(RpcCertificates);
   provide(bind(ClientKeys), { config: AgentConfig }, ({ config }) => new ClientKeys(config));
   bind(Reloadable).toService(ClientKeys);
@@ -33,7 +42,6 @@ export const rpcModule = new ContainerModule(({ bind }) => {
     bind(SecurityWarnings),
     {
       config: AgentConfig,
-      certificates: RpcCertificates,
       membership: optional(LocalMember),
       logger: namedLogger('agent'),
     },

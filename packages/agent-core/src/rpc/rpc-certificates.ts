@@ -1,10 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { opensslCiphers } from '@steppe/config';
-import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
+import { decodeAsciiText, SteppeError } from '@steppe/domain';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
-import { checkCertificateNames } from '@steppe/rpc';
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Reloadable } from '../reload/reloader.js';
 
@@ -23,32 +21,8 @@ export class RpcCertificates implements Reloadable {
     return this.#current;
   }
 
-  /** @throws TLS_FILE_UNREADABLE, TLS_FILES_UNUSABLE */
-  async check(config: AgentConfig): Promise<void> {
-    const next = read(config);
-    if (next === undefined || next.cert === this.#current?.cert || !config.server.enabled) return;
-    const problem = certificateProblem(next.cert, 'server', config);
-    if (problem === undefined) return;
-    throw new SteppeError({ code: 'TLS_FILES_UNUSABLE' }, `tls.cert_file ${config.tls.certFile}: ${problem}`);
-  }
-
   async reload(config: AgentConfig): Promise<void> {
     this.#current = read(config);
-  }
-}
-
-/** The reason why other agents would reject a certificate for a role; `undefined` if they accept it. */
-export function certificateProblem(
-  pem: string | Buffer,
-  role: 'server' | 'client',
-  { region, tls }: AgentConfig,
-): string | undefined {
-  try {
-    const names = new X509Certificate(pem).subjectAltName ?? '';
-    checkCertificateNames(names, { role, region, id: '' }, tls.verifyServerHostname);
-    return undefined;
-  } catch (error) {
-    return errorMessage(error);
   }
 }
 
@@ -57,6 +31,7 @@ function read({ tls }: AgentConfig): RpcTls | undefined {
   const files: RpcTls = {
     ca: file('tls.ca_file', tls.caFile),
     cert: file('tls.cert_file', tls.certFile),
+    certFile: tls.certFile,
     key: file('tls.key_file', tls.keyFile),
     minVersion: tls.tlsMinVersion === 'tls13' ? 'TLSv1.3' : 'TLSv1.2',
     ...(tls.tlsCipherSuites === '' ? {} : { ciphers: opensslCiphers(tls.tlsCipherSuites) }),

@@ -1,21 +1,15 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
 import type { Reloadable } from '../reload/reloader.js';
-import type { RpcCertificates } from './rpc-certificates.js';
-import { certificateProblem } from './rpc-certificates.js';
 import type { LocalMember } from '../lifecycle/local-member.js';
 
 export interface SecurityWarningsDeps {
-  readonly certificates: Pick<RpcCertificates, 'current'>;
   /** `undefined` without the server role. */
   readonly membership: Pick<LocalMember, 'localKeys'> | undefined;
   readonly logger: Logger;
 }
 
-/**
- * Logs credentials that other agents will reject or that leave the region unprotected, at the start and after each
- * reload.
- */
+/** Logs that a server without a cluster key leaves the region unprotected, at the start and after each reload. */
 export class SecurityWarnings implements Startable, Reloadable {
   readonly name = 'security-warnings';
   /** After membership, which loads the keyring. */
@@ -37,23 +31,9 @@ export class SecurityWarnings implements Startable, Reloadable {
   }
 
   async reload(config: AgentConfig): Promise<void> {
-    const { certificates, membership, logger } = this.#deps;
-    const { current } = certificates;
-    if (current !== undefined) this.#checkCertificate(current.cert, config);
+    const { membership, logger } = this.#deps;
     if (membership === undefined || config.devMode || membership.localKeys().length > 0) return;
     logger.warn(`${exposure(config)}; set server.encrypt to a key from \`steppe operator gossip keyring generate\``);
-  }
-
-  #checkCertificate(pem: string | Buffer, config: AgentConfig): void {
-    const { server, tls } = config;
-    const { logger } = this.#deps;
-    const problem = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
-    if (problem !== undefined) logger.error(`other agents will reject tls.cert_file ${tls.certFile}: ${problem}`);
-    else if (!server.enabled && certificateProblem(pem, 'server', config) === undefined) {
-      logger.warn(
-        `tls.cert_file ${tls.certFile} gives this client agent server privileges; replace it with one from \`steppe tls cert create -client\``,
-      );
-    }
   }
 }
 

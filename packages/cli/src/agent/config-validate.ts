@@ -1,3 +1,4 @@
+import { validateTls } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
@@ -16,7 +17,8 @@ export const configValidate = defineCommand({
         { flags: { config: args }, environment: io.environment },
         { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
       );
-      for (const warning of [...warnings, ...missingExtensions(config)]) io.writeError(`${warning}\n`);
+      const ofTls = validateTls(config, Date.now()).map((warning) => `WARNING: ${warning}`);
+      for (const warning of [...warnings, ...ofTls, ...missingExtensions(config)]) io.writeError(`${warning}\n`);
     } catch (error) {
       throw new Error(`Configuration is not valid: ${errorMessage(error)}`, { cause: error });
     }

@@ -1,0 +1,38 @@
+import type { AgentConfig } from '@steppe/config';
+import { SteppeError } from '@steppe/domain';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { TlsFinding } from './check-block.js';
+import { checkBlock } from './check-block.js';
+import { expiriesOf, expiryWarning, warnsFrom } from './expiry.js';
+import { filesOf, loadBlock, tlsBlocks } from './tls-blocks.js';
+
+/** @throws TLS_FILES_UNUSABLE with one line for each error */
+export function assertNoErrors(findings: readonly TlsFinding[]): void {
+  const errors = findings.filter(({ isError }) => isError).map(({ message }) => message);
+  if (errors.length > 0) throw new SteppeError({ code: 'TLS_FILES_UNUSABLE' }, errors.join('\n'));
+}
+
+/**
+ * Checks the TLS settings as the start of an agent does. A block is taken to be meant for another machine if not even the
+ * directories of its files exist.
+ * @returns warnings
+ * @throws TLS_FILES_UNUSABLE
+ */
+export function validateTls(config: AgentConfig, nowMs: number): readonly string[] {
+  const willRenew = config.tls.autoRenew;
+  const findings = tlsBlocks(config).flatMap((files): readonly TlsFinding[] => {
+    const paths = filesOf(files);
+    const block = loadBlock(files);
+    const found = checkBlock(block, { config, nowMs, willRenew });
+    if (paths.length > 0 && !paths.some(({ path }) => existsSync(dirname(path)))) {
+      const unread = new Set([block.cas, block.own, block.key].map(({ problem }) => problem));
+      const message = `${files.name}: the files were not checked, because this machine lacks their directory: ${paths.map(({ path }) => path).join(', ')}`;
+      return [...found.filter((each) => !unread.has(each.message)), { isError: false, message }];
+    }
+    const due = expiriesOf(block, willRenew && files.name === 'tls', nowMs).filter((each) => nowMs >= warnsFrom(each));
+    return [...found, ...due.map((each) => ({ isError: false, message: expiryWarning(each, nowMs) }))];
+  });
+  assertNoErrors(findings);
+  return findings.map(({ message }) => message);
+}
