@@ -31,13 +31,20 @@ export class ConnectionFailed extends Error {
   override readonly name = 'ConnectionFailed';
   /** Whether the agent certainly did not receive the request, so that it is safe to retry. */
   readonly isUnsent: boolean;
+  /** What to change, if the transport can tell; in the terms of the command line. */
+  readonly advice?: string | undefined;
 
   constructor(
     message: string,
-    { cause, isUnsent = false }: { readonly cause?: unknown; readonly isUnsent?: boolean } = {},
+    {
+      cause,
+      isUnsent = false,
+      advice,
+    }: { readonly cause?: unknown; readonly isUnsent?: boolean; readonly advice?: string | undefined } = {},
   ) {
     super(message, { cause });
     this.isUnsent = isUnsent;
+    this.advice = advice;
   }
 }
 

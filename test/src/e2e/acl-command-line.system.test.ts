@@ -81,8 +81,8 @@ test('tokens can be created, used, updated, shown and deleted', async () => {
   const updated = await run('acl token update', ROOT, '-policy=ops', '-name=ci-2', accessor);
   expect([field(updated.text, 'Policies'), field(updated.text, 'Name')]).toEqual(['[ops]', 'ci-2']);
   expect((await run('acl token info', ROOT, accessor)).text).toBe(updated.text);
-  expect((await run('acl token list', secret)).text).toBe(
-    'Error listing tokens: Unexpected response code: 403 (Permission denied)\n',
+  expect((await run('acl token list', secret)).text).toMatch(
+    /^Error listing tokens: Unexpected response code: 403 \(Permission denied\)\nThe request needs a management token/,
   );
   expect(await run('acl token delete', ROOT, accessor)).toEqual({
     code: 0,

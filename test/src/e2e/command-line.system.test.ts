@@ -291,11 +291,11 @@ describe('snapshots', () => {
 });
 
 describe('without an agent', () => {
-  test('reports an unreachable agent in one sentence', async () => {
+  test('reports an unreachable agent, and what to change', async () => {
     const { code, text } = await finished(steppe('server', 'members', `-address=http://${ownLoopbackHost()}:4646`));
     expect(code).toBe(1);
     expect(text).toMatch(
-      /^Error querying servers: Get "http:\S+\/v1\/agent\/members": dial tcp \S+: connect: connection refused\n$/,
+      /^Error querying servers: Get "http:\S+\/v1\/agent\/members": dial tcp \S+: connect: connection refused\nNo agent listens at .*NOMAD_ADDR.*\n$/,
     );
   });
 

@@ -83,7 +83,7 @@ describe('steppe monitor', () => {
       text: 'No node(s) with prefix or id "ffff" found\n',
     });
     expect((await finished(steppe('monitor', `-address=http://${await closedPort()}`))).text).toMatch(
-      /^Error starting monitor: Get "http:\/\/127\.[\d.]+:\d+\/v1\/agent\/monitor\?.*connection refused\n$/,
+      /^Error starting monitor: Get "http:\/\/127\.[\d.]+:\d+\/v1\/agent\/monitor\?.*connection refused\nNo agent listens .*\n$/,
     );
     const found = monitor(`-node-id=${id.slice(0, 8)}`, '-tail=1', '-follow=false');
     expect((await finished(found)).code).toBe(0);

@@ -1,11 +1,14 @@
+import { channel } from 'node:diagnostics_channel';
 import type { Agent, IncomingMessage } from 'node:http';
 import { request as httpRequest } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { request as httpsRequest } from 'node:https';
 import { Readable } from 'node:stream';
+import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { ConnectionFailed } from '../errors.js';
 import type { ApiRequest, ApiResponse, RequestContent, Transport } from '../transport.js';
+import { connectionAdvice } from './connection-advice.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { openWebSocket } from './node-web-socket.js';
 import { proxyAgent } from './proxy.js';
@@ -24,6 +27,9 @@ const UNSENT: ReadonlySet<string> = new Set([
   'ENOENT',
 ]);
 
+/** Tells the command line how each request ended, wherever its error is handled. Not a public API. */
+const EXCHANGES = channel('steppe:api:exchange');
+
 /** Sends requests over HTTP, HTTPS or a Unix socket, optionally through a proxy. */
 export class NodeTransport implements Transport {
   readonly #options: ConnectionOptions;
@@ -38,28 +44,47 @@ export class NodeTransport implements Transport {
   async send(request: ApiRequest): Promise<ApiResponse> {
     const { method, signal, body } = request;
     const { options, target } = await this.#request(request);
-    const response = await exchange({ ...options, ...(signal && { signal }) }, body, target).catch((error: unknown) => {
+    let peer: DetailedPeerCertificate | undefined;
+    const onPeer = (certificate: DetailedPeerCertificate): void => void (peer = certificate);
+    const sent = exchange({ ...options, ...(signal && { signal }) }, body, { isSecure: target.isSecure, onPeer });
+    const incoming = await sent.catch((error: unknown) => {
       const verb = `${method[0]}${method.slice(1).toLowerCase()}`;
       const way = target.proxy === undefined ? '' : `through the proxy ${target.proxy.host}: `;
-      throw new ConnectionFailed(`${verb} "${target.origin}${options.path}": ${way}${transportProblem(error)}`, {
+      const problem = transportProblem(error, target);
+      const failure = new ConnectionFailed(`${verb} "${target.origin}${options.path}": ${way}${problem}`, {
         cause: error,
         isUnsent: UNSENT.has((error as NodeJS.ErrnoException).code ?? ''),
+        advice: connectionAdvice(error, { options: this.#options, target, request: options, peer }, Date.now()),
       });
+      EXCHANGES.publish({ transport: this, request, failure });
+      throw failure;
     });
-    return {
-      status: response.statusCode ?? 0,
-      header: (name) => response.headers[name]?.toString() ?? null,
-      body: decodedBody(response),
+    const response: ApiResponse = {
+      status: incoming.statusCode ?? 0,
+      header: (name) => incoming.headers[name]?.toString() ?? null,
+      body: decodedBody(incoming),
     };
+    EXCHANGES.publish({ transport: this, request, response });
+    return response;
   }
 
   async open(request: ApiRequest) {
     const { options, target } = await this.#request(request);
-    return openWebSocket(target, options).catch((error: unknown) => {
-      throw new ConnectionFailed(`WebSocket "${target.origin}${options.path}": ${transportProblem(error)}`, {
+    const socket = await openWebSocket(target, options).catch((error: unknown) => {
+      const problem = transportProblem(error, target);
+      const failure = new ConnectionFailed(`WebSocket "${target.origin}${options.path}": ${problem}`, {
         cause: error,
+        advice: connectionAdvice(
+          error,
+          { options: this.#options, target, request: options, peer: undefined },
+          Date.now(),
+        ),
       });
+      EXCHANGES.publish({ transport: this, request, failure });
+      throw failure;
     });
+    EXCHANGES.publish({ transport: this, request });
+    return socket;
   }
 
   /** The target, and the options common to all requests. */
@@ -89,10 +114,15 @@ export class NodeTransport implements Transport {
 function exchange(
   options: RequestOptions,
   body: RequestContent | undefined,
-  { isSecure }: Target,
+  { isSecure, onPeer }: { readonly isSecure: boolean; readonly onPeer: (peer: DetailedPeerCertificate) => void },
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const outgoing = isSecure ? httpsRequest(options, resolve) : httpRequest(options, resolve);
+    outgoing.once('socket', (socket) => {
+      if (!isSecure || outgoing.reusedSocket) return;
+      // Before the verification, whose failure closes the socket and discards the certificate.
+      socket.prependOnceListener('secure', () => onPeer((socket as TLSSocket).getPeerCertificate(true)));
+    });
     // An agent may reject a request before reading the whole body. Its response then takes precedence over the upload error.
     outgoing.on('error', reject);
     if (body === undefined) outgoing.end();

@@ -10,14 +10,16 @@ interface NetworkError extends NodeJS.ErrnoException {
 }
 
 /** Why there is no response. A refused connection is worded as in Nomad. */
-export function transportProblem(error: unknown): string {
+export function transportProblem(error: unknown, { isSecure }: { readonly isSecure: boolean }): string {
   const { code = '', message, address, port, rawPacket } = error as NetworkError;
   if (code === 'ECONNREFUSED') {
     const peer =
       port === undefined ? `unix ${address}` : `tcp ${address?.includes(':') ? `[${address}]` : address}:${port}`;
     return `dial ${peer}: connect: connection refused`;
   }
-  if (message === 'socket hang up') return 'the connection was closed without a response; the agent may require HTTPS';
+  if (message === 'socket hang up') {
+    return `the connection was closed without a response${isSecure ? '' : '; the agent may require HTTPS'}`;
+  }
   if (code.startsWith('HPE_'))
     return rawPacket?.[0] === TLS_ALERT ? WANTS_HTTPS : `the response is not HTTP: ${NO_AGENT}`;
   return /SSL routines|^ERR_SSL_/.test(`${code} ${message}`) ? tlsProblem(message) : message || code;

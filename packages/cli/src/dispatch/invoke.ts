@@ -5,6 +5,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import type { CommandEntry } from '../shared/command-group.js';
 import type { Command } from '../shared/command.js';
 import { UsageError } from '../shared/command.js';
+import { FailureCauses } from './failure-causes.js';
 
 /** Runs a command with the words after its name. @returns the exit code */
 export async function invoke(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
@@ -14,6 +15,20 @@ export async function invoke(entry: CommandEntry, words: readonly string[], io: 
     io.writeOut(helpText(entry, command));
     return 0;
   }
+  // Only commands that send requests pay for being watched.
+  if (!Object.hasOwn(command.flags, 'address')) return run({ entry, command }, words, io);
+  const causes = new FailureCauses(io);
+  const code = await causes.watch(() => run({ entry, command }, words, causes.io));
+  for (const line of await causes.lines()) io.writeError(`${line}\n`);
+  return code;
+}
+
+/** Prints the error of the command. @returns the exit code */
+async function run(
+  { entry, command }: { readonly entry: CommandEntry; readonly command: Command },
+  words: readonly string[],
+  io: CliIo,
+): Promise<number> {
   try {
     const { values, args } = parseGoFlags(words, command.flags);
     // Nothing after `--` is a flag.

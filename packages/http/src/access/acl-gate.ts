@@ -1,12 +1,13 @@
 import type { AclCheck, CallerWatch, ResolvedCaller, TokenResolver } from '@steppe/acl';
 import { allows, callerLabel } from '@steppe/acl';
 import type { Acl } from '@steppe/acl';
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { apiError } from '../errors/api-error.js';
 import type { AclRule, RequestTarget, Requirement, RuleRequirement, TokenErrorStyle } from './acl-rule.js';
 import { requirementOf } from './acl-rule.js';
 import { checkArguments } from './check-arguments.js';
+import { missingPermission } from './missing-permission.js';
 import type { ApiCall } from '../request/api-call.js';
 
 export interface AclGateOptions {
@@ -102,7 +103,8 @@ export class AclGate {
     const missing = this.#missing(requires, caller.acl, target);
     if (missing === undefined) return caller;
     this.logDenial(call, callerLabel(caller), `lacks ${checkLabel(missing)}`);
-    throw apiError('PERMISSION_DENIED');
+    const { detail, message } = apiError('PERMISSION_DENIED');
+    throw new SteppeError({ ...detail, missing: missingPermission(this.#checkOf(missing), caller, target) }, message);
   }
 
   #missing(requires: readonly RuleRequirement[], acl: Acl, target: RequestTarget): Requirement | undefined {

@@ -1,0 +1,82 @@
+import type { ConnectionFailed } from '@steppe/api';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { subscribe } from 'node:diagnostics_channel';
+import type { CliIo } from '../shared/cli-io.js';
+import type { Exchange } from './exchange.js';
+import { DENIED } from './exchange.js';
+
+/** Streams that report a denial after their head. */
+const STREAMS = /^\/v1\/(?:event\/stream|agent\/monitor)/;
+/** Other codes with status 403 have a text that names their cause. */
+const ACL_CODES = /^(?:PERMISSION_DENIED|TOKEN_REFUSED|ACL_\w+|)$/;
+const MAX_DENIAL_BYTES = 200;
+
+const running = new AsyncLocalStorage<FailureCauses>();
+subscribe('steppe:api:exchange', (exchange) => running.getStore()?.record(exchange as Exchange));
+
+/**
+ * Finds the causes of the failed requests that a command reports. It watches requests and output instead of errors,
+ * because commands print some errors themselves, and put up with others.
+ */
+export class FailureCauses {
+  /** The streams for the command. */
+  readonly io: CliIo;
+  #denial: Exchange | undefined;
+  #stream: Exchange | undefined;
+  #failure: ConnectionFailed | undefined;
+  #reportedDenial: Exchange | undefined;
+  #reportedAdvice: string | undefined;
+  /** Whether the terminal's cursor is behind a denial without a line end. */
+  #isInLine = false;
+
+  constructor(io: CliIo) {
+    this.io = {
+      ...io,
+      writeError: (output) => {
+        // Bytes are the output of a task.
+        if (typeof output === 'string') this.#notice(output, this.#denial ?? this.#stream);
+        io.writeError(output);
+      },
+      writeOut: (output) => {
+        // `operator api` prints the body of any response.
+        if (this.#denial !== undefined && output.length <= MAX_DENIAL_BYTES) {
+          const text = Buffer.from(output).toString();
+          const isDenial = text.search(DENIED) === 0 || text.includes('response code: 403');
+          if (isDenial) this.#notice(text, this.#denial);
+          this.#isInLine = isDenial && io.isTerminal && !text.endsWith('\n');
+        }
+        io.writeOut(output);
+      },
+    };
+  }
+
+  watch<T>(command: () => Promise<T>): Promise<T> {
+    return running.run(this, command);
+  }
+
+  record(exchange: Exchange): void {
+    const { request, response, failure } = exchange;
+    if (failure !== undefined) this.#failure = failure;
+    else if (response?.status === 403) {
+      if (ACL_CODES.test(response.header('x-steppe-error') ?? '')) this.#denial = exchange;
+    } else if (response === undefined || STREAMS.test(request.path)) {
+      this.#stream = exchange;
+      this.#denial = undefined;
+    }
+  }
+
+  /** The lines that follow the command's own output. Never rejects. */
+  async lines(): Promise<readonly string[]> {
+    const advice = this.#reportedAdvice === undefined ? [] : [this.#reportedAdvice];
+    if (this.#reportedDenial === undefined) return advice;
+    const { explainDenial } = await import('./explain-denial.js');
+    const lines = [...advice, ...(await explainDenial(this.#reportedDenial))];
+    return this.#isInLine && lines.length > 0 ? ['', ...lines] : lines;
+  }
+
+  #notice(text: string, suspect: Exchange | undefined): void {
+    if (this.#failure !== undefined && text.includes(this.#failure.message))
+      this.#reportedAdvice = this.#failure.advice;
+    if (suspect !== undefined && DENIED.test(text)) this.#reportedDenial = suspect;
+  }
+}
