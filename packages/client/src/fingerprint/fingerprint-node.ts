@@ -56,7 +56,7 @@ export async function withTimeout<T>(
     Promise.reject(clientError({ code: 'CLIENT_FINGERPRINT_FAILED', fingerprinter: name }, text)),
   );
   const abort = (): void => reason.resolve('was cancelled');
-  const timer = clock.setTimer(timeoutMs, () => reason.resolve(`took longer than ${timeoutMs} ms`));
+  const timer = clock.setTimer(timeoutMs, () => reason.resolve(`took longer than ${Math.round(timeoutMs)} ms`));
   signal?.addEventListener('abort', abort);
   try {
     return await Promise.race([find(), failure]);

@@ -32,7 +32,7 @@ export function firstLine(socket: Socket, timeoutMs: number, clock: Clock): Prom
         resolve(read.toString('utf8', 0, end));
       });
     };
-    const timer = clock.setTimer(timeoutMs, () => onError(new Error(`no response within ${timeoutMs} ms`)));
+    const timer = clock.setTimer(timeoutMs, () => onError(new Error(`no response within ${Math.round(timeoutMs)} ms`)));
     socket.on('data', onData).once('error', onError).once('close', onClose);
   });
 }

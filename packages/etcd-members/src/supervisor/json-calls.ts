@@ -86,7 +86,7 @@ export class JsonCalls {
     const reply = new Promise<T>((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       sleep(this.#clock, timeoutMs, { signal: over.signal }).then(
-        () => reject(new Error(`no response within ${timeoutMs} ms`)),
+        () => reject(new Error(`no response within ${Math.round(timeoutMs)} ms`)),
         () => undefined,
       );
       this.#stream.write(jsonLine({ id, call, body }));

@@ -9,7 +9,9 @@ export async function withDeadline<T>(
   const end = new AbortController();
   const abort = (): void => end.abort(signal?.reason);
   signal?.addEventListener('abort', abort, { once: true });
-  const timer = clock.setTimer(Math.max(timeoutMs, 0), () => end.abort(new Error(`timed out after ${timeoutMs} ms`)));
+  const timer = clock.setTimer(Math.max(timeoutMs, 0), () =>
+    end.abort(new Error(`timed out after ${Math.round(timeoutMs)} ms`)),
+  );
   try {
     return await new Promise<T>((resolve, reject) => {
       end.signal.addEventListener('abort', () => reject(end.signal.reason as Error), { once: true });

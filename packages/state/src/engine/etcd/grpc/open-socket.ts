@@ -124,4 +124,4 @@ function throughProxy(proxy: URL, address: string, stepMs: number, clock: Clock)
 }
 
 const silent = (ms: number): GrpcError =>
-  new GrpcError(GrpcStatus.deadlineExceeded, `no response for ${ms} ms while connecting`);
+  new GrpcError(GrpcStatus.deadlineExceeded, `no response for ${Math.round(ms)} ms while connecting`);
