@@ -571,6 +571,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../agent
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
       '@steppe/api':
         specifier: workspace:*
         version: link:../api

@@ -3,6 +3,7 @@ import { lifecycleModule } from './lifecycle-module.js';
 import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
 import { rpcModule } from './rpc-module.js';
+import { tlsModule } from './tls-module.js';
 import { httpModule } from './http-module.js';
 import { agentRoutesModule } from './agent-routes-module.js';
 import { clientRoutesModule } from './client-routes-module.js';
@@ -12,6 +13,8 @@ export const commonModule = combineModules([
   lifecycleModule,
   observabilityModule,
   metricsModule,
+  // Before the services that use the files, whose own checks of a reload say less.
+  tlsModule,
   rpcModule,
   httpModule,
   agentRoutesModule,

@@ -14,6 +14,7 @@ import { UncaughtFailures } from '../lifecycle/uncaught-failures.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { Reloader } from '../reload/reloader.js';
 import { tlsFiles } from '../reload/tls-files.js';
+import { TlsMonitor } from '../tls/tls-monitor.js';
 import { Agent, AgentAddresses, AgentHost, AgentIdentity, LocalMember, Reloadable } from './tokens.js';
 import { AddedServices } from './wiring/added-services.js';
 
@@ -59,6 +60,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       membership: optional(LocalMember),
       shutdownDrain: optional(ShutdownDrain),
       client: optional(ClientRuntime),
+      tls: TlsMonitor,
       added: optional(AddedServices),
       clock: Clock,
       logger: namedLogger('agent'),

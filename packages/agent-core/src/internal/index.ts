@@ -32,6 +32,7 @@ export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc
 export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 export type { NodeProof } from '../rpc/drain-methods.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
+export { validateTls } from '../tls/validate-tls.js';
 export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';
 export { RpcAllocLink } from '../client/rpc-alloc-link.js';
 export { RpcServerLink } from '../client/rpc-server-link.js';

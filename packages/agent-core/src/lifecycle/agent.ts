@@ -30,6 +30,8 @@ export interface AgentDeps {
   readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
   /** `undefined` without the client role. */
   readonly client?: Pick<ClientRuntime, 'stopTasks'> | undefined;
+  /** Asked before the start only, so that an agent with an expired certificate can still stop its tasks. */
+  readonly tls?: { assertUsable(): void };
   /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
   readonly deactivate?: () => Promise<void>;
   readonly logger: Logger;
@@ -104,6 +106,7 @@ export class Agent {
   /** Resolves when the API accepts requests. On failure, everything that was started is stopped again. */
   async start(): Promise<void> {
     try {
+      this.#deps.tls?.assertUsable();
       await this.#deps.lifecycle.start();
     } catch (error) {
       await this.#close();

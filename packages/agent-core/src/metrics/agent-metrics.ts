@@ -28,6 +28,11 @@ export const AGENT_METRICS = {
   gcPauseTotal: 'runtime.total_gc_pause_ns',
   /** Counter: uncaught exceptions and rejections. */
   uncaughtFailures: 'runtime.uncaught_failures',
+  /** Gauges: seconds until the agent's certificate expires, and the CA that signed it. */
+  certificateExpiration: 'agent.tls.cert.expiration_seconds',
+  caExpiration: 'agent.tls.ca.expiration_seconds',
+  /** Gauge: the same for every certificate that the agent has loaded. */
+  fileExpiration: 'agent.tls.file.expiration_seconds',
   /** Gauge: seconds since the agent started. */
   uptime: 'uptime',
 } as const;

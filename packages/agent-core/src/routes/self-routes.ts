@@ -60,7 +60,11 @@ export class SelfRoutes implements HttpRouteContribution {
       config: this.#config(),
       ...(extensions.length > 0 && { extensions: extensions.map(encodeExtension) }),
       member: member === undefined ? ZERO_MEMBER : encodeMember(member),
-      stats: Object.fromEntries([...this.#sections].map(([name, section]) => [name, section.read()])),
+      stats: Object.fromEntries(
+        [...this.#sections]
+          .map(([name, section]) => [name, section.read()] as const)
+          .filter(([, values]) => Object.keys(values).length > 0),
+      ),
     });
   }
 

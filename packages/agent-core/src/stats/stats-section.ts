@@ -5,6 +5,6 @@
 export interface StatsSection {
   /** Name of the section. */
   readonly name: string;
-  /** All values are strings, even numbers, because clients do not decode anything else. */
+  /** All values are strings, even numbers, because clients do not decode anything else. An empty section is left out. */
   read(): Readonly<Record<string, string>>;
 }

@@ -27,6 +27,7 @@ const SHOWN_HEADERS = [
   'x-nomad-lastcontact',
   'x-nomad-nexttoken',
   'x-steppe-error',
+  'x-steppe-missing-permission',
 ];
 
 export const operatorApi = defineCommand({

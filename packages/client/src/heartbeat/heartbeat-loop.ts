@@ -204,6 +204,9 @@ export class HeartbeatLoop {
     });
     logger.warn(wasRegistered ? 'heartbeat failed' : 'node registration failed', {
       error: errorMessage(error),
+      ...(/^dial tcp \S+ (?:connect|i\/o timeout|getaddrinfo)(?!ion)/.test(errorMessage(error)) && {
+        advice: 'check that a server runs at this address of client.servers, and that no firewall blocks it',
+      }),
       retry_ms: Math.round(delayMs),
     });
     return delayMs;

@@ -54,6 +54,8 @@ interface Exchange {
 
 /** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
 const ERROR_HEADER = 'X-Steppe-Error';
+/** Says what a denied caller lacks. */
+const MISSING_HEADER = 'X-Steppe-Missing-Permission';
 const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
 
 /**
@@ -109,7 +111,10 @@ export class RequestPipeline {
       this.#deps.logger[call?.signal.aborted === true ? 'debug' : 'error']('request failed', { error, code: status });
     }
     const reply = plainText(status, text);
-    return isSteppeError(error) ? { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code } } : reply;
+    if (!isSteppeError(error)) return reply;
+    const { missing } = error.detail as { readonly missing?: unknown };
+    const denial = error.code === 'PERMISSION_DENIED' && typeof missing === 'string' && { [MISSING_HEADER]: missing };
+    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial } };
   }
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */

@@ -18,4 +18,4 @@ export const poolFull = (maxPending: number): WorkPoolError =>
 export const poolClosed = (): WorkPoolError => new SteppeError({ code: 'WORK_POOL_CLOSED' }, 'the pool is closed');
 
 export const timedOut = (timeoutMs: number): WorkPoolError =>
-  new SteppeError({ code: 'WORK_TIMED_OUT', timeoutMs }, `the attempt timed out after ${timeoutMs} ms`);
+  new SteppeError({ code: 'WORK_TIMED_OUT', timeoutMs }, `the attempt timed out after ${Math.round(timeoutMs)} ms`);
