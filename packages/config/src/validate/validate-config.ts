@@ -9,6 +9,7 @@ import { unknownCipher } from './cipher-suites.js';
 import { clientIntroductionProblem } from './client-introduction.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
+import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 
@@ -52,6 +53,7 @@ const RULES: readonly Rule[] = [
       : undefined,
   clientKeyProblem,
   extensionProblem,
+  issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
   clientIntroductionProblem,
@@ -149,6 +151,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
+  warnings.push(...issuingWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

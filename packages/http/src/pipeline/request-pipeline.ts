@@ -70,6 +70,8 @@ type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
 
 /** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
 const ERROR_HEADER = 'X-Steppe-Error';
+/** Says what a denied caller lacks. */
+const MISSING_HEADER = 'X-Steppe-Missing-Permission';
 const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
 
 /**
@@ -126,7 +128,10 @@ export class RequestPipeline {
       this.#deps.logger[level]('request failed', { error, code: status });
     }
     const reply = plainText(status, text);
-    return isSteppeError(error) ? { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code } } : reply;
+    if (!isSteppeError(error)) return reply;
+    const { missing } = error.detail as { readonly missing?: unknown };
+    const denial = error.code === 'PERMISSION_DENIED' && typeof missing === 'string' && { [MISSING_HEADER]: missing };
+    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial } };
   }
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
