@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { certificatesIn } from './bundle.js';
 import type { CertificateOrder } from './issue-certificate.js';
 
 export type AgentRole = 'server' | 'client';
@@ -22,4 +23,12 @@ export function agentNames(
     dnsNames: [`${role}.${region}.nomad`, 'localhost', ...usable.filter((host) => isIP(host) === 0)],
     addresses: ['127.0.0.1', '::1', ...usable.filter((host) => isIP(host) !== 0)],
   };
+}
+
+/** The DNS names and IP addresses of the first certificate in a PEM text. */
+export function namesIn(pem: string): { readonly dnsNames: readonly string[]; readonly addresses: readonly string[] } {
+  // Node.js escapes the commas inside of a name, and quotes such a name.
+  const entries = certificatesIn(pem)[0]?.subjectAltName?.split(', ') ?? [];
+  const listed = (pattern: RegExp): readonly string[] => entries.flatMap((entry) => pattern.exec(entry)?.[1] ?? []);
+  return { dnsNames: listed(/^DNS:([^"]+)$/), addresses: listed(/^IP Address:([\dA-F.:]+)$/) };
 }

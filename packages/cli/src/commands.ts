@@ -7,6 +7,7 @@ import { EVAL_GROUP } from './eval/commands.js';
 import { FMT_GROUP } from './fmt/commands.js';
 import { GOSSIP_GROUP } from './gossip/commands.js';
 import { JOB_GROUP } from './job/commands.js';
+import { JOIN_TOKEN_GROUP } from './join-token/commands.js';
 import { MONITOR_GROUP } from './monitor/commands.js';
 import { NAMESPACE_GROUP } from './namespace/commands.js';
 import { NODE_GROUP } from './node/commands.js';
@@ -39,6 +40,7 @@ const GROUPS: readonly CommandGroup[] = [
   AUDIT_GROUP,
   FMT_GROUP,
   GOSSIP_GROUP,
+  JOIN_TOKEN_GROUP,
   MONITOR_GROUP,
   OPERATOR_GROUP,
   PLUGIN_GROUP,

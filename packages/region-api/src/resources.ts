@@ -4,6 +4,7 @@ import { deploymentsModule } from './deployments/module.js';
 import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
 import { jobsModule } from './jobs/module.js';
+import { joinModule } from './join/module.js';
 import { membersModule } from './members/module.js';
 import { namespacesModule } from './namespaces/module.js';
 import { nodePoolsModule } from './node-pools/module.js';
@@ -28,6 +29,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   evaluationsModule,
   eventsModule,
   jobsModule,
+  joinModule,
   membersModule,
   namespacesModule,
   nodePoolsModule,

@@ -64,6 +64,7 @@ export interface HttpApiDeps {
  */
 export class HttpApi implements Startable, Reloadable {
   readonly name = 'http';
+  readonly usesTlsFiles = true;
   readonly phase: Phase = 'listen';
   /** All mounted routes. */
   readonly table: RouteTable;

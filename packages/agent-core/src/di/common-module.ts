@@ -3,6 +3,7 @@ import { lifecycleModule } from './lifecycle-module.js';
 import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
 import { rpcModule } from './rpc-module.js';
+import { certificatesModule } from './certificates-module.js';
 import { httpModule } from './http-module.js';
 import { agentRoutesModule } from './agent-routes-module.js';
 import { clientRoutesModule } from './client-routes-module.js';
@@ -14,6 +15,7 @@ export const commonModule = combineModules([
   metricsModule,
   rpcModule,
   httpModule,
+  certificatesModule,
   agentRoutesModule,
   clientRoutesModule,
 ]);

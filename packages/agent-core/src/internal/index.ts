@@ -31,6 +31,11 @@ export {
 export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc/disk-methods.js';
 export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 export type { NodeProof } from '../rpc/drain-methods.js';
+export { CertificateIssuer } from '../certificates/certificate-issuer.js';
+export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';
+export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-methods.js';
+export { readPem } from '../certificates/pem-files.js';
+export { Reloader } from '../reload/reloader.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
 export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';
 export { RpcAllocLink } from '../client/rpc-alloc-link.js';

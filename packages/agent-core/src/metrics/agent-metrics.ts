@@ -28,6 +28,9 @@ export const AGENT_METRICS = {
   gcPauseTotal: 'runtime.total_gc_pause_ns',
   /** Counter: uncaught exceptions and rejections. */
   uncaughtFailures: 'runtime.uncaught_failures',
+  /** Counters: renewals of the agent's own certificate, and attempts that failed. */
+  certificateRenewals: 'agent.tls.renewals',
+  certificateRenewalFailures: 'agent.tls.renewal_failures',
   /** Gauge: seconds since the agent started. */
   uptime: 'uptime',
 } as const;

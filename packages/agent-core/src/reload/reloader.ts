@@ -11,6 +11,8 @@ import type { Logger } from '@steppe/runtime';
 export interface Reloadable {
   /** Identifies the service in logs. */
   readonly name: string;
+  /** Whether to reload the service also when the agent has renewed its certificate. Default false. */
+  readonly usesTlsFiles?: boolean;
   /** Rejects settings that the service cannot apply. All services are checked before the first one is reloaded. */
   check?(config: AgentConfig): Promise<void>;
   reload(config: AgentConfig): Promise<void>;
@@ -62,6 +64,23 @@ export class Reloader {
    */
   reload(): Promise<void> {
     const next = this.#running.then(() => this.#reload());
+    this.#running = next.catch(() => undefined);
+    return next;
+  }
+
+  /**
+   * Runs `replace` between reloads, and applies the TLS files with the current settings. The configuration is not read,
+   * because it may have edits that nobody has asked to apply.
+   * @throws the first error of `replace` or of a service
+   */
+  replaceTlsFiles(replace: (config: AgentConfig) => Promise<void>): Promise<void> {
+    const next = this.#running.then(async () => {
+      await replace(this.#current);
+      const services = this.#services.filter(({ usesTlsFiles }) => usesTlsFiles === true);
+      for (const service of services) await service.check?.(this.#current);
+      for (const service of services) await service.reload(this.#current);
+      this.#files = this.#filesOf(this.#current);
+    });
     this.#running = next.catch(() => undefined);
     return next;
   }

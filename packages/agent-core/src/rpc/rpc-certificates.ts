@@ -11,6 +11,7 @@ import type { Reloadable } from '../reload/reloader.js';
 /** The agent's RPC certificates, loaded when the agent is composed and on each reload. */
 export class RpcCertificates implements Reloadable {
   readonly name = 'rpc-tls';
+  readonly usesTlsFiles = true;
   #current: RpcTls | undefined;
 
   /** @throws TLS_FILE_UNREADABLE naming setting and path */

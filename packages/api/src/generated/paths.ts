@@ -200,6 +200,10 @@ export interface AffinityInput {
   Weight?: number | null;
 }
 
+export interface AgentCertificateRenewal {
+  ExpirationTime: string;
+}
+
 export interface AgentHealth {
   message: string;
   ok: boolean;
@@ -494,6 +498,17 @@ export interface Capability {
 export interface CapabilityInput {
   AccessMode?: string | null;
   AttachmentMode?: string | null;
+}
+
+export interface CertificateRenewal {
+  /** The trusted CAs, in PEM. */ CA: string;
+  Certificate: string;
+}
+
+export interface CertificateRenewalRequest {
+  /** A certificate request in PEM. Only its public key is used. */ CSR: string;
+  NodeID: string;
+  SecretID: string;
 }
 
 export interface ChangeScript {
@@ -810,6 +825,36 @@ export interface DriverInfo {
   HealthDescription: string;
   Healthy: boolean;
   UpdateTime: string;
+}
+
+export interface Enrollment {
+  ACLEnabled: boolean;
+  /** The trusted CAs, in PEM. */
+  CA: string;
+  CAKey?: string;
+  Certificate: string;
+  CertificateTTL?: string;
+  Datacenter: string;
+  GossipKeys?: readonly string[];
+  Region: string;
+  Role: 'server' | 'client';
+  Servers: readonly EnrollmentServer[];
+  StateSecret?: string;
+}
+
+export interface EnrollmentRequest {
+  Addresses?: readonly string[];
+  /** A certificate request in PEM. Only its public key is used. */
+  CSR: string;
+  Name: string;
+  Role: 'server' | 'client';
+  Token: string;
+}
+
+export interface EnrollmentServer {
+  GossipAddress: string;
+  Name: string;
+  RPCAddress: string;
 }
 
 export interface EphemeralDisk {
@@ -1651,10 +1696,34 @@ export interface JobsParseRequest {
   Variables?: string | null;
 }
 
+export interface JoinCA {
+  /** The trusted CAs, in PEM. */ CA: string;
+  Region: string;
+  Time: string;
+  Version: string;
+}
+
 export interface JoinResponse {
   error: string;
   num_joined: number;
   warning: string;
+}
+
+export interface JoinToken {
+  CreateTime: string;
+  Description: string;
+  ExpirationTime: string;
+  ID: string;
+  RevokeTime: string | null;
+  Role: 'server' | 'client';
+  Status: 'active' | 'expired' | 'revoked';
+}
+
+export interface JoinTokenRequest {
+  Description?: string;
+  Role: 'server' | 'client';
+  /** A duration such as `30m`. Default: 1h for servers, 24h for clients. */
+  TTL?: string;
 }
 
 export interface KeyringRequest {
@@ -1846,6 +1915,19 @@ export interface NetworkResourceInput {
   MBits?: number | null;
   Mode?: string | null;
   ReservedPorts?: readonly PortInput[] | null;
+}
+
+export interface NewJoinToken {
+  /** The HTTP address of a server through which machines can join. */ Address: string;
+  CreateTime: string;
+  Description: string;
+  ExpirationTime: string;
+  ID: string;
+  RevokeTime: string | null;
+  Role: 'server' | 'client';
+  Status: 'active' | 'expired' | 'revoked';
+  /** The text of the token, which cannot be read again. */
+  Token: string;
 }
 
 export interface Node {
@@ -3824,6 +3906,21 @@ export interface Paths {
       };
     };
   };
+  '/v1/agent/tls/renew': {
+    /** Renew the certificate of an agent now; a client also gets the CAs of its server. */
+    put: {
+      parameters: {
+        /** Node that answers. */ node_id?: string;
+        /** Server that answers: its name, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: AgentCertificateRenewal;
+    };
+  };
   '/v1/allocation/{id}': {
     /** Read an allocation with its job version. */
     get: {
@@ -4901,6 +4998,51 @@ export interface Paths {
       body: JobStatusesRequest;
       reply: readonly JobStatusesJob[];
     };
+  };
+  '/v1/join-token/{id}': {
+    /** Revoke a join token. Machines that have joined with it stay. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: JoinToken;
+    };
+  };
+  '/v1/join-tokens': {
+    /** List the join tokens, without their secrets. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly JoinToken[];
+    };
+    /** Create a token with which servers or clients join the region. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: JoinTokenRequest;
+      reply: NewJoinToken;
+    };
+  };
+  '/v1/join/ca': {
+    /** Read a server's CAs, time, region and version before joining. */ get: { parameters: {}; reply: JoinCA };
+  };
+  '/v1/join/enroll': {
+    /** Exchange a join token for a certificate and the region's settings. */
+    put: { parameters: {}; body: EnrollmentRequest; reply: Enrollment };
+  };
+  '/v1/join/renew': {
+    /** Exchange the secret of a registered node for a certificate, after the last one has expired. */
+    put: { parameters: {}; body: CertificateRenewalRequest; reply: CertificateRenewal };
   };
   '/v1/metrics': {
     /** Read the metrics of this agent. */ get: { parameters: { format?: 'prometheus' }; reply: MetricsSummary };

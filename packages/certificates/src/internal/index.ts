@@ -1,5 +1,5 @@
 export type { AgentRole } from '../agent-names.js';
-export { agentNames, isHost } from '../agent-names.js';
+export { agentNames, isHost, namesIn } from '../agent-names.js';
 export { newSerialNumber, openCa } from '../authority.js';
 export { caPin, certificatesIn, issuerIn, pinnedCa } from '../bundle.js';
 export type { JoinTokenParts } from '../join-token.js';

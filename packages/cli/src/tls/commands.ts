@@ -4,7 +4,7 @@ export const TLS_GROUP: CommandGroup = {
   synopses: {
     tls: 'create certificates for the agents of a cluster',
     'tls ca': 'create and show certificate authorities',
-    'tls cert': 'create and show certificates',
+    'tls cert': 'create, show and renew certificates',
   },
   commands: [
     {
@@ -26,6 +26,11 @@ export const TLS_GROUP: CommandGroup = {
       name: 'tls cert info',
       synopsis: 'show a certificate',
       load: async () => (await import('./tls-info.js')).tlsCertInfo,
+    },
+    {
+      name: 'tls cert renew',
+      synopsis: 'make an agent renew its certificate',
+      load: async () => (await import('./tls-renew.js')).tlsCertRenew,
     },
   ],
 };

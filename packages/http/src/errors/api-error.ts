@@ -32,7 +32,8 @@ export const HTTP_ERRORS = {
   BAD_REQUEST: { status: 400, text: (reason: string) => reason },
   BODY_TOO_LARGE: {
     status: 413,
-    text: (limit: number) => `request body too large: the limit is ${inMib(limit)}`,
+    text: (limit: number) =>
+      `request body too large: the limit is ${limit < 1_048_576 ? `${limit} bytes` : inMib(limit)}`,
   },
   STALE_INVALID: { status: 400, text: 'Expect `true` or `false` for `stale` query string parameter' },
   PER_PAGE_INVALID: { status: 400, text: 'Expect a number for `per_page` query string parameter' },

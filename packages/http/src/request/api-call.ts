@@ -18,6 +18,13 @@ export function carriedHeaders(call: Pick<ApiCall, 'header'>): Readonly<Partial<
   return Object.fromEntries(present);
 }
 
+/** The connection on which an agent has received a request from its caller. */
+export interface CallerConnection {
+  /** IP address of the other end, which may be a proxy. */
+  readonly remoteAddress: string;
+  readonly isTls: boolean;
+}
+
 /** A request as received, from a client or forwarded by another agent. */
 export interface ApiCall {
   /** Identifies the request in the logs of all agents that process it. */
@@ -31,6 +38,8 @@ export interface ApiCall {
   header(name: ForwardedHeader): string;
   /** Number of agents that have forwarded the request; 0 if it came directly from the caller. */
   readonly hops: number;
+  /** Absent unless the request came directly by HTTP. */
+  readonly connection?: CallerConnection;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;
   /** Reads the complete body; can be called more than once. @throws BODY_TOO_LARGE */
@@ -73,6 +82,11 @@ export class HttpCall implements ApiCall {
 
   header(name: ForwardedHeader): string {
     return this.#incoming.headers[name]?.toString() ?? '';
+  }
+
+  get connection(): CallerConnection {
+    const { socket } = this.#incoming;
+    return { remoteAddress: socket.remoteAddress ?? '', isTls: 'encrypted' in socket };
   }
 
   get signal(): AbortSignal {

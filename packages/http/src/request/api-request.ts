@@ -1,7 +1,7 @@
 import type { Acl, ResolvedCaller } from '@steppe/acl';
 import type { Secret } from '@steppe/domain';
 import type { Requirement } from '../access/acl-rule.js';
-import type { ApiCall, ForwardedHeader } from './api-call.js';
+import type { ApiCall, CallerConnection, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';
 import type { CommonParameters } from './common-parameters.js';
 import { jsonBody } from './json-body.js';
@@ -75,6 +75,11 @@ export class ApiRequest<Parameters = unknown> {
   /** The raw path and query, still percent-encoded. */
   get url(): string {
     return this.#call.url;
+  }
+
+  /** `undefined` unless the request came directly by HTTP, as opposed to through another agent or the Task API. */
+  get connection(): CallerConnection | undefined {
+    return this.#call.connection;
   }
 
   /** A forwarded header; empty if it is missing. */

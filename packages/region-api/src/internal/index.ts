@@ -5,3 +5,5 @@
 export { ACL_ERRORS } from '../acl/errors.js';
 export { ServerChanges } from '../servers/server-changes.js';
 export { LocalClusterView } from '../shared/local-cluster-view.js';
+export { Enrollment } from '../join/enrollment.js';
+export { JoinEndpoints } from '../join/join-endpoints.js';

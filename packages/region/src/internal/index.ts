@@ -8,6 +8,7 @@ export { normalizeStoredJob } from '../jobs/admit-job.js';
 export type { ScaleRequest } from '../jobs/job-registry.js';
 export { JobTallyCache } from '../jobs/job-tally-cache.js';
 export { NodeOperations } from '../jobs/node-operations.js';
+export { JoinTokens } from '../join/join-tokens.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
 export { restoreRegion } from '../backups/restore-region.js';

@@ -2,6 +2,7 @@ import { combineModules } from '@steppe/agent-core/internal';
 import { RESOURCE_MODULES } from '@steppe/region-api/di';
 import { authenticationModule } from './authentication-module.js';
 import { clusterModule } from './cluster-module.js';
+import { enrollmentModule } from './enrollment-module.js';
 import { forwardingModule } from './forwarding-module.js';
 import { leaderSchedulingModule } from './leader-scheduling-module.js';
 import { membershipModule } from './membership-module.js';
@@ -19,6 +20,7 @@ export const serverRoleModule = combineModules([
   nodesModule,
   forwardingModule,
   rpcEndpointsModule,
+  enrollmentModule,
   authenticationModule,
   replicationModule,
   leaderSchedulingModule,

@@ -3,6 +3,8 @@
  * @packageDocumentation
  */
 export { UNREADABLE_POLICY } from '../tables/acl.js';
+export type { JoinToken } from '../tables/join-tokens.js';
+export { JOIN_TOKENS } from '../tables/join-tokens.js';
 export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
 export { mutationBytes } from '../change/commit.js';

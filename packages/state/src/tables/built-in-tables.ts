@@ -6,6 +6,7 @@ import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
+import { JOIN_TOKENS } from './join-tokens.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
 import { REGION_IDENTITY } from './region-identity.js';
 import { SIGNING_KEYS } from './signing-keys.js';
@@ -45,4 +46,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   ONE_TIME_TOKENS,
   ACL_BOOTSTRAP,
   REGION_IDENTITY,
+  JOIN_TOKENS,
 ];

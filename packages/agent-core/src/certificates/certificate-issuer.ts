@@ -1,0 +1,111 @@
+import type { CertificateAuthority, CertificateOrder } from '@steppe/certificates';
+import { issueCertificate } from '@steppe/certificates';
+import { agentNames, caPin, certificatesIn, issuerIn, namesIn, openCa } from '@steppe/certificates/internal';
+import type { AgentConfig } from '@steppe/config';
+import { errorMessage, SteppeError } from '@steppe/domain';
+import type { Clock, Phase, Startable } from '@steppe/runtime';
+import type { Reloadable } from '../reload/reloader.js';
+import { agentError } from '../routes/errors.js';
+import type { IssuedCertificate, JoinEndpoint } from '../rpc/certificate-methods.js';
+import { readPem } from './pem-files.js';
+
+type Names = Required<Pick<CertificateOrder, 'dnsNames' | 'addresses'>>;
+
+interface CertificateIssuerDeps {
+  /** The settings in effect. */
+  readonly config: () => AgentConfig;
+  readonly clock: Clock;
+}
+
+/** Signs certificates with `tls.ca_key_file`. It reads the key for each use, and keeps no copy. */
+export class CertificateIssuer implements Startable, Reloadable {
+  readonly name = 'certificate-issuer';
+  readonly phase: Phase = 'storage';
+  readonly #config: () => AgentConfig;
+  readonly #clock: Clock;
+
+  constructor({ config, clock }: CertificateIssuerDeps) {
+    this.#config = config;
+    this.#clock = clock;
+  }
+
+  start(): Promise<void> {
+    return this.check(this.#config());
+  }
+
+  async stop(): Promise<void> {}
+
+  /** @throws TLS_FILE_UNREADABLE, TLS_FILES_UNUSABLE */
+  async check(config: AgentConfig): Promise<void> {
+    if (config.tls.caKeyFile !== '') await readAuthority(config);
+  }
+
+  async reload(): Promise<void> {}
+
+  /** The trusted CAs, without anything else that their file contains. @throws TLS_FILE_UNREADABLE */
+  bundle(): Promise<string> {
+    return readBundle(this.#config());
+  }
+
+  /** @throws ISSUER_MISSING, TLS_FILE_UNREADABLE, TLS_FILES_UNUSABLE */
+  authority(): Promise<CertificateAuthority> {
+    return readAuthority(this.#config());
+  }
+
+  /** @throws CERTIFICATE_REQUEST_INVALID, CA_UNUSABLE, and as {@link authority} */
+  async issue(request: string, names: Names, given?: CertificateAuthority): Promise<IssuedCertificate> {
+    const authority = given ?? (await this.authority());
+    const lifetime = { nowMs: this.#clock.now(), lifetimeMs: this.#config().tls.certificateTtlMs };
+    const certificate = await issueCertificate({ request, ...names, ...lifetime }, authority);
+    return { certificate, ca: authority.certificate };
+  }
+
+  /** The names that this server needs now, and those that its certificate has. @throws TLS_FILE_UNREADABLE */
+  async ownNames(): Promise<Names> {
+    const config = this.#config();
+    const needed = neededNames(config);
+    const present = namesIn(await readPem('tls.cert_file', config.tls.certFile));
+    return {
+      dnsNames: [...needed.dnsNames, ...present.dnsNames],
+      addresses: [...needed.addresses, ...present.addresses],
+    };
+  }
+
+  /** Never rejects. */
+  async joinEndpoint(): Promise<JoinEndpoint> {
+    const { tls, advertise } = this.#config();
+    if (tls.caKeyFile === '') return { problem: 'tls.ca_key_file is not set' };
+    if (!tls.http) return { problem: 'tls.http is off' };
+    if (tls.verifyHttpsClient) return { problem: 'tls.verify_https_client refuses machines without a certificate' };
+    try {
+      const ca = issuerIn((await this.authority()).certificate, await readPem('tls.cert_file', tls.certFile));
+      if (ca === undefined) return { problem: 'no CA in tls.ca_file has signed tls.cert_file' };
+      return { address: advertise.http, pin: caPin(ca) };
+    } catch (error) {
+      return { problem: errorMessage(error) };
+    }
+  }
+}
+
+/** The names of a server's role and of its advertised addresses. */
+export const neededNames = ({ region, advertise }: AgentConfig): Names =>
+  agentNames('server', region, [advertise.http, advertise.rpc, advertise.serf].map(hostOf));
+
+/** @param address - a host with or without a port; an IPv6 address with a port is in brackets */
+export const hostOf = (address: string): string =>
+  /^\[(.*)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]*):\d+$/.exec(address)?.[1] ?? address;
+
+const readBundle = async ({ tls }: AgentConfig): Promise<string> =>
+  certificatesIn(await readPem('tls.ca_file', tls.caFile)).join('');
+
+async function readAuthority(config: AgentConfig): Promise<CertificateAuthority> {
+  const { caKeyFile, caFile } = config.tls;
+  if (caKeyFile === '') throw agentError('ISSUER_MISSING', 'this server has no tls.ca_key_file');
+  const authority = { certificate: await readBundle(config), key: await readPem('tls.ca_key_file', caKeyFile) };
+  try {
+    return { ...authority, key: openCa(authority).key.export({ format: 'pem', type: 'pkcs8' }).toString() };
+  } catch (error) {
+    const message = `tls.ca_key_file ${caKeyFile}: ${errorMessage(error)} (tls.ca_file is ${caFile})`;
+    throw new SteppeError({ code: 'TLS_FILES_UNUSABLE' }, message, { cause: error });
+  }
+}

@@ -1,0 +1,162 @@
+import { createCertificateRequest } from '@steppe/certificates';
+import type { AgentConfig } from '@steppe/config';
+import { encodeTimestamp, errorMessage } from '@steppe/domain';
+import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
+import { AGENT_METRICS } from '../metrics/agent-metrics.js';
+import type { Reloadable, Reloader } from '../reload/reloader.js';
+import type { IssuedCertificate } from '../rpc/certificate-methods.js';
+import { installCertificate } from './install-certificate.js';
+import { checkReplaceable, readPem } from './pem-files.js';
+import type { Validity } from './renewal-schedule.js';
+import { dueAtMs, pauseMs, retryMs, validityOf } from './renewal-schedule.js';
+
+/** Timers notice neither a suspended machine nor a corrected clock. */
+const MAX_SLEEP_MS = 600_000;
+
+/** Where an agent gets its certificates. */
+export interface CertificateSource {
+  /** Whether the certificate in use lacks a name that a new one would have. */
+  isOutdated?(certificate: string): boolean;
+  obtain(
+    request: string,
+    options: { readonly isExpired: boolean; readonly signal: AbortSignal },
+  ): Promise<IssuedCertificate>;
+}
+
+interface CertificateRenewalDeps {
+  readonly source: CertificateSource;
+  /** The certificate in use, in PEM. Its file may be newer. */
+  readonly certificate: () => string;
+  readonly reloader: Pick<Reloader, 'config' | 'replaceTlsFiles'>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** Implements `tls.auto_renew`. */
+export class CertificateRenewal implements Startable, Reloadable {
+  readonly name = 'certificate-renewal';
+  readonly phase: Phase;
+  readonly #deps: CertificateRenewalDeps;
+  readonly #isServer: boolean;
+  readonly #sleep: WakeableSleep;
+  readonly #stopping = new AbortController();
+  #jitter: number | undefined;
+  #failures = 0;
+  /** On the monotonic clock. */
+  #notBeforeMs = 0;
+  #loop: Promise<void> | undefined;
+  #renewing: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: CertificateRenewalDeps) {
+    this.#deps = deps;
+    this.#sleep = new WakeableSleep(deps);
+    this.#isServer = deps.reloader.config.server.enabled;
+    // A server needs nobody for a new certificate, and needs that to reach the others. A client needs its servers.
+    this.phase = this.#isServer ? 'storage' : 'listen';
+  }
+
+  get isEnabled(): boolean {
+    return this.#deps.reloader.config.tls.autoRenew;
+  }
+
+  /** @throws if a server cannot replace its expired certificate */
+  async start(): Promise<void> {
+    await this.#warnIfReadOnly(this.#deps.reloader.config);
+    if (this.#isServer && this.#waitMs() <= 0) {
+      await this.renew().catch((error: unknown) => {
+        if (!this.#isExpired()) return;
+        throw new Error(`tls.cert_file has expired and cannot be renewed: ${errorMessage(error)}`, { cause: error });
+      });
+    }
+    this.#loop = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the agent is stopping'));
+    this.#sleep.wake();
+    await this.#loop;
+    await this.#renewing;
+  }
+
+  /** The operator may have removed the cause of a failure, or installed another certificate. */
+  async reload(config: AgentConfig): Promise<void> {
+    await this.#warnIfReadOnly(config);
+    this.#notBeforeMs = 0;
+    this.#sleep.wake();
+  }
+
+  /** Renews the certificate now, after any renewal in progress. @returns when the new one expires */
+  renew(): Promise<number> {
+    const next = this.#renewing.then(() => this.#attempt()).finally(() => this.#sleep.wake());
+    this.#renewing = next.catch(() => undefined);
+    return next;
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#stopping.signal.aborted) {
+      const waitMs = this.#waitMs();
+      // The attempt has logged its failure.
+      if (waitMs <= 0) await this.renew().catch(() => undefined);
+      else await this.#sleep.wait(this.isEnabled ? Math.min(waitMs, MAX_SLEEP_MS) : undefined);
+    }
+  }
+
+  #waitMs(): number {
+    if (!this.isEnabled) return Number.POSITIVE_INFINITY;
+    const { source, certificate, clock, random } = this.#deps;
+    this.#jitter ??= random.next();
+    const isOutdated = source.isOutdated?.(certificate()) === true;
+    const untilDueMs = isOutdated ? 0 : dueAtMs(this.#validity(), this.#jitter) - clock.now();
+    return Math.max(untilDueMs, this.#notBeforeMs - clock.monotonic());
+  }
+
+  async #attempt(): Promise<number> {
+    const { clock, random, logger, metrics } = this.#deps;
+    const before = this.#validity();
+    try {
+      await this.#replace();
+    } catch (error) {
+      if (this.#stopping.signal.aborted) throw error;
+      this.#failures += 1;
+      this.#notBeforeMs = clock.monotonic() + retryMs(before, this.#failures, random.next());
+      metrics.incrCounter(AGENT_METRICS.certificateRenewalFailures);
+      const fields = { error: errorMessage(error), expires: encodeTimestamp(before.toMs) };
+      logger[this.#isExpired() ? 'error' : 'warn']('failed to renew the certificate', fields);
+      throw error;
+    }
+    const validity = this.#validity();
+    this.#failures = 0;
+    this.#notBeforeMs = clock.monotonic() + pauseMs(validity);
+    metrics.incrCounter(AGENT_METRICS.certificateRenewals);
+    logger.info('certificate renewed', { expires: encodeTimestamp(validity.toMs) });
+    return validity.toMs;
+  }
+
+  async #replace(): Promise<void> {
+    const { source, reloader, clock } = this.#deps;
+    const { signal } = this.#stopping;
+    signal.throwIfAborted();
+    const request = await createCertificateRequest(await readPem('tls.key_file', reloader.config.tls.keyFile));
+    const issued = await source.obtain(request, { isExpired: this.#isExpired(), signal });
+    await reloader.replaceTlsFiles((config) => installCertificate(issued, config, clock.now()));
+  }
+
+  /** Otherwise the first sign would come when half of the lifetime has passed. */
+  async #warnIfReadOnly({ tls }: AgentConfig): Promise<void> {
+    if (!tls.autoRenew) return;
+    await checkReplaceable('tls.cert_file', tls.certFile).catch((error: unknown) => {
+      this.#deps.logger.warn('tls.auto_renew will fail', { error: errorMessage(error) });
+    });
+  }
+
+  #validity(): Validity {
+    return validityOf(this.#deps.certificate());
+  }
+
+  #isExpired(): boolean {
+    return this.#validity().toMs <= this.#deps.clock.now();
+  }
+}

@@ -1,0 +1,68 @@
+import { isHost } from '@steppe/certificates/internal';
+import type { ClientRuntime } from '@steppe/client';
+import type { AgentConfig } from '@steppe/config';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { RpcClient } from '@steppe/rpc';
+import type { IssuedCertificate, RenewalRequest } from '../rpc/certificate-methods.js';
+import { NodeRenewCertificate } from '../rpc/certificate-methods.js';
+import { hostOf } from './certificate-issuer.js';
+import type { CertificateSource } from './certificate-renewal.js';
+import { readPem } from './pem-files.js';
+
+const CALL_TIMEOUT_MS = 10_000;
+const DEFAULT_HTTP_PORT = 4646;
+
+interface ServerSourceDeps {
+  readonly config: () => AgentConfig;
+  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
+  readonly rpc: Pick<RpcClient, 'call'>;
+}
+
+type Attempt = readonly [address: string, ask: () => Promise<IssuedCertificate>];
+
+/** A client asks its servers in turn, because some may have no CA key. */
+export class ServerSource implements CertificateSource {
+  readonly #deps: ServerSourceDeps;
+
+  constructor(deps: ServerSourceDeps) {
+    this.#deps = deps;
+  }
+
+  async obtain(
+    request: string,
+    { isExpired, signal }: { readonly isExpired: boolean; readonly signal: AbortSignal },
+  ): Promise<IssuedCertificate> {
+    const { client } = this.#deps;
+    const renewal = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal(), request };
+    const problems: string[] = [];
+    for (const [address, ask] of isExpired ? await this.#byHttps(renewal, signal) : this.#byRpc(renewal, signal)) {
+      try {
+        return await ask();
+      } catch (error) {
+        signal.throwIfAborted();
+        const isOld = isSteppeError(error, 'RPC_METHOD_UNKNOWN');
+        problems.push(`${address}: ${isOld ? 'the server is too old to issue certificates' : errorMessage(error)}`);
+      }
+    }
+    const cause = problems.join('; ') || 'no servers are known';
+    throw new Error(isExpired ? `it has expired; if this persists, run "steppe join" again (${cause})` : cause);
+  }
+
+  #byRpc(renewal: RenewalRequest, signal: AbortSignal): readonly Attempt[] {
+    const { client, rpc } = this.#deps;
+    const options = { signal, timeoutMs: CALL_TIMEOUT_MS };
+    return client.servers().map((server) => [server, () => rpc.call(server, NodeRenewCertificate, renewal, options)]);
+  }
+
+  /** RPC refuses an expired certificate. A client knows only the RPC ports of its servers, so it tries the likely HTTP ports. */
+  async #byHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
+    const { client, region, ports, tls } = this.#deps.config();
+    const { renewByHttps } = await import('./https-renewal.js');
+    const options = { ca: await readPem('tls.ca_file', tls.caFile), region, signal, timeoutMs: CALL_TIMEOUT_MS };
+    const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin];
+    const hosts = [...new Set(servers.map(hostOf).filter(isHost))];
+    return [...new Set([ports.http || DEFAULT_HTTP_PORT, DEFAULT_HTTP_PORT])].flatMap((port) =>
+      hosts.map((host): Attempt => [`${host} port ${port}`, () => renewByHttps({ host, port }, renewal, options)]),
+    );
+  }
+}

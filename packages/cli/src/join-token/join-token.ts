@@ -1,0 +1,77 @@
+import { parseJoinToken } from '@steppe/certificates/internal';
+import { shellWord } from '@steppe/command-line';
+import { formatColumns } from '../format/columns.js';
+import { formatTime } from '../format/time.js';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { positiveDuration } from '../shared/duration-flag.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { requireArgument } from '../shared/require-argument.js';
+import { steppeOnly } from '../shared/steppe-only.js';
+
+const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
+  withErrorPrefix(`Error ${action}: `, () => steppeOnly('join tokens', request));
+
+export const joinTokenCreate = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...OUTPUT_FLAGS,
+    role: { kind: 'string', oneOf: ['client', 'server'], usage: 'role of the joining machines; default client' },
+    ttl: { kind: 'string', value: 'duration', usage: 'time until it expires; default 24h for clients, 1h for servers' },
+    description: { kind: 'string', usage: 'what the token is for' },
+  },
+  takes: '',
+  help: 'Creates a token with which any number of machines can join until it expires, and prints the command for them.',
+  run: async ({ flags, io }) => {
+    const { role = 'client', ttl, description = '' } = flags;
+    if (role !== 'client' && role !== 'server') throw new UsageError(`-role must be client or server, got ${role}`);
+    if (ttl !== undefined) positiveDuration('-ttl', ttl);
+    // The secret cannot be read again, so a conflict of the flags must come first.
+    if (flags.json === true) formatted(flags, null);
+    const token = await send('creating join token', () =>
+      clientOf({ flags, io }).post('/v1/join-tokens', {}, { Role: role, TTL: ttl ?? '', Description: description }),
+    );
+    const command = `steppe join ${shellWord(token.Address)} ${shellWord(token.Token)}`;
+    const output = formatted(flags, { ...token, Command: command });
+    if (output === undefined) {
+      const warning = role === 'server' ? ' Whoever has it can read all secrets of the region.' : '';
+      io.writeError(`Join token ${token.ID} expires at ${formatTime(token.ExpirationTime)}.${warning}\n`);
+      io.writeError(`Run this on each new ${role}:\n\n`);
+    }
+    io.writeOut(output ?? `${command}\n`);
+    return 0;
+  },
+});
+
+export const joinTokenList = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Lists the join tokens, until a week after they expire. Only a management token sees those for servers.',
+  run: async ({ flags, io }) => {
+    const tokens = await send('listing join tokens', () => clientOf({ flags, io }).get('/v1/join-tokens'));
+    const rows = tokens.map((each) => [
+      each.ID,
+      each.Role,
+      each.Status,
+      formatTime(each.ExpirationTime),
+      each.Description,
+    ]);
+    const table = formatColumns([['ID', 'Role', 'Status', 'Expires', 'Description'], ...rows]);
+    io.writeOut(formatted(flags, tokens) ?? `${tokens.length === 0 ? 'No join tokens found' : table}\n`);
+    return 0;
+  },
+});
+
+export const joinTokenRevoke = defineCommand({
+  flags: CLIENT_FLAGS,
+  takes: '<id or token>',
+  help: 'Revokes a join token. Machines that have already joined with it stay in the region.',
+  run: async ({ flags, args, io }) => {
+    const given = requireArgument(args, '<id or token>');
+    // Anything longer may contain the secret, which must not reach the logs as part of a URL.
+    const id = given.length <= 12 ? given : parseJoinToken(given).id;
+    await send('revoking join token', () => clientOf({ flags, io }).delete('/v1/join-token/{id}', { id }));
+    io.writeOut(`Revoked join token ${id}\n`);
+    return 0;
+  },
+});

@@ -1,0 +1,74 @@
+import type { AclRule } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { listOf } from '@steppe/http/schema';
+import { defineResource } from '../resource.js';
+import { JOIN_ERRORS } from './errors.js';
+import {
+  ENROLLMENT,
+  ENROLLMENT_REQUEST,
+  JOIN_CA,
+  JOIN_TOKEN,
+  JOIN_TOKEN_REQUEST,
+  NEW_JOIN_TOKEN,
+  RENEWAL,
+  RENEWAL_REQUEST,
+} from './schemas.js';
+
+const BY_ROLE: AclRule = { ...NODE_WRITE, later: 'for server tokens Mgmt' };
+const WRITE = { commonParameters: true, answeredBy: ONLY_LEADER_OF_REGION, acl: BY_ROLE } as const;
+/** Never forwarded, so that no client agent sees the secrets. The body has the credential. */
+const FOR_MACHINES = { role: { needs: 'server', otherwise: 'SERVER_ONLY' }, acl: undefined } as const;
+
+/** Join tokens, and the routes at which machines get their certificates. Specific to Steppe. */
+export const JOIN_API = defineResource({
+  name: 'join',
+  errors: JOIN_ERRORS,
+  routes: () => ({
+    listTokens: defineContract({
+      path: '/v1/join-tokens',
+      methods: ['GET'],
+      summary: 'List the join tokens, without their secrets.',
+      describes: { blocks: true, reply: listOf(JOIN_TOKEN) },
+      commonParameters: true,
+      answeredBy: LEADER_OF_REGION,
+      acl: BY_ROLE,
+    }),
+    createToken: defineContract({
+      ...WRITE,
+      path: '/v1/join-tokens',
+      methods: ['PUT', 'POST'],
+      summary: 'Create a token with which servers or clients join the region.',
+      describes: { body: JOIN_TOKEN_REQUEST, reply: NEW_JOIN_TOKEN },
+      confidential: true,
+    }),
+    revokeToken: defineContract({
+      ...WRITE,
+      path: '/v1/join-token/:id',
+      methods: ['DELETE'],
+      summary: 'Revoke a join token. Machines that have joined with it stay.',
+      describes: { reply: JOIN_TOKEN },
+    }),
+    readCa: defineContract({
+      ...FOR_MACHINES,
+      path: '/v1/join/ca',
+      methods: ['GET'],
+      summary: "Read a server's CAs, time, region and version before joining.",
+      describes: { reply: JOIN_CA },
+    }),
+    enroll: defineContract({
+      ...FOR_MACHINES,
+      path: '/v1/join/enroll',
+      methods: ['PUT', 'POST'],
+      summary: "Exchange a join token for a certificate and the region's settings.",
+      describes: { body: ENROLLMENT_REQUEST, reply: ENROLLMENT },
+      confidential: true,
+    }),
+    renew: defineContract({
+      ...FOR_MACHINES,
+      path: '/v1/join/renew',
+      methods: ['PUT', 'POST'],
+      summary: 'Exchange the secret of a registered node for a certificate, after the last one has expired.',
+      describes: { body: RENEWAL_REQUEST, reply: RENEWAL },
+    }),
+  }),
+});

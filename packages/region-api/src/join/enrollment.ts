@@ -1,0 +1,129 @@
+import type { CertificateIssuer, IssuedCertificate, RenewalRequest } from '@steppe/agent-core/internal';
+import { readPem } from '@steppe/agent-core/internal';
+import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
+import type { AgentConfig } from '@steppe/config';
+import { encodeTimestamp, isSameDigest, isSteppeError, Secret, secretDigest } from '@steppe/domain';
+import type { Membership, ServerMember } from '@steppe/gossip';
+import { parseServerMember } from '@steppe/gossip';
+import type { JoinTokens } from '@steppe/region/internal';
+import type { Logger } from '@steppe/runtime';
+import type { StateReader, StateStore } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state';
+import type { JoinToken } from '@steppe/state/internal';
+import { clientAddresses, includesAddress } from './client-addresses.js';
+import { joinError } from './errors.js';
+import type { EnrollmentRequest } from './requests.js';
+
+interface EnrollmentDeps {
+  readonly config: () => AgentConfig;
+  readonly issuer: Pick<CertificateIssuer, 'authority' | 'issue' | 'ownNames'>;
+  readonly tokens: JoinTokens;
+  readonly state: Pick<StateStore, 'catchUp' | 'snapshot' | 'isLoaded'>;
+  readonly membership: Pick<Membership, 'members' | 'localKeys'>;
+  readonly logger: Logger;
+}
+
+/** What a server needs to be the equal of the others. */
+interface ServerSecrets {
+  readonly caKey: Secret;
+  readonly gossipKeys: readonly Secret[];
+  readonly stateSecret: Secret;
+}
+
+interface Enrolled extends IssuedCertificate {
+  readonly secrets?: ServerSecrets;
+}
+
+/** Decides who gets a certificate, and with which names. */
+export class Enrollment {
+  readonly #deps: EnrollmentDeps;
+
+  constructor(deps: EnrollmentDeps) {
+    this.#deps = deps;
+  }
+
+  /** The alive servers of the region, including this one. */
+  servers(): readonly ServerMember[] {
+    const { membership, config } = this.#deps;
+    const alive = membership.members().filter(({ status }) => status === 'alive');
+    return alive.flatMap((each) => parseServerMember(each) ?? []).filter(({ region }) => region === config().region);
+  }
+
+  /** Stores nothing, so it can be repeated. @throws the errors of `JOIN_ERRORS`, ISSUER_MISSING */
+  async enroll(asked: EnrollmentRequest, from: string): Promise<Enrolled> {
+    const { tokens, logger } = this.#deps;
+    const { id, secret } = parseJoinToken(asked.token.reveal());
+    const token = tokens.find(await this.#confirmedState(), id, new Secret(secret));
+    if (token === undefined) throw joinError('JOIN_TOKEN_UNKNOWN');
+    const fields = { role: asked.role, name: asked.name, from, join_token_id: id };
+    const refusal = this.#refusal(token, asked);
+    if (refusal !== undefined) {
+      logger.warn('refused a joining machine', { ...fields, error: refusal.message });
+      throw refusal;
+    }
+    const enrolled = await (token.role === 'server' ? this.#forServer(asked) : this.#forClient(asked.request, from));
+    logger.info('issued a certificate to a joining machine', fields);
+    return enrolled;
+  }
+
+  /** @throws RENEWAL_REFUSED, STATE_UNCONFIRMED, CERTIFICATE_REQUEST_INVALID, ISSUER_MISSING */
+  async renew({ nodeId, secretId, request }: RenewalRequest, from: string): Promise<IssuedCertificate> {
+    const state = await this.#confirmedState();
+    const hasSecret = isSameDigest(state.get(NODE_SECRETS, nodeId)?.digest ?? '', secretDigest(new Secret(secretId)));
+    if (!hasSecret || state.get(NODES, nodeId) === undefined) throw joinError('RENEWAL_REFUSED');
+    const issued = await this.#forClient(request, from);
+    this.#deps.logger.info('renewed the certificate of a node', { node_id: nodeId, from });
+    return issued;
+  }
+
+  /** A server that lags behind would accept a revoked token, or a purged node. */
+  async #confirmedState(): Promise<StateReader> {
+    const { state } = this.#deps;
+    await state.catchUp().catch((error: unknown) => {
+      throw isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE') ? joinError('STATE_UNCONFIRMED') : error;
+    });
+    if (state.isLoaded === false) throw joinError('STATE_UNCONFIRMED');
+    return state.snapshot();
+  }
+
+  #refusal(token: JoinToken, { role, name, hosts }: EnrollmentRequest): Error | undefined {
+    const status = this.#deps.tokens.statusOf(token);
+    if (status === 'revoked') return joinError('JOIN_TOKEN_REVOKED', inSeconds(token.revokedAtMs));
+    if (status === 'expired') return joinError('JOIN_TOKEN_EXPIRED', inSeconds(token.expiresAtMs), role);
+    if (token.role !== role) return joinError('JOIN_TOKEN_WRONG_ROLE', token.role, role);
+    if (role === 'client') return undefined;
+    const namesake = this.servers().find(({ member, region }) => member.name === `${name}.${region}`)?.member;
+    return namesake === undefined || includesAddress(hosts, namesake.address)
+      ? undefined
+      : joinError('SERVER_NAME_TAKEN', name, namesake.address);
+  }
+
+  async #forServer({ request, hosts }: EnrollmentRequest): Promise<Enrolled> {
+    const { issuer, membership, config } = this.#deps;
+    const { region, server } = config();
+    const { secretFile } = server.state;
+    const authority = await issuer.authority();
+    const stateSecret = secretFile === '' ? '' : await readPem('server.state.secret_file', secretFile);
+    return {
+      ...(await issuer.issue(request, agentNames('server', region, hosts), authority)),
+      secrets: {
+        caKey: new Secret(authority.key),
+        gossipKeys: membership.localKeys(),
+        stateSecret: new Secret(stateSecret.trim()),
+      },
+    };
+  }
+
+  async #forClient(request: string, from: string): Promise<IssuedCertificate> {
+    const { issuer, membership, config } = this.#deps;
+    const authority = await issuer.authority();
+    const ofServers = [
+      ...membership.members().flatMap(({ address, tags }) => [address, tags['rpc_addr'] ?? '']),
+      // These include the address of a load balancer, through which the client may have come.
+      ...(await issuer.ownNames()).addresses,
+    ];
+    return issuer.issue(request, agentNames('client', config().region, clientAddresses(from, ofServers)), authority);
+  }
+}
+
+const inSeconds = (ms: number): string => encodeTimestamp(ms - (ms % 1_000));

@@ -1,0 +1,141 @@
+import { BUILD } from '@steppe/agent-core';
+import type { CertificateIssuer } from '@steppe/agent-core/internal';
+import type { AgentRole } from '@steppe/certificates/internal';
+import { formatJoinToken, JOIN_TOKEN_BYTES } from '@steppe/certificates/internal';
+import type { AgentConfig } from '@steppe/config';
+import { encodeTimestamp, formatGoDuration, msToNanoseconds, Secret } from '@steppe/domain';
+import type { ServerMember } from '@steppe/gossip';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { json } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import type { JoinTokens } from '@steppe/region/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import type { JoinToken } from '@steppe/state/internal';
+import { JOIN_TOKENS } from '@steppe/state/internal';
+import { randomBytes } from 'node:crypto';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import type { JOIN_API } from './contract.js';
+import type { Enrollment } from './enrollment.js';
+import { joinError } from './errors.js';
+import type { JoinEndpoints } from './join-endpoints.js';
+import { decodeEnrollment, decodeRenewal, decodeTokenRequest, readFields } from './requests.js';
+
+const NO_STORE = { 'Cache-Control': 'no-store' };
+
+interface JoinHandlersDeps {
+  readonly config: () => AgentConfig;
+  readonly tokens: JoinTokens;
+  readonly endpoints: JoinEndpoints;
+  readonly enrollment: Enrollment;
+  readonly issuer: Pick<CertificateIssuer, 'bundle'>;
+  readonly reads: StateReads;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
+  readonly #deps: JoinHandlersDeps;
+
+  constructor(deps: JoinHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async listTokens(request: ApiRequest): Promise<Reply> {
+    const read = await readRows(this.#deps.reads, request, [{ table: JOIN_TOKENS }]);
+    const tokens = this.#deps.tokens.list(read.value, await managedRoles(request));
+    return json(
+      tokens.map((token) => this.#encode(token)),
+      readHeaders(read),
+    );
+  }
+
+  async createToken(request: ApiRequest): Promise<Reply> {
+    const { config, tokens, endpoints, logger } = this.#deps;
+    const asked = decodeTokenRequest(await readFields(request));
+    const { role } = asked;
+    if (role === 'server') await request.authorize('Mgmt');
+    const { address, pin } = await endpoints.find();
+    if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
+    const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
+    const secret = randomBytes(JOIN_TOKEN_BYTES.secret).toString('hex');
+    const { index, value } = await tokens.create({ ...asked, id, secret: new Secret(secret) });
+    logger.info('join token created', { join_token_id: id, role, expires: encodeTimestamp(value.expiresAtMs) });
+    return json(
+      { ...this.#encode(value), Address: address, Token: formatJoinToken({ role, id, secret, pin }) },
+      { ...NO_STORE, 'X-Nomad-Index': `${index}` },
+    );
+  }
+
+  async revokeToken(request: ApiRequest): Promise<Reply> {
+    const { index, value } = await this.#deps.tokens.revoke(request.path['id'] ?? '', await managedRoles(request));
+    if (value === undefined) throw joinError('JOIN_TOKEN_NOT_FOUND');
+    this.#deps.logger.info('join token revoked', { join_token_id: value.id, role: value.role });
+    return json(this.#encode(value), { 'X-Nomad-Index': `${index}` });
+  }
+
+  async readCa(request: ApiRequest): Promise<Reply> {
+    const { issuer, config, clock } = this.#deps;
+    tlsCaller(request);
+    const CA = config().tls.caFile === '' ? '' : await issuer.bundle();
+    return json({ CA, Region: config().region, Time: encodeTimestamp(clock.now()), Version: BUILD.steppeVersion });
+  }
+
+  async enroll(request: ApiRequest): Promise<Reply> {
+    const { enrollment, config } = this.#deps;
+    const from = tlsCaller(request);
+    const asked = decodeEnrollment(await readFields(request));
+    const { certificate, ca, secrets } = await enrollment.enroll(asked, from);
+    const { acl, region, datacenter, tls } = config();
+    const reply = {
+      ACLEnabled: acl.enabled,
+      CA: ca,
+      Certificate: certificate,
+      Datacenter: datacenter,
+      Region: region,
+      Role: asked.role,
+      Servers: enrollment.servers().map(encodeServer),
+      ...(secrets && {
+        CAKey: secrets.caKey.reveal(),
+        CertificateTTL: formatGoDuration(msToNanoseconds(tls.certificateTtlMs)),
+        GossipKeys: secrets.gossipKeys.map((key) => key.reveal()),
+        StateSecret: secrets.stateSecret.reveal(),
+      }),
+    };
+    return json(reply, NO_STORE);
+  }
+
+  async renew(request: ApiRequest): Promise<Reply> {
+    const from = tlsCaller(request);
+    const { certificate, ca } = await this.#deps.enrollment.renew(decodeRenewal(await readFields(request)), from);
+    return json({ CA: ca, Certificate: certificate });
+  }
+
+  #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>) {
+    return {
+      CreateTime: encodeTimestamp(token.createdAtMs),
+      Description: token.description,
+      ExpirationTime: encodeTimestamp(token.expiresAtMs),
+      ID: token.id,
+      RevokeTime: token.revokedAtMs > 0 ? encodeTimestamp(token.revokedAtMs) : null,
+      Role: token.role,
+      Status: this.#deps.tokens.statusOf(token),
+    };
+  }
+}
+
+const managedRoles = async (request: ApiRequest): Promise<readonly AgentRole[]> =>
+  (await request.allows('Mgmt')) ? ['server', 'client'] : ['client'];
+
+/** The address of the caller. @throws TLS_REQUIRED */
+function tlsCaller({ connection }: ApiRequest): string {
+  if (connection?.isTls !== true) throw joinError('TLS_REQUIRED');
+  return connection.remoteAddress;
+}
+
+const encodeServer = ({ member: { name, address, port }, clientAddress }: ServerMember) => ({
+  GossipAddress: `${address.includes(':') ? `[${address}]` : address}:${port}`,
+  Name: name,
+  RPCAddress: clientAddress,
+});

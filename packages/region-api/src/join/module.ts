@@ -1,0 +1,31 @@
+import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
+import { Membership } from '@steppe/gossip/di';
+import { StateReads } from '@steppe/region';
+import { JoinTokens } from '@steppe/region/internal';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { JOIN_API } from './contract.js';
+import { Enrollment } from './enrollment.js';
+import { JoinHandlers } from './handlers.js';
+import { JoinEndpoints } from './join-endpoints.js';
+
+export const joinModule = new ContainerModule(({ bind }) => {
+  const shared = {
+    reloader: Reloader,
+    issuer: CertificateIssuer,
+    tokens: JoinTokens,
+    logger: namedLogger('nomad.join'),
+  };
+  provide(bind(JoinTokens), { state: StateStore, clock: Clock }, (deps) => new JoinTokens(deps));
+  provide(
+    bind(Enrollment),
+    { ...shared, state: StateStore, membership: Membership },
+    ({ reloader, ...deps }) => new Enrollment({ ...deps, config: () => reloader.config }),
+  );
+  provide(
+    bind(JOIN_API.handlers),
+    { ...shared, endpoints: JoinEndpoints, enrollment: Enrollment, reads: StateReads, clock: Clock },
+    ({ reloader, ...deps }) => new JoinHandlers({ ...deps, config: () => reloader.config }),
+  );
+});

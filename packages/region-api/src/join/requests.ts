@@ -1,0 +1,103 @@
+import type { RenewalRequest } from '@steppe/agent-core/internal';
+import type { AgentRole } from '@steppe/certificates/internal';
+import { isHost } from '@steppe/certificates/internal';
+import { isSteppeError, nanosecondsToMs, parseGoDuration, Secret } from '@steppe/domain';
+import type { ApiRequest } from '@steppe/http';
+import { apiError } from '@steppe/http';
+import { decodeJsonObject } from '@steppe/http/internal';
+
+/** Anybody can send these requests. */
+const MAX_BODY_BYTES = 32_768;
+const MAX_ADDRESSES = 32;
+const MAX_TEXT_LENGTH = 256;
+const DEFAULT_TTL = { server: '1h', client: '24h' } as const;
+const MAX_TTL_MS = 8_760 * 3_600_000;
+
+type Fields = ReadonlyMap<string, unknown>;
+
+export interface EnrollmentRequest {
+  readonly token: Secret;
+  readonly role: AgentRole;
+  readonly name: string;
+  /** A certificate request in PEM. */
+  readonly request: string;
+  readonly hosts: readonly string[];
+}
+
+const invalid = (problem: string): Error => apiError('BODY_INVALID', problem);
+
+/** @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE */
+export async function readFields(request: ApiRequest): Promise<Fields> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of request.bodyStream({ maxBytes: MAX_BODY_BYTES })) chunks.push(chunk);
+  return decodeJsonObject(Buffer.concat(chunks));
+}
+
+export function decodeTokenRequest(fields: Fields): {
+  readonly role: AgentRole;
+  readonly description: string;
+  readonly ttlMs: number;
+} {
+  const role = roleOf(fields);
+  const description = line(fields, 'Description', '');
+  return { role, description, ttlMs: parseTtl(text(fields, 'TTL', '') || DEFAULT_TTL[role]) };
+}
+
+export function decodeEnrollment(fields: Fields): EnrollmentRequest {
+  const role = roleOf(fields);
+  return {
+    token: new Secret(text(fields, 'Token')),
+    role,
+    name: line(fields, 'Name'),
+    request: text(fields, 'CSR'),
+    hosts: role === 'server' ? hostsOf(fields) : [],
+  };
+}
+
+export const decodeRenewal = (fields: Fields): RenewalRequest => ({
+  nodeId: line(fields, 'NodeID'),
+  secretId: text(fields, 'SecretID'),
+  request: text(fields, 'CSR'),
+});
+
+/** @param fallback - without it, the field is required */
+function text(fields: Fields, name: string, fallback?: string): string {
+  const value = fields.get(name.toLowerCase()) ?? '';
+  if (typeof value !== 'string') throw invalid(`${name} must be a string`);
+  if (value !== '') return value;
+  if (fallback === undefined) throw invalid(`${name} is required`);
+  return fallback;
+}
+
+function line(fields: Fields, name: string, fallback?: string): string {
+  const value = text(fields, name, fallback);
+  if (value.length <= MAX_TEXT_LENGTH && !/\p{Cc}/u.test(value)) return value;
+  throw invalid(`${name} must have at most ${MAX_TEXT_LENGTH} characters, and no control characters`);
+}
+
+function roleOf(fields: Fields): AgentRole {
+  const role = fields.get('role');
+  if (role === 'server' || role === 'client') return role;
+  throw invalid('Role must be "server" or "client"');
+}
+
+function hostsOf(fields: Fields): readonly string[] {
+  const hosts: unknown = fields.get('addresses') ?? [];
+  if (!Array.isArray(hosts) || hosts.length > MAX_ADDRESSES) {
+    throw invalid(`Addresses must be a list of at most ${MAX_ADDRESSES} items`);
+  }
+  return hosts.map((host: unknown, at) => {
+    if (typeof host === 'string' && isHost(host)) return host;
+    throw invalid(`Addresses[${at}] must be the IP address or DNS name of a machine, without a port`);
+  });
+}
+
+function parseTtl(given: string): number {
+  try {
+    const ms = Math.ceil(nanosecondsToMs(parseGoDuration(given)));
+    if (ms > 0 && ms <= MAX_TTL_MS) return ms;
+  } catch (error) {
+    if (!isSteppeError(error, 'DURATION_INVALID')) throw error;
+  }
+  throw invalid('TTL must be a positive duration such as "30m", and at most 8760h');
+}

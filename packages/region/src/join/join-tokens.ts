@@ -1,0 +1,88 @@
+import type { Secret } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain';
+import type { Clock } from '@steppe/runtime';
+import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import type { JoinToken } from '@steppe/state/internal';
+import { JOIN_TOKENS } from '@steppe/state/internal';
+
+/** How long an expired token is remembered, so that its holder learns why it is refused. */
+const RETENTION_MS = 7 * 86_400_000;
+/** Keeps a transaction small. */
+const MAX_COLLECTED = 32;
+
+type Role = JoinToken['role'];
+type StoredToken = Omit<JoinToken, 'createIndex' | 'modifyIndex'>;
+
+interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'description'> {
+  readonly secret: Secret;
+  readonly ttlMs: number;
+}
+
+/** The join tokens of a region. Forgotten ones are deleted with the next new token, so that no timer is needed. */
+export class JoinTokens {
+  readonly #state: StateStore;
+  readonly #clock: Clock;
+
+  constructor({ state, clock }: { readonly state: StateStore; readonly clock: Clock }) {
+    this.#state = state;
+    this.#clock = clock;
+  }
+
+  /** @throws what a transaction throws */
+  create({ secret, ttlMs, ...given }: NewJoinToken): Promise<Indexed<StoredToken>> {
+    const createdAtMs = this.#clock.now();
+    const times = { createdAtMs, expiresAtMs: createdAtMs + ttlMs, revokedAtMs: 0 };
+    const token = { ...given, ...times, digest: secretDigest(secret) };
+    return this.#state.transact((tx) => {
+      this.#collect(tx);
+      tx.put(JOIN_TOKENS, token);
+      return token;
+    });
+  }
+
+  /** The tokens of some roles, oldest first. */
+  list(reader: StateReader, roles: readonly Role[]): readonly JoinToken[] {
+    return reader
+      .rows(JOIN_TOKENS)
+      .filter((token) => roles.includes(token.role) && !this.#isForgotten(token))
+      .toSorted((a, b) => a.createIndex - b.createIndex);
+  }
+
+  /** Idempotent. @returns the token; `undefined` if none of these roles has the id @throws what a transaction throws */
+  revoke(id: string, roles: readonly Role[]): Promise<Indexed<StoredToken | undefined>> {
+    return this.#state.transact((tx) => {
+      const token = this.#get(tx, id);
+      if (token === undefined || !roles.includes(token.role)) return undefined;
+      if (token.revokedAtMs > 0) return token;
+      const revoked = { ...token, revokedAtMs: this.#clock.now() };
+      tx.put(JOIN_TOKENS, revoked);
+      return revoked;
+    });
+  }
+
+  /** The token with an id, whatever its status, if the secret is right. */
+  find(reader: StateReader, id: string, secret: Secret): JoinToken | undefined {
+    const token = this.#get(reader, id);
+    const digest = secretDigest(secret);
+    return token !== undefined && isSameDigest(token.digest, digest) ? token : undefined;
+  }
+
+  statusOf({ revokedAtMs, expiresAtMs }: StoredToken): 'active' | 'expired' | 'revoked' {
+    if (revokedAtMs > 0) return 'revoked';
+    return this.#clock.now() < expiresAtMs ? 'active' : 'expired';
+  }
+
+  #get(reader: StateReader, id: string): JoinToken | undefined {
+    const token = reader.get(JOIN_TOKENS, id);
+    return token === undefined || this.#isForgotten(token) ? undefined : token;
+  }
+
+  #isForgotten({ expiresAtMs }: JoinToken): boolean {
+    return this.#clock.now() > expiresAtMs + RETENTION_MS;
+  }
+
+  #collect(tx: StateTransaction): void {
+    const forgotten = tx.rows(JOIN_TOKENS).filter((token) => this.#isForgotten(token));
+    for (const { id } of forgotten.slice(0, MAX_COLLECTED)) tx.delete(JOIN_TOKENS, id);
+  }
+}
