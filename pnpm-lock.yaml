@@ -1256,6 +1256,9 @@ importers:
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../packages/artifacts
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../packages/certificates
       '@steppe/client':
         specifier: workspace:*
         version: link:../packages/client

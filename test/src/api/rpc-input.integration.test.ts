@@ -121,6 +121,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     },
     'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
     'Node.GetDrain': proof,
+    'Node.RenewCertificate': { ...proof, request: '' },
     'ACL.WhoAmI': { secretId },
     'ACL.Workload': { secretId: identities[0]?.token },
     'ACL.GetPolicies': { secretId, names: ['reader'] },
@@ -128,6 +129,12 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Agent.Api': { id: 'a', method: 'GET', url: '/v1/nodes', authToken: null, headers: { accept: '' }, hops: 1 },
   };
 }
+
+/** Valid requests that this server cannot grant. */
+const REFUSED_SAMPLES: Readonly<Record<string, string>> = {
+  'Disk.Read': 'HANDOVER_REFUSED',
+  'Node.RenewCertificate': 'ISSUER_MISSING',
+};
 
 /** Fields of rows that only servers set. They are added to every object of a request. */
 const SERVER_FIELDS = {
@@ -223,7 +230,8 @@ test('no request changes or reveals what is not the node’s own, fails without 
   const before = protectedState();
   for (const method of clientMethods()) {
     const valid = node.send(method, requests[method.name]);
-    await (method.name === 'Disk.Read' ? expect(valid).rejects.toMatchObject({ code: 'HANDOVER_REFUSED' }) : valid);
+    const code = REFUSED_SAMPLES[method.name];
+    await (code === undefined ? valid : expect(valid).rejects.toMatchObject({ code }));
     for (const request of mutations(requests[method.name])) {
       const index = state.index;
       const reply = await node.send(method, request ?? null).catch((error: unknown) => error);

@@ -121,6 +121,13 @@ const rows: readonly Row[] = [
   },
   { path: '/.well-known/jwks.json', type: JSON_TYPE, shows: { keys: [{ kty: 'RSA', alg: 'RS256', use: 'sig' }] } },
   { path: '/.well-known/openid-configuration', status: 404, type: TEXT, shows: 'OIDC Discovery endpoint not enabled' },
+  { path: '/v1/join-tokens', type: JSON_TYPE, shows: '[]' },
+  { method: 'PUT', path: '/v1/join-tokens', body: '{"Role":"client"}', status: 400, shows: 'ca_key_file is not set' },
+  { method: 'DELETE', path: '/v1/join-token/none', status: 404, shows: 'join token not found' },
+  { path: '/v1/join/ca', status: 400, shows: 'only by HTTPS' },
+  { method: 'PUT', path: '/v1/join/enroll', status: 400, shows: 'only by HTTPS' },
+  { method: 'PUT', path: '/v1/join/renew', status: 400, shows: 'only by HTTPS' },
+  { method: 'PUT', path: '/v1/agent/tls/renew', status: 400, shows: 'tls.auto_renew is off' },
   { path: '/v1/operator/keyring/keys', type: JSON_TYPE, shows: [{ Algorithm: 'aes256-gcm', State: 'active' }] },
   { method: 'PUT', path: '/v1/operator/keyring/rotate', type: JSON_TYPE, shows: { Key: { State: 'active' } } },
   {

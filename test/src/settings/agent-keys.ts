@@ -140,6 +140,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'rpc verify_server_hostname',
     'with tls.rpc, verify_server_hostname = %s decides about a client without a name',
   ),
+  testedIn('test/src/certificates/renewal.integration.test.ts')(
+    'tls',
+    'auto_renew ca_key_file certificate_ttl',
+    'with auto_renew, a server replaces its expired certificate, and a client one that is due',
+  ),
   network('limits', 'https_handshake_timeout rpc_handshake_timeout', '%s ends a silent connection'),
   network('limits', 'http_max_conns_per_client rpc_max_conns_per_client', '%s closes the connections above it'),
   network('rpc', 'dial_timeout', 'dial_timeout ends a connection to a server that says nothing'),

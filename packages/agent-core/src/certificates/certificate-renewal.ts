@@ -59,7 +59,8 @@ export class CertificateRenewal implements Startable, Reloadable {
   }
 
   get isEnabled(): boolean {
-    return this.#deps.reloader.config.tls.autoRenew;
+    const { autoRenew, rpc } = this.#deps.reloader.config.tls;
+    return autoRenew && rpc;
   }
 
   /** @throws if a server cannot replace its expired certificate */

@@ -1,0 +1,106 @@
+import type { CertificateAuthority } from '@steppe/certificates';
+import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
+import { agentNames } from '@steppe/certificates/internal';
+import { ownLoopbackHost } from '@steppe/testing';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
+import type { ConfiguredAgent, StartOptions } from '../settings/configured-agents.js';
+import { ConfiguredAgents, SERVER_ROLE, soon } from '../settings/configured-agents.js';
+import { HOUR_MS } from '../settings/observed-clock.js';
+
+export const newCa = (): Promise<CertificateAuthority> =>
+  createCa({ name: 'Test CA', nowMs: Date.now() - 100 * HOUR_MS, lifetimeMs: 10_000 * HOUR_MS });
+
+interface MachineOptions extends StartOptions {
+  /** The age of its certificate, which lasts ten hours. */
+  readonly ageHours?: number;
+  readonly settings?: string;
+}
+
+interface CallOptions {
+  readonly method?: string;
+  readonly body?: object;
+  readonly token?: string;
+  readonly from?: string;
+  readonly ca?: string;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly code: string;
+  readonly text: string;
+  readonly json: () => Readonly<Record<string, string>>;
+  /** The certificate that the agent has presented. */
+  readonly served: PeerCertificate;
+}
+
+export interface Machine extends ConfiguredAgent {
+  readonly file: (name: 'ca' | 'ca-key' | 'cert' | 'key') => string;
+  /** Each call makes a new connection. */
+  readonly call: (path: string, options?: CallOptions) => Promise<Answer>;
+}
+
+/** Agents with mutual TLS, whose servers issue certificates. */
+export class IssuingAgents extends ConfiguredAgents {
+  readonly ca: CertificateAuthority;
+
+  constructor(ca: CertificateAuthority) {
+    super();
+    this.ca = ca;
+  }
+
+  async issuer(options: MachineOptions = {}): Promise<Machine> {
+    const server = await this.#machine('server', options);
+    await soon(async () => {
+      if ((await server.call('/v1/status/leader')).status !== 200) throw new Error('no leader');
+    });
+    return server;
+  }
+
+  node(server: Machine, options: MachineOptions = {}): Promise<Machine> {
+    const settings = `client { servers = ["${server.host}"] } ${options.settings ?? ''}`;
+    return this.#machine('client', { ...options, settings });
+  }
+
+  async #machine(role: 'server' | 'client', options: MachineOptions): Promise<Machine> {
+    const { host = ownLoopbackHost(), ageHours = 0, settings = '' } = options;
+    const directory = mkdtempSync(join(this.directory, 'tls-'));
+    const file: Machine['file'] = (name) => join(directory, `${name}.pem`);
+    const key = createKey();
+    const lifetime = { nowMs: Date.now() - ageHours * HOUR_MS, lifetimeMs: 10 * HOUR_MS };
+    const names = agentNames(role, 'global', role === 'server' ? [host, 'api.example', '127.9.9.9'] : []);
+    const order = { request: await createCertificateRequest(key), ...names, ...lifetime };
+    writeFileSync(file('cert'), await issueCertificate(order, this.ca));
+    writeFileSync(file('key'), key);
+    writeFileSync(file('ca'), this.ca.certificate);
+    writeFileSync(file('ca-key'), this.ca.key);
+    const tls = `tls {
+      http = true rpc = true verify_server_hostname = true auto_renew = true
+      ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
+      ${role === 'server' ? `ca_key_file = "${file('ca-key')}" certificate_ttl = "20h"` : ''}
+    }`;
+    const agent = await (role === 'server'
+      ? this.start([SERVER_ROLE, tls, settings], undefined, { ...options, host })
+      : this.worker(`${tls} ${settings}`, { ...options, host }));
+    return { ...agent, file, call: (path, given) => call(host, role, path, { ca: this.ca.certificate, ...given }) };
+  }
+}
+
+async function call(host: string, role: string, path: string, options: CallOptions): Promise<Answer> {
+  const { body, method = body === undefined ? 'GET' : 'PUT', token = '', from, ca } = options;
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const tls = { ca, servername: `${role}.global.nomad`, agent: false };
+    const headers = { 'X-Nomad-Token': token };
+    request({ host, port: 4_646, path, method, headers, localAddress: from, ...tls }, resolve)
+      .on('error', reject)
+      .end(body && JSON.stringify(body));
+  });
+  const served = (response.socket as TLSSocket).getPeerCertificate();
+  const reply = await text(response);
+  const code = String(response.headers['x-steppe-error'] ?? '');
+  return { status: response.statusCode ?? 0, code, text: reply, json: () => JSON.parse(reply) as never, served };
+}

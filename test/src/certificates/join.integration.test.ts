@@ -1,0 +1,168 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { createCertificateRequest, createKey } from '@steppe/certificates';
+import { caPin, formatJoinToken, namesIn, parseJoinToken } from '@steppe/certificates/internal';
+import { JOIN_TOKENS } from '@steppe/state/internal';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { soon } from '../settings/configured-agents.js';
+import { HOUR_MS } from '../settings/observed-clock.js';
+import type { Machine } from './issuing-agents.js';
+import { IssuingAgents, newCa } from './issuing-agents.js';
+
+const GOSSIP_KEY = Buffer.alloc(32, 7).toString('base64');
+const STATE_SECRET = 'state secret '.repeat(3).trim();
+const agents = new IssuingAgents(await newCa());
+const auditFile = join(agents.directory, 'audit.log');
+const CSR = await createCertificateRequest(createKey());
+let server: Machine;
+let root = '';
+let nodeWriter = '';
+
+beforeAll(async () => {
+  const secretFile = join(agents.directory, 'secret');
+  writeFileSync(secretFile, `${STATE_SECRET}\n`);
+  server = await agents.issuer({
+    settings: `acl { enabled = true } audit_log { enabled = true path = "${auditFile}" }
+      server { encrypt = "${GOSSIP_KEY}" state { secret_file = "${secretFile}" } }`,
+  });
+  const put = async (path: string, body: object) => (await server.call(path, { body, token: root })).json();
+  root = (await put('/v1/acl/bootstrap', {}))['SecretID'] ?? '';
+  await server.call('/v1/acl/policy/n', { body: { Name: 'n', Rules: 'node { policy = "write" }' }, token: root });
+  nodeWriter = (await put('/v1/acl/token', { Type: 'client', Policies: ['n'] }))['SecretID'] ?? '';
+}, 60_000);
+afterAll(async () => {
+  await agents.stopAll();
+  agents.removeFiles();
+});
+
+const create = (body: object, token = root) => server.call('/v1/join-tokens', { body, token });
+async function newToken(Role: string, TTL = ''): Promise<{ readonly id: string; readonly text: string }> {
+  const { ID: id = '', Token: text = '' } = (await create({ Role, TTL })).json();
+  return { id, text };
+}
+const revoke = (id: string, token = root) => server.call(`/v1/join-token/${id}`, { method: 'DELETE', token });
+const enroll = (Token: string, Role: string, more: object = {}, from = '127.8.8.8') =>
+  server.call('/v1/join/enroll', { body: { Token, Role, Name: 'new', CSR, ...more }, from });
+
+test('a token pins the CA, names a server, and expires by its role', async () => {
+  for (const [Role, hours] of [
+    ['server', 1],
+    ['client', 24],
+  ] as const) {
+    const { Token = '', Address, CreateTime = '', ExpirationTime = '' } = (await create({ Role })).json();
+    expect(parseJoinToken(Token)).toMatchObject({ role: Role, pin: caPin(agents.ca.certificate) });
+    expect(Address).toBe(`${server.host}:4646`);
+    expect(Date.parse(ExpirationTime) - Date.parse(CreateTime)).toBe(hours * HOUR_MS);
+  }
+  expect((await server.call('/v1/join/ca')).json()).toMatchObject({ CA: agents.ca.certificate, Region: 'global' });
+});
+
+test.each([{}, { Role: 'cli' }, ...['0s', '-1h', 'soon', '9000h', 5].map((TTL) => ({ Role: 'client', TTL }))])(
+  'refuses to create %j',
+  async (body) => {
+    expect(await create(body)).toMatchObject({ status: 400, code: 'BODY_INVALID' });
+  },
+);
+
+test('node:write manages client tokens, and cannot create, see or revoke those of servers', async () => {
+  const { id } = await newToken('server');
+  const own = (await create({ Role: 'client' }, nodeWriter)).json()['ID'] ?? '';
+  expect((await create({ Role: 'server' }, nodeWriter)).status).toBe(403);
+  const listed = (await server.call('/v1/join-tokens', { token: nodeWriter })).text;
+  expect([listed.includes(own), listed.includes(id)]).toEqual([true, false]);
+  expect((await revoke(id, nodeWriter)).status).toBe(404);
+  expect((await revoke(own, nodeWriter)).json()).toMatchObject({ Status: 'revoked' });
+});
+
+test('a server gets its names and the secrets of the region', async () => {
+  const { text } = await newToken('server');
+  const reply = (await enroll(text, 'server', { Addresses: ['10.0.0.2', 'two.example'] })).json();
+  expect(reply).toMatchObject({
+    CA: agents.ca.certificate,
+    CertificateTTL: '20h0m0s',
+    GossipKeys: [GOSSIP_KEY],
+    StateSecret: STATE_SECRET,
+    Servers: [{ RPCAddress: `${server.host}:4647`, GossipAddress: `${server.host}:4648` }],
+  });
+  expect(new X509Certificate(agents.ca.certificate).checkPrivateKey(createPrivateKey(reply['CAKey'] ?? ''))).toBe(true);
+  expect(namesIn(reply['Certificate'] ?? '').dnsNames).toEqual(['server.global.nomad', 'localhost', 'two.example']);
+  expect((await enroll(text, 'server', { Addresses: ['server.other.nomad'] })).status).toBe(400);
+  expect((await enroll(text, 'server', { Name: server.host })).code).toBe('SERVER_NAME_TAKEN');
+  expect((await enroll(text, 'server', { Name: server.host, Addresses: [server.host] })).status).toBe(200);
+});
+
+test('a client gets no secret, and no name or address of a server', async () => {
+  const { text } = await newToken('client');
+  const claims = { Name: 'api.example', Addresses: [server.host, 'server.global.nomad'] };
+  const loopback = ['127.0.0.1', '0:0:0:0:0:0:0:1'];
+  for (const [from, own] of [
+    ['127.8.8.8', ['127.8.8.8']],
+    [server.host, []],
+    ['127.9.9.9', []],
+  ] as const) {
+    const { Certificate = '', ...rest } = (await enroll(text, 'client', claims, from)).json();
+    expect(Object.keys(rest)).toEqual(['ACLEnabled', 'CA', 'Datacenter', 'Region', 'Role', 'Servers']);
+    expect(namesIn(Certificate)).toEqual({
+      dnsNames: ['client.global.nomad', 'localhost'],
+      addresses: [...loopback, ...own],
+    });
+  }
+});
+
+test('the stored role decides, whatever the text of the token says', async () => {
+  const { text } = await newToken('client');
+  const rewritten = formatJoinToken({ ...parseJoinToken(text), role: 'server' });
+  for (const each of [text, rewritten]) {
+    expect(await enroll(each, 'server')).toMatchObject({ status: 403, code: 'JOIN_TOKEN_WRONG_ROLE' });
+  }
+  expect((await enroll(rewritten, 'client')).json()).not.toHaveProperty('CAKey');
+});
+
+test('a server catches up before it accepts a token, and names the cause only to its holder', async () => {
+  const { id, text } = await newToken('client');
+  jest.spyOn(server.state(), 'catchUp').mockImplementationOnce(async () => void (await revoke(id)));
+  expect((await enroll(text, 'client')).code).toBe('JOIN_TOKEN_REVOKED');
+  const otherSecret = formatJoinToken({ ...parseJoinToken(text), secret: '0'.repeat(32) });
+  expect((await enroll(otherSecret, 'client')).code).toBe('JOIN_TOKEN_UNKNOWN');
+});
+
+test('refuses bad requests with their cause', async () => {
+  const { text } = await newToken('client');
+  expect((await enroll(text.slice(0, 99), 'client')).code).toBe('JOIN_TOKEN_MALFORMED');
+  expect((await enroll(text, 'client', { CSR: 'x' })).code).toBe('CERTIFICATE_REQUEST_INVALID');
+  expect((await enroll(text, 'client', { Name: 'a\nb' })).code).toBe('BODY_INVALID');
+  expect((await enroll(text, 'client', { CSR: 'x'.repeat(33_000) })).status).toBe(413);
+});
+
+test('joining is logged and audited, and no secret is kept', async () => {
+  const { id, text } = await newToken('server');
+  await enroll(text, 'server');
+  await soon(() => {
+    expect(readFileSync(auditFile, 'utf8')).toContain('/v1/join/enroll');
+    expect(server.log.filter((line) => line.includes('issued a certificate')).join()).toContain(id);
+  });
+  const stored = server.state().snapshot().rows(JOIN_TOKENS);
+  const self = (await server.call('/v1/agent/self', { token: root })).text;
+  const kept = JSON.stringify([server.log, readFileSync(auditFile, 'utf8'), stored, self]);
+  for (const secret of [parseJoinToken(text).secret, 'PRIVATE KEY', STATE_SECRET]) expect(kept).not.toContain(secret);
+});
+
+test('without ACLs, nobody can obtain the key of the CA', async () => {
+  const open = await agents.issuer();
+  expect((await open.call('/v1/join-tokens', { body: { Role: 'server' } })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
+  expect((await open.call('/v1/join-tokens', { body: { Role: 'client' } })).status).toBe(200);
+}, 60_000);
+
+// Last, because it moves the server's clock.
+test('an expired token is explained for a week, and then deleted', async () => {
+  const { id, text } = await newToken('client', '10m');
+  server.clock.shift(HOUR_MS);
+  expect((await enroll(text, 'client')).text).toMatch(/^the join token expired at 2\S+Z; create one with/);
+  const stored = server.state().snapshot().get(JOIN_TOKENS, id);
+  if (stored === undefined) throw new Error('the token is not stored');
+  await server.state().transact((tx) => tx.put(JOIN_TOKENS, { ...stored, expiresAtMs: Date.now() - 168 * HOUR_MS }));
+  expect((await enroll(text, 'client')).code).toBe('JOIN_TOKEN_UNKNOWN');
+  await newToken('client');
+  expect(server.state().snapshot().get(JOIN_TOKENS, id)).toBeUndefined();
+});

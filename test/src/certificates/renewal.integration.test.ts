@@ -1,0 +1,109 @@
+import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { createCertificateRequest, createKey } from '@steppe/certificates';
+import { issuerIn, namesIn } from '@steppe/certificates/internal';
+import { ownLoopbackHost } from '@steppe/testing';
+import { X509Certificate } from 'node:crypto';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { soon } from '../settings/configured-agents.js';
+import { HOUR_MS } from '../settings/observed-clock.js';
+import type { Machine } from './issuing-agents.js';
+import { IssuingAgents, newCa } from './issuing-agents.js';
+
+jest.setTimeout(120_000);
+const agents = new IssuingAgents(await newCa());
+afterEach(() => agents.stopAll());
+afterAll(() => agents.removeFiles());
+
+const read = ({ file }: Machine, name: 'ca' | 'cert' | 'key'): string => readFileSync(file(name), 'utf8');
+const hasLogged = ({ log }: Machine, text: string) => soon(() => expect(log.join()).toContain(text));
+
+/** The agent serves the certificate in its file, which has the lifetime that the server sets. */
+const isRenewed = (machine: Machine) =>
+  soon(async () => {
+    const { validFrom, validTo, fingerprint256 } = new X509Certificate(read(machine, 'cert'));
+    expect(Date.parse(validTo) - Date.parse(validFrom)).toBe(21 * HOUR_MS);
+    expect((await machine.call('/v1/agent/self')).served.fingerprint256).toBe(fingerprint256);
+  });
+
+const readyNode = (server: Machine, ca = agents.ca.certificate): Promise<string> =>
+  soon(async () => {
+    const [node] = JSON.parse((await server.call('/v1/nodes', { ca })).text) as { ID: string; Status: string }[];
+    expect(node?.Status).toBe('ready');
+    return node?.ID ?? '';
+  });
+
+test('with auto_renew, a server replaces its expired certificate, and a client one that is due', async () => {
+  const server = await agents.issuer({ ageHours: 11 });
+  await isRenewed(server);
+  expect(namesIn(read(server, 'cert')).dnsNames).toEqual(['server.global.nomad', 'localhost', 'api.example']);
+  const node = await agents.node(server, { ageHours: 6 });
+  await isRenewed(node);
+  expect(namesIn(read(node, 'cert')).dnsNames).toEqual(['client.global.nomad', 'localhost']);
+});
+
+test('a renewal keeps the key and the mode, and does not read the configuration', async () => {
+  const readConfig = jest.fn(() => Promise.reject(new Error('edited')));
+  const server = await agents.issuer({ machine: { readConfig } });
+  const key = read(server, 'key');
+  chmodSync(server.file('cert'), 0o640);
+  expect((await server.call('/v1/agent/tls/renew', { body: {} })).status).toBe(200);
+  await isRenewed(server);
+  expect([read(server, 'key'), statSync(server.file('cert')).mode & 0o777]).toEqual([key, 0o640]);
+  expect(readConfig).not.toHaveBeenCalled();
+});
+
+test('a client whose certificate expired while it was off recovers, unless it was purged', async () => {
+  const server = await agents.issuer();
+  const host = ownLoopbackHost();
+  const first = await agents.node(server, { host });
+  const id = await readyNode(server);
+  await first.agent.stop();
+  const second = await agents.node(server, { host, ageHours: 11 });
+  await isRenewed(second);
+  await second.agent.stop();
+
+  const body = { NodeID: id, SecretID: id, CSR: await createCertificateRequest(createKey()) };
+  expect((await server.call('/v1/join/renew', { body })).code).toBe('RENEWAL_REFUSED');
+  expect((await server.call(`/v1/node/${id}/purge`, { body: {} })).status).toBe(200);
+  const third = await agents.node(server, { host, ageHours: 11 });
+  await hasLogged(third, 'steppe join');
+  await hasLogged(third, 'the node is not registered');
+});
+
+test('the CA changes in three rounds, without a file being copied to a client', async () => {
+  const server = await agents.issuer();
+  const host = ownLoopbackHost();
+  const node = await agents.node(server, { host });
+  const id = await readyNode(server);
+  const next = await newCa();
+  const both = agents.ca.certificate + next.certificate;
+  const round = async (file: 'ca' | 'ca-key', text: string): Promise<void> => {
+    writeFileSync(server.file(file), text);
+    for (const query of ['', `?node_id=${id}`]) {
+      await soon(async () =>
+        expect(await server.call(`/v1/agent/tls/renew${query}`, { body: {}, ca: both })).toMatchObject({ status: 200 }),
+      );
+    }
+  };
+  await round('ca', both);
+  expect(read(node, 'ca')).toBe(both);
+  await round('ca-key', next.key);
+  await round('ca', next.certificate);
+  expect(read(node, 'ca')).toBe(next.certificate);
+  for (const each of [server, node]) {
+    expect(issuerIn(both, read(each, 'cert'))).toBe(next.certificate);
+    expect((await each.call('/v1/agent/self', { ca: next.certificate })).status).toBe(200);
+  }
+});
+
+test('a key of another CA is named, and changes nothing', async () => {
+  const server = await agents.issuer();
+  const before = read(server, 'cert');
+  writeFileSync(server.file('ca-key'), createKey());
+  for (const path of ['/v1/agent/tls/renew', '/v1/agent/reload', '/v1/join-tokens']) {
+    const { text } = await server.call(path, { body: { Role: 'client' } });
+    expect(text).toContain(`tls.ca_key_file ${server.file('ca-key')}: the key belongs to none of the trusted CAs`);
+  }
+  await hasLogged(server, 'failed to renew the certificate');
+  expect(read(server, 'cert')).toBe(before);
+});
