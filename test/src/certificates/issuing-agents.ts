@@ -29,7 +29,7 @@ interface CallOptions {
   readonly ca?: string;
 }
 
-export interface Answer {
+interface Answer {
   readonly status: number;
   readonly code: string;
   readonly text: string;
@@ -68,16 +68,8 @@ export class IssuingAgents extends ConfiguredAgents {
 
   async #machine(role: 'server' | 'client', options: MachineOptions): Promise<Machine> {
     const { host = ownLoopbackHost(), ageHours = 0, settings = '' } = options;
-    const directory = mkdtempSync(join(this.directory, 'tls-'));
-    const file: Machine['file'] = (name) => join(directory, `${name}.pem`);
-    const key = createKey();
-    const lifetime = { nowMs: Date.now() - ageHours * HOUR_MS, lifetimeMs: 10 * HOUR_MS };
-    const names = agentNames(role, 'global', role === 'server' ? [host, 'api.example', '127.9.9.9'] : []);
-    const order = { request: await createCertificateRequest(key), ...names, ...lifetime };
-    writeFileSync(file('cert'), await issueCertificate(order, this.ca));
-    writeFileSync(file('key'), key);
-    writeFileSync(file('ca'), this.ca.certificate);
-    writeFileSync(file('ca-key'), this.ca.key);
+    const hosts = role === 'server' ? [host, 'api.example', '127.9.9.9'] : [];
+    const file = await writeTlsFiles(this.directory, this.ca, { role, hosts, ageHours });
     const tls = `tls {
       http = true rpc = true verify_server_hostname = true auto_renew = true
       ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
@@ -88,6 +80,25 @@ export class IssuingAgents extends ConfiguredAgents {
       : this.worker(`${tls} ${settings}`, { ...options, host }));
     return { ...agent, file, call: (path, given) => call(host, role, path, { ca: this.ca.certificate, ...given }) };
   }
+}
+
+/** Writes the files of an agent to a new directory in `parent`. Its certificate lasts ten hours. */
+export async function writeTlsFiles(
+  parent: string,
+  ca: CertificateAuthority,
+  agent: { readonly role: 'server' | 'client'; readonly hosts: readonly string[]; readonly ageHours: number },
+): Promise<Machine['file']> {
+  const directory = mkdtempSync(join(parent, 'tls-'));
+  const file: Machine['file'] = (name) => join(directory, `${name}.pem`);
+  const key = createKey();
+  const lifetime = { nowMs: Date.now() - agent.ageHours * HOUR_MS, lifetimeMs: 10 * HOUR_MS };
+  const names = agentNames(agent.role, 'global', agent.hosts);
+  const order = { request: await createCertificateRequest(key), ...names, ...lifetime };
+  writeFileSync(file('cert'), await issueCertificate(order, ca));
+  writeFileSync(file('key'), key);
+  writeFileSync(file('ca'), ca.certificate);
+  writeFileSync(file('ca-key'), ca.key);
+  return file;
 }
 
 async function call(host: string, role: string, path: string, options: CallOptions): Promise<Answer> {

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestAgent } from '../api/test-agent.js';
 import { secretOf, startServerAgent, startWorkerAgent } from '../api/test-agent.js';
+import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
 import { endpointTables } from './agent-api-tables.js';
 import { curlSamples } from './curl-samples.js';
 import { sampleMismatch } from './sample-mismatch.js';
@@ -45,6 +46,7 @@ beforeAll(async () => {
   values = {
     $SERVER: server.url,
     $CLIENT: client.url,
+    $RENEWING: (await startRenewingServer()).url,
     $NODE_ID: nodeId,
     $AUTH: `X-Nomad-Token: ${secretOf('root')}`,
     '10.0.0.11:4647': rpcAddress,
@@ -102,6 +104,14 @@ async function startServer(name: string, region: string): Promise<TestAgent> {
   const server = { encrypt: KEY, gossipProfile: 'local', numSchedulers: 1 };
   const logFile = join(directory, `${name}.log`);
   const agent = await startServerAgent({ tokens: {}, settings: { name, region, logFile, server } });
+  agents.push(agent);
+  return agent;
+}
+
+async function startRenewingServer(): Promise<TestAgent> {
+  const file = await writeTlsFiles(directory, await newCa(), { role: 'server', hosts: [], ageHours: 0 });
+  const files = { caFile: file('ca'), caKeyFile: file('ca-key'), certFile: file('cert'), keyFile: file('key') };
+  const agent = await startServerAgent({ tokens: {}, settings: { tls: { rpc: true, autoRenew: true, ...files } } });
   agents.push(agent);
   return agent;
 }

@@ -52,5 +52,9 @@ export async function replacePem(setting: string, given: string, text: string): 
   // Windows cannot sync a directory.
   if (process.platform === 'win32') return;
   const directory = await open(dirname(path), 'r');
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }

@@ -74,15 +74,17 @@ export class Reloader {
    * @throws the first error of `replace` or of a service
    */
   replaceTlsFiles(replace: (config: AgentConfig) => Promise<void>): Promise<void> {
-    const next = this.#running.then(async () => {
-      await replace(this.#current);
-      const services = this.#services.filter(({ usesTlsFiles }) => usesTlsFiles === true);
-      for (const service of services) await service.check?.(this.#current);
-      for (const service of services) await service.reload(this.#current);
-      this.#files = this.#filesOf(this.#current);
-    });
+    const next = this.#running.then(() => this.#replaceTlsFiles(replace));
     this.#running = next.catch(() => undefined);
     return next;
+  }
+
+  async #replaceTlsFiles(replace: (config: AgentConfig) => Promise<void>): Promise<void> {
+    await replace(this.#current);
+    const services = this.#services.filter(({ usesTlsFiles }) => usesTlsFiles === true);
+    for (const service of services) await service.check?.(this.#current);
+    for (const service of services) await service.reload(this.#current);
+    this.#files = this.#filesOf(this.#current);
   }
 
   async #reload(): Promise<void> {

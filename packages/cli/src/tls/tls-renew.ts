@@ -17,7 +17,10 @@ export const tlsCertRenew = defineCommand({
     if (node !== undefined && server !== undefined) throw new UsageError('Give either -node-id or -server-id');
     if (node === '' || server === '') throw new UsageError('-node-id and -server-id must not be empty');
     const client = clientOf({ flags, io });
-    const query = { node_id: await nodeIdOf(client, node ?? ''), server_id: server ?? '' };
+    const query = {
+      ...(node === undefined ? {} : { node_id: await nodeIdOf(client, node) }),
+      ...(server === undefined ? {} : { server_id: server }),
+    };
     const { ExpirationTime: expires } = await withErrorPrefix('Error renewing certificate: ', () =>
       steppeOnly('renewal', () => client.put('/v1/agent/tls/renew', query)),
     );
