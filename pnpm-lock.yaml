@@ -1259,6 +1259,9 @@ importers:
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../packages/artifacts
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../packages/certificates
       '@steppe/client':
         specifier: workspace:*
         version: link:../packages/client

@@ -4,6 +4,7 @@ import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
 import { rpcModule } from './rpc-module.js';
 import { tlsModule } from './tls-module.js';
+import { certificatesModule } from './certificates-module.js';
 import { httpModule } from './http-module.js';
 import { agentRoutesModule } from './agent-routes-module.js';
 import { clientRoutesModule } from './client-routes-module.js';
@@ -17,6 +18,7 @@ export const commonModule = combineModules([
   tlsModule,
   rpcModule,
   httpModule,
+  certificatesModule,
   agentRoutesModule,
   clientRoutesModule,
 ]);

@@ -33,6 +33,9 @@ export const AGENT_METRICS = {
   caExpiration: 'agent.tls.ca.expiration_seconds',
   /** Gauge: the same for every certificate that the agent has loaded. */
   fileExpiration: 'agent.tls.file.expiration_seconds',
+  /** Counters: renewals of the agent's own certificate, and attempts that failed. */
+  certificateRenewals: 'agent.tls.renewals',
+  certificateRenewalFailures: 'agent.tls.renewal_failures',
   /** Gauge: seconds since the agent started. */
   uptime: 'uptime',
 } as const;

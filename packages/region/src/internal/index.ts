@@ -16,6 +16,7 @@ export type { IntroductionRequest } from '../nodes/admission/introduction-tokens
 export { NodeAdmission } from '../nodes/admission/node-admission.js';
 export { NodeIdentities } from '../nodes/admission/node-identities.js';
 export { NodeJwts } from '../nodes/admission/node-jwts.js';
+export { JoinTokens } from '../join/join-tokens.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
 export { restoreRegion } from '../backups/restore-region.js';
