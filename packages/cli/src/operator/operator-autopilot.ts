@@ -152,7 +152,14 @@ const COLUMNS = [
   'StableSince',
 ] as const;
 
-function healthText({ Healthy, FailureTolerance, Leader, Voters, Servers }: OperatorHealthReply): string {
+function healthText({
+  Healthy,
+  FailureTolerance,
+  Leader,
+  Voters,
+  Servers,
+  ClockWarnings = [],
+}: OperatorHealthReply): string {
   const rows = (Servers ?? []).map((server) =>
     COLUMNS.map((name) => (name === 'StableSince' ? timeText(server.StableSince) : `${server[name]}`)),
   );
@@ -163,6 +170,7 @@ function healthText({ Healthy, FailureTolerance, Leader, Voters, Servers }: Oper
     // Nomad: only the first voter is indented.
     `Voters:  \n\t${(Voters ?? []).join('\n')}`,
     `Servers: \n${formatColumns([COLUMNS, ...rows])}`,
+    ...ClockWarnings.map((warning, i) => `${i === 0 ? '\n' : ''}ClockWarning: ${warning}`),
     '\n',
   ].join('\n');
 }

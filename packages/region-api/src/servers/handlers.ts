@@ -1,3 +1,4 @@
+import type { AgentClock } from '@steppe/agent-core/internal';
 import type { AutopilotConfiguration } from '@steppe/domain';
 import {
   AUTOPILOT_CONFIGURATION_WIRE,
@@ -11,6 +12,7 @@ import { bytes, empty, json, jsonBody } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { AutopilotSettings, HealthWatch, RegionHealth, ServerHealth, StateReads } from '@steppe/region';
 import { autopilotSettings } from '@steppe/region';
+import type { ServerClocks } from '@steppe/region/internal';
 import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
@@ -30,6 +32,8 @@ interface ServerHandlersDeps {
   readonly reads: StateReads;
   readonly settings: AutopilotSettings;
   readonly health: HealthWatch;
+  readonly clocks: ServerClocks;
+  readonly ownClock: AgentClock;
 }
 
 export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
@@ -98,7 +102,7 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
 
   async health(): Promise<Reply> {
     const latest = await this.#deps.health.latest();
-    const value = encodeHealth(latest);
+    const value = encodeHealth(latest, this.#deps);
     return latest.isHealthy ? json(value) : bytes(encodeJson(value), JSON_HEADERS, UNHEALTHY);
   }
 }
@@ -112,7 +116,11 @@ function decodeAutopilot(body: Buffer): AutopilotConfiguration {
   }
 }
 
-function encodeHealth({ isHealthy, failureTolerance, servers }: RegionHealth): object {
+function encodeHealth(
+  { isHealthy, failureTolerance, servers }: RegionHealth,
+  { clocks, ownClock }: ServerHandlersDeps,
+): object {
+  const warnings = [ownClock.warning ?? [], clocks.warnings].flat();
   const leader = servers.find((server) => server.isLeader);
   const voters = servers.filter(({ isVoter }) => isVoter);
   return {
@@ -122,11 +130,12 @@ function encodeHealth({ isHealthy, failureTolerance, servers }: RegionHealth): o
     Voters: [...voters.filter((server) => server.isLeader), ...voters.filter((server) => !server.isLeader)].map(
       ({ id }) => id,
     ),
-    Servers: servers.map(encodeServer),
+    Servers: servers.map((server) => encodeServer(server, clocks.offsetOf(server.address)?.offsetMs)),
+    ...(warnings.length > 0 && { ClockWarnings: warnings }),
   };
 }
 
-const encodeServer = (server: ServerHealth): object => ({
+const encodeServer = (server: ServerHealth, clockOffsetMs: number | undefined): object => ({
   ID: server.id,
   Name: server.name ?? '(unknown)',
   Address: server.address,
@@ -140,4 +149,5 @@ const encodeServer = (server: ServerHealth): object => ({
   LastIndex: server.report.index,
   // Nomad: whole seconds.
   StableSince: `${new Date(server.stableSinceMs).toISOString().slice(0, 19)}Z`,
+  ...(clockOffsetMs !== undefined && { ClockOffset: formatGoDuration(msToNanoseconds(Math.round(clockOffsetMs))) }),
 });

@@ -1,7 +1,9 @@
+import { AgentClock } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import type { AutopilotConfiguration } from '@steppe/domain';
 import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
 import { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
+import { ServerClocks } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -19,7 +21,15 @@ export const serversModule = new ContainerModule(({ bind }) => {
   bind(Startable).toService(AutopilotSettings);
   provide(
     bind(SERVERS_API.handlers),
-    { view: ClusterView, changes: ServerChanges, reads: StateReads, settings: AutopilotSettings, health: HealthWatch },
+    {
+      view: ClusterView,
+      changes: ServerChanges,
+      reads: StateReads,
+      settings: AutopilotSettings,
+      health: HealthWatch,
+      clocks: ServerClocks,
+      ownClock: AgentClock,
+    },
     (deps) => new ServerHandlers(deps),
   );
 });

@@ -2,31 +2,42 @@ import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@step
 
 export const REGION_HEALTH = named(
   'OperatorHealthReply',
-  objectOf({
-    FailureTolerance: INTEGER,
-    Healthy: FLAG,
-    Leader: TEXT,
-    Servers: listOf(
-      named(
-        'ServerHealth',
-        objectOf({
-          Address: TEXT,
-          Healthy: FLAG,
-          ID: TEXT,
-          LastContact: { type: 'string', description: 'A duration such as `12.5ms`.' },
-          LastIndex: INTEGER,
-          LastTerm: INTEGER,
-          Leader: FLAG,
-          Name: TEXT,
-          SerfStatus: oneOf('none', 'alive', 'leaving', 'left', 'failed'),
-          StableSince: TIME,
-          Version: TEXT,
-          Voter: FLAG,
-        }),
+  objectOf(
+    {
+      FailureTolerance: INTEGER,
+      Healthy: FLAG,
+      Leader: TEXT,
+      Servers: listOf(
+        named(
+          'ServerHealth',
+          objectOf(
+            {
+              Address: TEXT,
+              Healthy: FLAG,
+              ID: TEXT,
+              LastContact: { type: 'string', description: 'A duration such as `12.5ms`.' },
+              LastIndex: INTEGER,
+              LastTerm: INTEGER,
+              Leader: FLAG,
+              Name: TEXT,
+              SerfStatus: oneOf('none', 'alive', 'leaving', 'left', 'failed'),
+              StableSince: TIME,
+              Version: TEXT,
+              Voter: FLAG,
+            },
+            {
+              ClockOffset: {
+                type: 'string',
+                description: 'How far its clock is ahead of the majority, or else of the leader, such as `-3ms`.',
+              },
+            },
+          ),
+        ),
       ),
-    ),
-    Voters: listOf(TEXT),
-  }),
+      Voters: listOf(TEXT),
+    },
+    { ClockWarnings: listOf(TEXT) },
+  ),
 );
 
 export const STORAGE_SERVERS = named(

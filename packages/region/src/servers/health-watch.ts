@@ -21,6 +21,8 @@ export interface HealthWatchDeps {
   readonly servers: () => Promise<readonly RegionServer[]>;
   /** Fetches the report of a server. Rejects on timeout. */
   readonly ask: (address: string, options: { readonly signal: AbortSignal }) => Promise<ServerReport>;
+  /** Called after each poll, with the servers that it covered. */
+  readonly onDidPoll?: (servers: readonly RegionServer[]) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -115,6 +117,7 @@ export class HealthWatch implements Startable, MetricSource {
     const assessed = await Promise.all((await servers()).map((server) => this.#assess(server, leader, signal)));
     if (!signal.aborted) {
       this.#records = new Map(assessed.map(({ record, health }) => [health.id, record]));
+      this.#deps.onDidPoll?.(assessed.map(({ health }) => health));
     }
     return regionHealth(
       assessed.map(({ health }) => health),

@@ -23,4 +23,6 @@ export interface ServerReport {
   readonly term: number;
   /** Upper bound on the staleness of its state. */
   readonly ageMs: number;
+  /** Its wall clock, Unix milliseconds; missing in reports of earlier versions. */
+  readonly nowMs?: number;
 }

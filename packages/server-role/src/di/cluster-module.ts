@@ -1,8 +1,10 @@
-import { AgentIdentity, StatsSection } from '@steppe/agent-core/di';
-import { StatusPing } from '@steppe/agent-core/internal';
+import { HEALTHY } from '@steppe/agent-core';
+import { AgentIdentity, HealthCheck, StatsSection } from '@steppe/agent-core/di';
+import { AgentClock, StatusPing } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { HealthWatch, StateReads } from '@steppe/region';
+import { ServerClocks } from '@steppe/region/internal';
 import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
@@ -40,7 +42,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(ServerReports),
-    { state: StateStore, leadership: Leadership, clock: Clock },
+    { state: StateStore, leadership: Leadership, ownClock: AgentClock, clock: Clock },
     (deps) => new ServerReports(deps),
   );
   bind(RpcContribution).toService(ServerReports);
@@ -57,8 +59,23 @@ export const clusterModule = new ContainerModule(({ bind }) => {
       }),
   );
   provide(
+    bind(ServerClocks),
+    { leadership: Leadership, own: AgentClock, clock: Clock, logger: namedLogger('nomad.autopilot') },
+    (deps) => new ServerClocks(deps),
+  );
+  bind(MetricSource).toService(ServerClocks);
+  provide(bind(HealthCheck), { clocks: ServerClocks }, ({ clocks }) => ({
+    name: 'peer-clock',
+    role: 'server' as const,
+    check: () => {
+      const { warnings } = clocks;
+      return warnings.length === 0 ? HEALTHY : { ok: true, message: warnings.join('. ') };
+    },
+  }));
+  provide(
     bind(HealthWatch),
     {
+      clocks: ServerClocks,
       servers: RegionServers,
       state: StateStore,
       leadership: Leadership,
@@ -67,14 +84,16 @@ export const clusterModule = new ContainerModule(({ bind }) => {
       clock: Clock,
       logger: namedLogger('nomad.autopilot'),
     },
-    ({ servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
+    ({ clocks, servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
       new HealthWatch(
         { needsMajority: peers !== undefined },
         {
           state,
           leadership,
           servers: () => servers.listAll(),
-          ask: (address, options) => fetchServerReport(rpc, address, options),
+          ask: (address, options) =>
+            clocks.read(address, (offset) => fetchServerReport(rpc, address, { ...options, offset })),
+          onDidPoll: (polled) => clocks.assess(polled),
           clock,
           logger,
         },

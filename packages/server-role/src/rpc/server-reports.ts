@@ -1,11 +1,18 @@
+import type { AgentClock } from '@steppe/agent-core/internal';
 import type { ServerReport } from '@steppe/region';
 import type { RpcClient, RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
+import type { ClockOffset } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 
-/** How up to date the state of a server is. */
-const StatusServerReport = defineRpcMethod<null, ServerReport>('Status.ServerReport', { callers: ['server'] });
+/**
+ * How up to date the state of a server is. The request is the offset of that server's clock from the majority, if the
+ * leader knows it. Earlier versions ignore it, and send `null`.
+ */
+const StatusServerReport = defineRpcMethod<ClockOffset | null, ServerReport>('Status.ServerReport', {
+  callers: ['server'],
+});
 
 /** Timeout for fetching a report. */
 const RESPONSE_TIMEOUT_MS = 2_000;
@@ -13,6 +20,7 @@ const RESPONSE_TIMEOUT_MS = 2_000;
 export interface ServerReportsDeps {
   readonly state: StateStore;
   readonly leadership: Leadership;
+  readonly ownClock: Pick<AgentClock, 'update'>;
   readonly clock: Clock;
 }
 
@@ -20,23 +28,28 @@ export interface ServerReportsDeps {
 export class ServerReports implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
-  constructor({ state, leadership, clock }: ServerReportsDeps) {
-    const report = async (): Promise<ServerReport> => {
+  constructor({ state, leadership, ownClock, clock }: ServerReportsDeps) {
+    const report = async (offset: ClockOffset | null): Promise<ServerReport> => {
+      ownClock.update(isOffset(offset) ? offset : undefined);
       const begunAt = clock.monotonic();
       // The state's freshness is only confirmed periodically, so its age is meaningful only after catching up.
       const ageMs = await state.catchUp().then(
         () => clock.monotonic() - begunAt,
         () => state.ageMs,
       );
-      return { index: state.index, term: leadership.term, ageMs };
+      return { index: state.index, term: leadership.term, ageMs, nowMs: clock.now() };
     };
     this.endpoints = [rpcEndpoint(StatusServerReport, report)];
   }
 }
 
+const isOffset = (offset: ClockOffset | null): offset is ClockOffset =>
+  Number.isFinite(offset?.offsetMs) && Number.isFinite(offset?.errorMs);
+
 /** Fetches the report of another server. @throws as {@link RpcClient.call} */
 export const fetchServerReport = (
   rpc: RpcClient,
   address: string,
-  options: { readonly signal?: AbortSignal } = {},
-): Promise<ServerReport> => rpc.call(address, StatusServerReport, null, { ...options, timeoutMs: RESPONSE_TIMEOUT_MS });
+  { offset, ...options }: { readonly signal?: AbortSignal; readonly offset?: ClockOffset | undefined } = {},
+): Promise<ServerReport> =>
+  rpc.call(address, StatusServerReport, offset ?? null, { ...options, timeoutMs: RESPONSE_TIMEOUT_MS });
