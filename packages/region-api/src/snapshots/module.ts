@@ -1,3 +1,4 @@
+import { StatsSection } from '@steppe/agent-core/di';
 import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateBackups } from '@steppe/region';
@@ -28,6 +29,10 @@ export const snapshotsModule = new ContainerModule(({ bind }) => {
     },
   );
   bind(Startable).toService(StateBackups);
+  provide(bind(StatsSection), { config: AgentConfig, backups: StateBackups }, ({ config, backups }) => ({
+    name: 'state',
+    read: () => ({ ...backups.stats(), encrypted: `${config.server.state.secretFile !== ''}` }),
+  }));
   provide(
     bind(SNAPSHOTS_API.handlers),
     { state: StateStore, leadership: Leadership, clock: Clock, random: Random },

@@ -86,3 +86,22 @@ test('an interval of 0 saves none', async () => {
   await clock.advance(24 * HOUR);
   expect(readdirSync(join(folder, '..'))).toEqual([]);
 });
+
+test('the statistics show a failure, and for how long changes have gone unsaved', async () => {
+  await write('one');
+  writeFileSync(folder, '');
+  await backups.start();
+  await clock.advance(60_000);
+  await eventually(30_000, () => {
+    expect(backups.stats()).toMatchObject({
+      backup_exists: 'false',
+      backup_age: '1m0s',
+      backup_error: expect.any(String),
+    });
+  });
+  rmSync(folder);
+  await clock.advance(60_000);
+  await eventually(30_000, () => {
+    expect(backups.stats()).toEqual({ backup_interval: '1h0m0s', backup_exists: 'true', backup_age: '0s' });
+  });
+});

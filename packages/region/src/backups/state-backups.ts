@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage, formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
@@ -39,6 +39,10 @@ export class StateBackups implements Startable {
   #running: Promise<void> = Promise.resolve();
   /** Index of the newest snapshot. */
   #index = 0;
+  /** When the newest snapshot last matched the state, or else when this server started; monotonic milliseconds. */
+  #currentAt = 0;
+  #hasSnapshot = false;
+  #failure: string | undefined;
 
   constructor(options: StateBackupsOptions, deps: StateBackupsDeps) {
     this.#options = options;
@@ -48,7 +52,24 @@ export class StateBackups implements Startable {
 
   async start(): Promise<void> {
     const { intervalMs } = this.#options;
-    if (intervalMs > 0) this.#running = this.#run(Math.max(MIN_DELAY_MS, intervalMs - (await this.#ageMs())));
+    if (intervalMs <= 0) return;
+    const ageMs = await this.#ageMs();
+    this.#hasSnapshot = Number.isFinite(ageMs);
+    this.#currentAt = this.#deps.clock.monotonic() - (this.#hasSnapshot ? ageMs : 0);
+    this.#running = this.#run(Math.max(MIN_DELAY_MS, intervalMs - ageMs));
+  }
+
+  /** For the statistics of the agent. `backup_age` is the time for which changes may have gone unsaved. */
+  stats(): Readonly<Record<string, string>> {
+    const { intervalMs } = this.#options;
+    if (intervalMs <= 0) return { backup_interval: '0s' };
+    const ageSeconds = Math.floor((this.#deps.clock.monotonic() - this.#currentAt) / 1_000);
+    return {
+      backup_interval: formatGoDuration(msToNanoseconds(intervalMs)),
+      backup_exists: `${this.#hasSnapshot}`,
+      backup_age: formatGoDuration(msToNanoseconds(ageSeconds * 1_000)),
+      ...(this.#failure !== undefined && { backup_error: this.#failure }),
+    };
   }
 
   async stop(): Promise<void> {
@@ -65,10 +86,13 @@ export class StateBackups implements Startable {
       let waitMs = intervalMs;
       try {
         await this.#save();
+        this.#currentAt = this.#deps.clock.monotonic();
+        this.#failure = undefined;
       } catch (error) {
+        this.#failure = errorMessage(error);
         waitMs = Math.min(intervalMs, MIN_DELAY_MS);
         if (!signal.aborted) {
-          const fields = { folder: this.#options.folder, error: errorMessage(error) };
+          const fields = { folder: this.#options.folder, error: this.#failure };
           this.#deps.logger.warn('failed to save a snapshot of the state', fields);
         }
       }
@@ -103,6 +127,7 @@ export class StateBackups implements Startable {
       throw error;
     }
     this.#index = snapshot.index;
+    this.#hasSnapshot = true;
     logger.debug('saved a snapshot of the state', { file, index: snapshot.index });
     for (const old of (await this.#saved()).slice(0, -keep)) await rm(join(folder, old), { force: true });
   }

@@ -1,0 +1,69 @@
+import type { AgentConfig } from '@steppe/config';
+import { dataDiskSpace } from '@steppe/config/internal';
+import type { HttpRouteContribution } from '@steppe/http';
+import { defineRoute, json } from '@steppe/http';
+import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import type { Clock } from '@steppe/runtime';
+import type { HealthCheck } from '../health/health-check.js';
+import { HEALTHY } from '../health/health-check.js';
+import { HealthMonitor } from '../health/health-monitor.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
+
+const DIAGNOSTICS = named(
+  'AgentDiagnostics',
+  objectOf({
+    Checks: listOf(objectOf({ Message: TEXT, Name: TEXT, OK: FLAG, Role: oneOf('client', 'server') })),
+    Disks: listOf(
+      objectOf({ AvailableBytes: INTEGER, FreeInodes: INTEGER, Inodes: INTEGER, Path: TEXT, SizeBytes: INTEGER }),
+    ),
+    Time: TIME,
+  }),
+);
+
+interface DiagnosticsDeps {
+  readonly checks: readonly HealthCheck[];
+  readonly clock: Clock;
+}
+
+/** `GET /v1/agent/diagnostics`: unlike `/v1/agent/health`, it shows every check, so that no problem hides another. */
+export class DiagnosticsRoutes implements HttpRouteContribution {
+  readonly routes;
+
+  constructor(config: AgentConfig, { checks, clock }: DiagnosticsDeps) {
+    const roles = { server: config.server.enabled, client: config.client.enabled };
+    const run = async (check: HealthCheck): Promise<object> => {
+      const monitor = new HealthMonitor(roles, { checks: [check], clock });
+      const report = await monitor.report({ roles: [check.role], stale: true });
+      const { ok, message } = report[check.role] ?? HEALTHY;
+      return { Name: check.name, Role: check.role, OK: ok, Message: message };
+    };
+    this.routes = [
+      defineRoute({
+        path: '/v1/agent/diagnostics',
+        methods: ['GET'],
+        summary: 'Read the result of each health check, the free space and the time of an agent.',
+        describes: { query: NAMED_AGENT_QUERY, reply: DIAGNOSTICS },
+        ...NAMED_AGENT,
+        acl: { requires: ['AgentRead'], tokenErrors: 'explained' },
+        handle: async () => {
+          const [results, disks] = await Promise.all([
+            Promise.all(checks.filter(({ role }) => roles[role]).map(run)),
+            // A failing disk must not hide the checks.
+            dataDiskSpace(config).catch(() => []),
+          ]);
+          return json({
+            Checks: results,
+            Disks: disks.map(({ path, sizeBytes, availableBytes, inodes, freeInodes }) => ({
+              Path: path,
+              SizeBytes: sizeBytes,
+              AvailableBytes: availableBytes,
+              Inodes: inodes,
+              FreeInodes: freeInodes,
+            })),
+            Time: new Date(clock.now()).toISOString(),
+          });
+        },
+      }),
+    ];
+  }
+}
