@@ -1,0 +1,143 @@
+import { offsetBetween } from '@steppe/runtime/internal';
+import { shorten } from '@steppe/values';
+import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
+import { valueOf } from '../facts/fact.js';
+import { nodeSubject } from '../facts/region-facts.js';
+import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import type { Check, Facts, Finding, Outcome } from './check.js';
+import { diagnosticsOf, eachAgent, given, isServer, settingsOf } from './check.js';
+import { diskFindings } from './disk-findings.js';
+import { expiryFindings } from './expiry-findings.js';
+import { healthFinding, isDiagnosed, repeatsOutage } from './health-findings.js';
+import { clockFindings, MAJORITY, regionClock, SYNCHRONIZE } from './region-clock.js';
+
+/** Names of the health checks of agents that have a check of their own here. */
+const LIMITS = /^(server|client)-process-limits$/;
+const CERTIFICATES = /^(server|client)-certificates$/;
+const CLOCKS = /^(server|client|peer)-clock$/;
+const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^storage$/];
+
+/** Steppe's version is the build metadata of the API's. */
+const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
+
+function versionFindings({ region }: Facts): readonly Outcome[] {
+  const servers = (valueOf(region.servers) ?? [])
+    .filter(({ Status }) => Status === 'alive')
+    .map(({ Name, Tags }) => ({ subject: `server ${Name}`, version: versionName(Tags?.['build'] ?? '') }));
+  const nodes = (valueOf(region.nodes) ?? [])
+    .filter(({ Status }) => Status !== 'down')
+    .map((node) => ({ subject: nodeSubject(node), version: versionName(node.Version) }));
+  const newest = servers
+    .map(({ version }) => version)
+    .toSorted(byVersion)
+    .at(-1);
+  const differing = newest === undefined ? [] : [...servers, ...nodes].filter(({ version }) => version !== newest);
+  return [
+    ...given(region.servers, () => []),
+    ...given(region.nodes, () => []),
+    ...differing.map(
+      ({ subject, version }): Finding => ({
+        severity: 'warning',
+        subject,
+        cause: `It runs version ${version}, and the newest server ${newest}`,
+        remedy: 'Finish the upgrade: the servers one at a time, then the client agents.',
+      }),
+    ),
+  ];
+}
+
+const byVersion = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+
+const clockWarning = (subject: string, cause: string): Finding => ({
+  severity: 'warning',
+  subject,
+  cause,
+  remedy: SYNCHRONIZE,
+});
+
+function skewFindings({ region }: Facts): readonly Outcome[] {
+  const majority = regionClock(region);
+  if (majority !== undefined) {
+    return eachAgent(region, diagnosticsOf, ({ clock }, agent) => {
+      const findings = clockFindings(agent.subject, offsetBetween(clock, majority), MAJORITY);
+      // The agent has a shorter round trip, and so notices smaller offsets.
+      const own = resultsOf(agent, /^(server|client)-clock$/).slice(0, 1);
+      return findings.length > 0 ? findings : own.map(({ message }) => clockWarning(agent.subject, message));
+    });
+  }
+  const [first, ...others] = region.agents
+    .filter(isServer)
+    .flatMap(({ subject, diagnostics }) => ('value' in diagnostics ? { subject, clock: diagnostics.value.clock } : []));
+  const disagreements =
+    first === undefined
+      ? []
+      : others.flatMap(({ subject, clock }) =>
+          clockFindings(
+            subject,
+            offsetBetween(clock, first.clock),
+            `that of ${first.subject}, and no majority shows which is right`,
+          ),
+        );
+  // What the agents have measured themselves.
+  const warnings = [
+    ...(valueOf(region.autopilot)?.ClockWarnings ?? []),
+    ...region.agents.flatMap((agent) => resultsOf(agent, CLOCKS).map(({ message }) => message)),
+  ];
+  const reported = [...new Set(warnings)].map((cause) => clockWarning('the region', cause));
+  return [
+    ...(disagreements.length > 0 ? disagreements : reported),
+    ...eachAgent(region, diagnosticsOf, (_, { subject }) => [
+      { subject, reason: 'no majority of the servers has told the same time' },
+    ]),
+  ];
+}
+
+const resultsOf = ({ diagnostics }: AgentFacts, names: RegExp): readonly CheckResult[] =>
+  (valueOf(diagnostics)?.checks ?? []).filter(({ name }) => names.test(name));
+
+const certificateFindings = ({ region, nowMs }: Facts): readonly Outcome[] =>
+  eachAgent(region, settingsOf, ({ hasHttpTls, hasRpcTls, certificates }, agent) => {
+    if (!hasHttpTls && !hasRpcTls) return [];
+    if (certificates.length === 0) return [{ subject: agent.subject, reason: NOT_SUPPORTED }];
+    const findings = certificates.flatMap((certificate) => expiryFindings(agent.subject, certificate, nowMs));
+    return findings.length > 0
+      ? findings
+      : resultsOf(agent, CERTIFICATES).map((result) => healthFinding(agent, result));
+  });
+
+const spaceFindings = ({ region }: Facts): readonly Outcome[] =>
+  eachAgent(region, diagnosticsOf, ({ disks }, { subject, settings }) =>
+    disks.length === 0 && valueOf(settings)?.hasDataDir === true
+      ? [{ subject, reason: 'the agent cannot read the file system of its data_dir' }]
+      : disks.flatMap((disk) => diskFindings(subject, disk)),
+  );
+
+function healthFindings({ region }: Facts): readonly Outcome[] {
+  const first = { subject: `the agent at ${region.address}`, flag: '' };
+  return [
+    // This much needs no token, and older agents report it too.
+    ...(valueOf(region.health) ?? [])
+      .filter((result) => !repeatsOutage(region, result) && !isDiagnosed(region, result))
+      .map((result) => healthFinding(first, result)),
+    ...eachAgent(region, diagnosticsOf, ({ checks }, agent) =>
+      checks
+        .filter((result) => !repeatsOutage(region, result) && !COVERED.some((names) => names.test(result.name)))
+        .map((result) => healthFinding(agent, result)),
+    ),
+  ];
+}
+
+export const AGENT_CHECKS: readonly Check[] = [
+  { id: 'agents.versions', judge: versionFindings },
+  { id: 'agents.clock', judge: skewFindings },
+  { id: 'agents.certificates', judge: certificateFindings },
+  { id: 'agents.disk', judge: spaceFindings },
+  {
+    id: 'agents.limits',
+    judge: ({ region }) =>
+      eachAgent(region, diagnosticsOf, (_, agent) =>
+        resultsOf(agent, LIMITS).map((result) => healthFinding(agent, result)),
+      ),
+  },
+  { id: 'agents.health', judge: healthFindings },
+];

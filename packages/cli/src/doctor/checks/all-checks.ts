@@ -1,0 +1,17 @@
+import { AGENT_CHECKS } from './agent-checks.js';
+import type { Check } from './check.js';
+import { JOB_CHECKS } from './job-checks.js';
+import { MACHINE_CHECKS } from './machine-checks.js';
+import { NODE_CHECKS } from './node-checks.js';
+import { SECURITY_CHECKS } from './security-checks.js';
+import { SERVER_CHECKS } from './server-checks.js';
+
+/** Causes come before their effects, in the report too. Each check has a row in docs/operating/doctor.md. */
+export const CHECKS: readonly Check[] = [
+  ...MACHINE_CHECKS,
+  ...SERVER_CHECKS,
+  ...AGENT_CHECKS,
+  ...SECURITY_CHECKS,
+  ...NODE_CHECKS,
+  ...JOB_CHECKS,
+];

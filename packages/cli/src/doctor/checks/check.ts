@@ -1,0 +1,72 @@
+import type { AgentFacts } from '../facts/agent-facts.js';
+import type { Fact } from '../facts/fact.js';
+import type { MachineFacts } from '../facts/machine-facts.js';
+import type { RegionFacts } from '../facts/region-facts.js';
+
+export interface Facts {
+  readonly nowMs: number;
+  readonly machine: MachineFacts;
+  readonly region: RegionFacts;
+}
+
+/** `info` does not affect the exit code. */
+export type Severity = 'critical' | 'warning' | 'info';
+
+export interface Finding {
+  readonly severity: Severity;
+  readonly subject: string;
+  readonly cause: string;
+  readonly remedy: string;
+  /** Replace placeholders such as `NODE_ID` in the remedy, unless the finding is grouped with others. */
+  readonly values?: Readonly<Record<string, string>>;
+}
+
+/** Something that a check could not see. */
+export interface Gap {
+  /** Empty for everything. */
+  readonly subject: string;
+  readonly reason: string;
+}
+
+export type Outcome = Finding | Gap;
+
+/** A pure function of the facts. It has passed if it returns nothing. */
+export interface Check {
+  /** Stable, because people skip checks and route alerts by it. */
+  readonly id: string;
+  /** Default: always. */
+  readonly applies?: (facts: Facts) => boolean;
+  readonly judge: (facts: Facts) => readonly Outcome[];
+}
+
+/** Judges a fact, or reports that it is missing. */
+export const given = <T>(fact: Fact<T>, judge: (value: T) => readonly Outcome[], subject = ''): readonly Outcome[] =>
+  'value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }];
+
+/** Judges one fact of every agent that was asked, and reports the agents that could not even be listed. */
+export function eachAgent<T>(
+  region: RegionFacts,
+  factOf: (agent: AgentFacts) => Fact<T>,
+  judge: (value: T, agent: AgentFacts) => readonly Outcome[],
+): readonly Outcome[] {
+  return [
+    ...given(region.servers, () => []),
+    ...given(region.nodes, () => []),
+    ...region.agents.flatMap((agent) => given(factOf(agent), (value) => judge(value, agent), agent.subject)),
+  ];
+}
+
+/** Like {@link eachAgent}, without the nodes. */
+export function eachServer<T>(
+  region: RegionFacts,
+  factOf: (agent: AgentFacts) => Fact<T>,
+  judge: (value: T, agent: AgentFacts) => readonly Outcome[],
+): readonly Outcome[] {
+  return eachAgent({ ...region, nodes: { value: [] }, agents: region.agents.filter(isServer) }, factOf, judge);
+}
+
+export const isServer = ({ flag, settings }: AgentFacts): boolean =>
+  'value' in settings ? settings.value.memberName !== '' : flag.startsWith('-server-id');
+
+export const settingsOf = ({ settings }: AgentFacts): AgentFacts['settings'] => settings;
+export const diagnosticsOf = ({ diagnostics }: AgentFacts): AgentFacts['diagnostics'] => diagnostics;

@@ -1,0 +1,25 @@
+import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
+import { valueOf } from '../facts/fact.js';
+import type { RegionFacts } from '../facts/region-facts.js';
+import type { Finding } from './check.js';
+
+const LOG = 'steppe monitor -tail=100 -follow=false';
+
+export const healthFinding = (
+  { subject, flag }: Pick<AgentFacts, 'subject' | 'flag'>,
+  { isFailed, message }: CheckResult,
+): Finding => ({
+  severity: isFailed ? 'critical' : 'warning',
+  subject,
+  cause: message,
+  remedy: `Remove the cause. The agent's log has the details; read it on its machine, or with \`${LOG}${flag.replace(/^(.+?)=.*/, ' $1=AGENT')}\`.`,
+  values: { AGENT: flag.replace(/^.*?=/, '') },
+});
+
+/** Whether a result only repeats that the region has no leader. */
+export const repeatsOutage = ({ leader }: RegionFacts, { message }: CheckResult): boolean =>
+  valueOf(leader)?.address === '' && /^no (cluster )?leader$/i.test(message);
+
+/** Whether an agent's diagnostics have this result, so that another check reports it. */
+export const isDiagnosed = ({ agents }: RegionFacts, { message }: CheckResult): boolean =>
+  agents.some(({ diagnostics }) => valueOf(diagnostics)?.checks.some((check) => check.message === message));

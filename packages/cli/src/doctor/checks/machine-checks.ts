@@ -1,0 +1,212 @@
+import { shellWord } from '@steppe/command-line';
+import { valueOf } from '../facts/fact.js';
+import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';
+import type { Check, Facts, Finding, Outcome } from './check.js';
+import { given } from './check.js';
+import { diskFindings } from './disk-findings.js';
+import { expiryFindings } from './expiry-findings.js';
+import { isDiagnosed, repeatsOutage } from './health-findings.js';
+import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
+
+const MACHINE = 'this machine';
+const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
+/** Warnings of a configuration that other checks cover. */
+const COVERED = /mTLS is not configured|Bootstrap mode|Number of bootstrap servers/;
+
+const CGROUP_PROBLEMS: Readonly<Record<Exclude<Cgroups, 'usable'>, Pick<Finding, 'severity' | 'cause' | 'remedy'>>> = {
+  absent: {
+    severity: 'warning',
+    cause: 'There are no cgroups in /sys/fs/cgroup',
+    remedy: 'Run the client agent on Linux, with cgroups mounted there.',
+  },
+  incomplete: {
+    severity: 'warning',
+    cause: '/sys/fs/cgroup lacks a controller, such as cpu or memory',
+    remedy: "Enable it in the kernel, or delegate it to the agent's container.",
+  },
+  'read-only': {
+    severity: 'warning',
+    cause: '/sys/fs/cgroup is read-only',
+    remedy: 'Run the agent outside of a container, or make its container privileged.',
+  },
+  'not-root': { severity: 'info', cause: 'This user may not create cgroups', remedy: 'Run the client agent as root.' },
+};
+
+const subjectOf = ({ paths }: Pick<InstalledAgent, 'paths'>): string => paths.join(', ');
+
+/** A check of each agent that is configured on this machine. */
+const ofInstalled = (
+  id: string,
+  judge: (agent: InstalledAgent, facts: Facts) => readonly Outcome[],
+  concerns: (agent: InstalledAgent) => boolean = () => true,
+): Check => ({
+  id,
+  applies: ({ machine }) => machine.agents.some(concerns) || machine.agents.length < machine.installations.length,
+  judge: (facts) => [
+    ...facts.machine.installations.flatMap((installation) =>
+      'value' in installation.loaded
+        ? []
+        : { subject: subjectOf(installation), reason: 'the configuration was not loaded' },
+    ),
+    ...facts.machine.agents.flatMap((agent) => judge(agent, facts)),
+  ],
+});
+
+function nodeFindings({ machine: { nodeVersion } }: Facts): readonly Outcome[] {
+  const [major = 0, minor = 0] = nodeVersion.split('.').map(Number);
+  const [oldestMajor, oldestMinor] = OLDEST_NODE;
+  const finding = { subject: MACHINE, remedy: 'Install a current LTS release of Node.js, and restart the agent.' };
+  if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
+    return [
+      { ...finding, severity: 'critical', cause: `Node.js ${nodeVersion} is older than ${OLDEST_NODE.join('.')}` },
+    ];
+  }
+  return major < 22
+    ? [{ ...finding, severity: 'info', cause: `Node.js ${nodeVersion} gets no more security fixes` }]
+    : [];
+}
+
+const configFindings = ({ machine }: Facts): readonly Outcome[] =>
+  machine.installations.flatMap(({ paths, loaded, isForbidden }): readonly Outcome[] => {
+    const subject = subjectOf({ paths });
+    const remedy = `Correct it, and check it with \`steppe config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`;
+    if ('missing' in loaded) {
+      return [
+        isForbidden
+          ? { subject, reason: 'permission denied: run this command as root' }
+          : { severity: 'critical', subject, cause: loaded.missing, remedy },
+      ];
+    }
+    return loaded.value.warnings
+      .filter((warning) => !COVERED.test(warning))
+      .map((warning) => ({ severity: 'warning', subject, cause: warning.replace(/^WARNING: /, ''), remedy }));
+  });
+
+function certificateFindings(agent: InstalledAgent, { nowMs }: Facts): readonly Outcome[] {
+  const subject = subjectOf(agent);
+  const remedy = "Use the region's CA, and a certificate with its key from one `steppe tls cert create`.";
+  if (agent.tls === undefined) return [];
+  return given(
+    agent.tls,
+    ({ problem, certificates }) => [
+      ...(problem === undefined ? [] : [{ severity: 'critical', subject, cause: problem, remedy } satisfies Finding]),
+      ...certificates.flatMap((certificate) => expiryFindings(subject, certificate, nowMs)),
+    ],
+    subject,
+  );
+}
+
+const keyFindings = ({ secretFiles }: InstalledAgent): readonly Outcome[] =>
+  secretFiles.flatMap(({ path: subject, mode }) =>
+    given(
+      mode,
+      (bits) => {
+        if (bits === null) {
+          return [
+            {
+              severity: 'critical',
+              subject,
+              cause: 'The file does not exist',
+              remedy: 'Restore it, or correct its path in the configuration.',
+            },
+          ];
+        }
+        if ((bits & 0o007) === 0) return [];
+        const cause = `It contains a secret, and its mode ${bits.toString(8)} gives every user access`;
+        const remedy = "Give it to the agent's user or group, and run `chmod o-rwx FILE`.";
+        return [{ severity: 'warning', subject, cause, remedy, values: { FILE: shellWord(subject) } }];
+      },
+      subject,
+    ),
+  );
+
+function etcdFindings(agent: InstalledAgent): readonly Outcome[] {
+  const subject = subjectOf(agent);
+  const remedy =
+    'On Debian, run `apt-get install etcd-server` and `systemctl disable --now etcd`: the server starts etcd itself.';
+  return given(
+    agent.etcdProblem ?? { value: null },
+    (cause) => (cause === null ? [] : [{ severity: 'critical', subject, cause, remedy }]),
+    subject,
+  );
+}
+
+function cgroupFindings({ cgroups = 'usable' }: InstalledAgent): readonly Outcome[] {
+  if (cgroups === 'usable') return [];
+  const problem = CGROUP_PROBLEMS[cgroups];
+  return [
+    { ...problem, subject: MACHINE, cause: `${problem.cause}, so tasks have no limits and there is no exec driver` },
+  ];
+}
+
+function agentFindings(agent: InstalledAgent, { region }: Facts): readonly Outcome[] {
+  const subject = `the agent of ${subjectOf(agent)}`;
+  const unit = agent.role === 'server' ? 'steppe' : 'steppe-worker';
+  const command = `steppe agent ${agent.paths.map((path) => `-config=${shellWord(path)}`).join(' ')}`;
+  const log = `Its log has the details: \`journalctl -u ${unit}\`, or the output of the agent.`;
+  return given(
+    agent.health,
+    (health) => {
+      if ('silence' in health) {
+        return health.silence.endsWith('connection refused')
+          ? [
+              {
+                severity: 'critical',
+                subject,
+                cause: 'It is not running',
+                remedy: `Start it with \`systemctl start ${unit}\`, or with \`${command}\`.`,
+              },
+            ]
+          : [
+              {
+                severity: 'critical',
+                subject,
+                cause: `It does not answer: ${health.silence}`,
+                remedy: `Restart it, and check that no other program has its port. ${log}`,
+              },
+            ];
+      }
+      const isReported = (message: string): boolean =>
+        valueOf(region.health)?.some((other) => other.message === message) === true;
+      return health
+        .filter(
+          (result) => !repeatsOutage(region, result) && !isDiagnosed(region, result) && !isReported(result.message),
+        )
+        .map(({ isFailed, message }) => ({
+          severity: isFailed ? 'critical' : 'warning',
+          subject,
+          cause: message,
+          remedy: `Remove the cause. ${log}`,
+        }));
+    },
+    subject,
+  );
+}
+
+function ownClockFindings({ region, machine }: Facts): readonly Outcome[] {
+  const majority = regionClock(region);
+  const other = majority ?? valueOf(region.leader)?.clock;
+  const reference = majority === undefined ? `that of the agent at ${region.address}` : MAJORITY;
+  const findings =
+    other === undefined ? [] : clockFindings(MACHINE, { ...other, offsetMs: -other.offsetMs }, reference);
+  // Without an agent, this machine's clock does not affect the region. Without a majority, either clock may be wrong.
+  const isDecisive = machine.installations.length > 0 && majority !== undefined;
+  if (findings.length > 0)
+    return isDecisive ? findings : findings.map((finding) => ({ ...finding, severity: 'warning' }));
+  if (majority !== undefined) return [];
+  return given(region.servers, () => [{ subject: '', reason: 'no majority of the servers has told the same time' }]);
+}
+
+export const MACHINE_CHECKS: readonly Check[] = [
+  { id: 'machine.nodejs', judge: nodeFindings },
+  { id: 'machine.config', applies: ({ machine }) => machine.installations.length > 0, judge: configFindings },
+  ofInstalled('machine.certificates', certificateFindings, ({ tls }) => tls !== undefined),
+  ofInstalled('machine.keys', keyFindings),
+  ofInstalled('machine.etcd', etcdFindings, ({ etcdProblem }) => etcdProblem !== undefined),
+  ofInstalled('machine.disk', (agent) =>
+    given(agent.disks, (disks) => disks.flatMap((disk) => diskFindings(MACHINE, disk)), subjectOf(agent)),
+  ),
+  ofInstalled('machine.cgroups', cgroupFindings, ({ cgroups }) => cgroups !== undefined),
+  ofInstalled('machine.agent', agentFindings),
+  { id: 'machine.clock', judge: ownClockFindings },
+];

@@ -1,0 +1,70 @@
+import type { AgentSettings } from '../facts/agent-facts.js';
+import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import type { Check, Finding, Outcome } from './check.js';
+import { eachAgent, eachServer, settingsOf } from './check.js';
+
+type Lack = Pick<Finding, 'cause' | 'remedy'>;
+
+const DEVELOPMENT = 'None for a development agent. `steppe init` sets up a secure cluster.';
+
+const lacking = (subject: string, { isDev }: AgentSettings, lack: Lack): readonly Outcome[] => [
+  isDev
+    ? { severity: 'info', subject, cause: lack.cause, remedy: DEVELOPMENT }
+    : { severity: 'warning', subject, ...lack },
+];
+
+const TLS_REMEDY =
+  'Create certificates with `steppe tls ca create` and `steppe tls cert create`, name them in a tls block with http = true and rpc = true on every agent, and restart the agents.';
+const NO_GOSSIP_KEY: Lack = {
+  cause: 'Gossip is not encrypted, so anyone who reaches its port can add and remove servers',
+  remedy:
+    'Set server.encrypt on all servers to one key from `steppe operator gossip keyring generate`, and restart them together.',
+};
+const NO_ACL: Lack = {
+  cause: 'ACLs are disabled, so anyone who reaches its API can run jobs and read variables',
+  remedy: 'Set acl { enabled = true } on every agent, restart the agents, and run `steppe acl bootstrap`.',
+};
+const NO_STATE_SECRET: Lack = {
+  cause: 'It has no state secret, so its data and snapshots contain the keys of all variables',
+  remedy:
+    'Write the output of `openssl rand -base64 32` to a file, name it in server.state.secret_file on all servers, restart them, and run `steppe operator root keyring rotate -full`. Keep a copy.',
+};
+
+function tlsCause({ hasHttpTls, hasRpcTls }: AgentSettings): string {
+  if (hasRpcTls) return 'Its HTTP API has no TLS, so tokens cross the network in plain text';
+  return `${hasHttpTls ? 'Its RPC has no' : 'Neither its HTTP API nor its RPC has'} TLS, so tokens and variables cross the network in plain text`;
+}
+
+export const SECURITY_CHECKS: readonly Check[] = [
+  {
+    id: 'security.tls',
+    judge: ({ region }) =>
+      eachAgent(region, settingsOf, (settings, { subject }) =>
+        settings.hasHttpTls && settings.hasRpcTls
+          ? []
+          : lacking(subject, settings, { cause: tlsCause(settings), remedy: TLS_REMEDY }),
+      ),
+  },
+  {
+    id: 'security.gossip',
+    judge: ({ region }) =>
+      eachServer(region, settingsOf, (settings, { subject }) =>
+        settings.isGossipEncrypted ? [] : lacking(subject, settings, NO_GOSSIP_KEY),
+      ),
+  },
+  {
+    id: 'security.acl',
+    judge: ({ region }) =>
+      eachAgent(region, settingsOf, (settings, { subject }) =>
+        settings.hasAcl ? [] : lacking(subject, settings, NO_ACL),
+      ),
+  },
+  {
+    id: 'security.state-secret',
+    judge: ({ region }) =>
+      eachServer(region, settingsOf, (settings, { subject }) => {
+        if (settings.state === undefined) return [{ subject, reason: NOT_SUPPORTED }];
+        return settings.state.isEncrypted ? [] : lacking(subject, settings, NO_STATE_SECRET);
+      }),
+  },
+];

@@ -1,0 +1,11 @@
+import type { CommandGroup } from '../shared/command-group.js';
+
+export const DOCTOR_GROUP: CommandGroup = {
+  commands: [
+    {
+      name: 'doctor',
+      synopsis: 'find problems of this machine and the region, with their remedies',
+      load: async () => (await import('./doctor.js')).doctor,
+    },
+  ],
+};

@@ -1,0 +1,128 @@
+import type { AgentConfig } from '@steppe/config';
+import { diskFiles, readSources } from '@steppe/config';
+import type { DiskSpace } from '@steppe/config/internal';
+import { dataDiskSpace } from '@steppe/config/internal';
+import { findEtcd } from '@steppe/etcd-members/internal';
+import { errorMessage } from '@steppe/values';
+import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CliIo } from '../../shared/cli-io.js';
+import { jsonField } from '../../shared/json-field.js';
+import type { Deadline } from './deadline.js';
+import type { Fact } from './fact.js';
+import type { Installation } from './installations.js';
+import { isForbidden, roleOf } from './installations.js';
+import type { LocalAgent } from './local-agent.js';
+import { askLocalAgent } from './local-agent.js';
+import type { TlsFiles } from './tls-files.js';
+import { readTlsFiles } from './tls-files.js';
+
+export interface MachineFacts {
+  /** Such as `22.1.0`. */
+  readonly nodeVersion: string;
+  readonly installations: readonly Installation[];
+  /** One for each installation whose configuration was loaded. */
+  readonly agents: readonly InstalledAgent[];
+}
+
+export interface InstalledAgent {
+  readonly paths: readonly string[];
+  readonly role: 'server' | 'client';
+  /** `undefined` without TLS. */
+  readonly tls: Fact<TlsFiles> | undefined;
+  readonly secretFiles: readonly SecretFile[];
+  /** Why etcd cannot be run, or `null` if it can; `undefined` if the agent needs none. */
+  readonly etcdProblem: Fact<string | null> | undefined;
+  readonly disks: Fact<readonly DiskSpace[]>;
+  /** `undefined` without the client role. */
+  readonly cgroups: Cgroups | undefined;
+  readonly health: LocalAgent;
+}
+
+interface SecretFile {
+  readonly path: string;
+  /** Permission bits; `null` if the file does not exist. */
+  readonly mode: Fact<number | null>;
+}
+
+export type Cgroups = 'usable' | 'absent' | 'incomplete' | 'read-only' | 'not-root';
+
+const CGROUP_ROOT = '/sys/fs/cgroup';
+/** systemd's search path, which the agent may have instead of this shell's. */
+const SERVICE_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin';
+const SECRET_SETTINGS = ['server.encrypt', 'client.key', 'server.state.etcd.password', 'acl.replicationToken'];
+
+export async function machineFacts(
+  installations: readonly Installation[],
+  environment: CliIo['environment'],
+  deadline: Deadline,
+): Promise<MachineFacts> {
+  const inspect = async (paths: readonly string[], config: AgentConfig): Promise<InstalledAgent> => {
+    const [etcdProblem, disks, health] = await Promise.all([
+      needsEtcd(config) ? deadline.attempt(() => etcdProblemOf(config, environment)) : undefined,
+      deadline.attempt(() => dataDiskSpace(config)),
+      askLocalAgent(config, deadline),
+    ]);
+    return {
+      paths,
+      role: roleOf(config),
+      tls: config.tls.http || config.tls.rpc ? readTlsFiles(config) : undefined,
+      secretFiles: secretPaths(config).map((path) => ({ path, mode: modeOf(path) })),
+      etcdProblem,
+      disks,
+      cgroups: config.client.enabled ? cgroupsFor(config) : undefined,
+      health,
+    };
+  };
+  const agents = installations.flatMap(({ paths, loaded }) =>
+    'value' in loaded ? inspect(paths, loaded.value.config) : [],
+  );
+  return { nodeVersion: process.versions.node, installations, agents: await Promise.all(agents) };
+}
+
+const needsEtcd = ({ server: { enabled, bootstrapExpect, state } }: AgentConfig): boolean =>
+  enabled && (state.engine === 'etcd' ? state.etcd.addresses.length === 0 : state.engine === '' && bootstrapExpect > 1);
+
+const etcdProblemOf = ({ server }: AgentConfig, { PATH }: CliIo['environment']): Promise<string | null> =>
+  findEtcd(server.state.etcd.program, PATH === undefined ? SERVICE_PATH : `${PATH}:${SERVICE_PATH}`).then(
+    () => null,
+    errorMessage,
+  );
+
+/** Keys, and the configuration files that contain secrets. */
+function secretPaths({ tls, server, files }: AgentConfig): readonly string[] {
+  const withSecrets = readSources(files, diskFiles).sources.filter(({ layer }) =>
+    SECRET_SETTINGS.some((setting) => setting.split('.').reduce<unknown>(jsonField, layer) !== undefined),
+  );
+  const keys = [tls.keyFile, jsonField(tls, 'caKeyFile'), server.state.secretFile, server.state.etcd.keyFile];
+  return [...keys, ...withSecrets.map(({ file }) => file)].flatMap((path) =>
+    typeof path === 'string' && path !== '' ? path : [],
+  );
+}
+
+function modeOf(path: string): Fact<number | null> {
+  try {
+    return { value: statSync(path).mode & 0o777 };
+  } catch (error) {
+    return isForbidden(error) ? { missing: 'permission denied: run this command as root' } : { value: null };
+  }
+}
+
+/** Only reads, whereas the agent finds out by creating its cgroups. */
+function cgroupsFor({ files }: AgentConfig): Cgroups {
+  const unified = join(CGROUP_ROOT, 'cgroup.controllers');
+  const isUnified = existsSync(unified);
+  if (!isUnified && !existsSync(join(CGROUP_ROOT, 'cpu'))) return 'absent';
+  const isComplete = isUnified
+    ? ['cpu', 'memory'].every((name) => readFileSync(unified, 'utf8').split(/\s+/).includes(name))
+    : ['freezer', 'memory'].every((name) => existsSync(join(CGROUP_ROOT, name)));
+  if (!isComplete) return 'incomplete';
+  try {
+    accessSync(isUnified ? CGROUP_ROOT : join(CGROUP_ROOT, 'memory'), constants.W_OK);
+    return 'usable';
+  } catch (error) {
+    if (!isForbidden(error)) return 'read-only';
+    // An agent with this user's configuration runs as this user; any other may run as root.
+    return files.some((file) => statSync(file).uid === process.getuid?.()) ? 'not-root' : 'usable';
+  }
+}

@@ -1,0 +1,140 @@
+import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api';
+import type { ConnectionOptions } from '@steppe/api/node';
+import { createClient } from '@steppe/api/node';
+import { shellWord } from '@steppe/command-line';
+import { shorten } from '@steppe/values';
+import type { AgentFacts, AgentTarget, CheckResult } from './agent-facts.js';
+import { readHealth } from './agent-facts.js';
+import type { Deadline } from './deadline.js';
+import type { Fact, Missing } from './fact.js';
+import { valueOf } from './fact.js';
+import type { LeaderAnswer, UnhealthyJob } from './region-reader.js';
+import { RegionReader } from './region-reader.js';
+
+export interface RegionFacts {
+  /** Of the agent that was asked first, without credentials. */
+  readonly address: string;
+  readonly health: Fact<readonly CheckResult[]>;
+  readonly leader: Fact<LeaderAnswer>;
+  readonly servers: Fact<readonly AgentMember[]>;
+  readonly autopilot: Fact<OperatorHealthReply>;
+  readonly nodes: Fact<readonly NodeListStub[]>;
+  readonly jobs: Fact<readonly UnhealthyJob[]>;
+  /** Missing if `jobs` may cover only some namespaces. */
+  readonly seesAllJobs: Fact<unknown>;
+  /** The alive servers, and the nodes that were asked; each agent once. */
+  readonly agents: readonly AgentFacts[];
+  /** Connected nodes outside the sample. */
+  readonly unaskedNodes: number;
+}
+
+export const NODE_SAMPLE = 25;
+/** Well below the limit of connections from one address. */
+const CONCURRENCY = 16;
+
+/** A name is the node's own choice, and need not be unique. */
+export const nodeSubject = ({ Name, ID }: NodeListStub): string => `node ${shorten(Name)} (${ID.slice(0, 8)})`;
+
+export async function regionFacts(
+  connection: ConnectionOptions,
+  { allNodes }: { readonly allNodes: boolean },
+  deadline: Deadline,
+): Promise<RegionFacts> {
+  const client = createClient({ ...connection, retries: 0 }, connection.environment);
+  const address = connection.address.replace(/(^|\/\/)[^/]*@/, '$1');
+  // With another region, a server reports that it has no path there.
+  const direct = createClient({ ...connection, region: '', retries: 0 }, withoutRegion(connection.environment));
+  const health = await deadline.attempt((options) => readHealth(direct, options));
+  if ('missing' in health) return unreachable(address, health);
+
+  const reader = new RegionReader(client, deadline);
+  const reading = { leader: reader.leader(), servers: reader.servers(connection.region), nodes: reader.nodes() };
+  const ask = async (subject: string, flag: string, target: AgentTarget): Promise<AgentFacts> => ({
+    subject,
+    flag,
+    ...(await reader.agent(target)),
+  });
+  const askServer = ({ Name }: AgentMember): Promise<AgentFacts> =>
+    ask(`server ${Name}`, `-server-id=${shellWord(Name)}`, { server_id: Name });
+  const askNode = (node: NodeListStub): Promise<AgentFacts> =>
+    ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
+  const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
+  const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
+  const [autopilot, jobs, seesAllJobs, first, servers, nodes] = await Promise.all([
+    reading.leader.then((leader) =>
+      valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
+    ),
+    reader.jobs(),
+    reader.seesAllJobs(),
+    ask(`the agent at ${address}`, '', {}),
+    reading.servers.then((all) =>
+      inTurns(
+        (valueOf(all) ?? []).filter(({ Status }) => Status === 'alive'),
+        askServer,
+      ),
+    ),
+    sample.then((chosen) => inTurns(chosen, askNode)),
+  ]);
+  return {
+    address,
+    health,
+    leader: await reading.leader,
+    servers: await reading.servers,
+    nodes: await reading.nodes,
+    autopilot,
+    jobs,
+    seesAllJobs,
+    agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
+    unaskedNodes: (await connected).length - nodes.length,
+  };
+}
+
+const withoutRegion = (environment: ConnectionOptions['environment']): ConnectionOptions['environment'] => ({
+  ...environment,
+  STEPPE_REGION: '',
+});
+
+function unreachable(address: string, health: Missing): RegionFacts {
+  const missing = { missing: 'no agent answers' };
+  const facts = {
+    leader: missing,
+    servers: missing,
+    autopilot: missing,
+    nodes: missing,
+    jobs: missing,
+    seesAllJobs: missing,
+  };
+  return { address, health, ...facts, agents: [], unaskedNodes: 0 };
+}
+
+/** Those in trouble first. The others stay in the order of their random IDs, so that each run asks the same ones. */
+const connectedNodes = (nodes: readonly NodeListStub[]): readonly NodeListStub[] => [
+  ...nodes.filter(({ Status }) => Status === 'initializing'),
+  ...nodes.filter(({ Status }) => Status === 'ready'),
+];
+
+const isElsewhere = ({ settings }: AgentFacts, region: string): boolean =>
+  region !== '' && (valueOf(settings)?.region ?? region) !== region;
+
+/** Drops the later entries for an agent with both roles, and for the agent at the address. */
+function distinct(agents: readonly AgentFacts[]): readonly AgentFacts[] {
+  const seen = new Set<string>();
+  return agents.filter(({ settings }) => {
+    const { memberName = '', nodeId = '' } = valueOf(settings) ?? {};
+    const names = [memberName, nodeId].filter((name) => name !== '');
+    const isNew = !names.some((name) => seen.has(name));
+    for (const name of names) seen.add(name);
+    return isNew;
+  });
+}
+
+/** Maps with bounded concurrency, and keeps the order. */
+async function inTurns<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  const queue = items.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, item] of queue) results[index] = await map(item);
+  };
+  await Promise.all(Array.from({ length: CONCURRENCY }, work));
+  return results;
+}

@@ -1,0 +1,157 @@
+import type { AgentMember, ApiClient, NodeListStub, OperatorHealthReply, Page, RequestOptions } from '@steppe/api';
+import { reportIn, UnexpectedResponse } from '@steppe/api';
+import type { ClockOffset } from '@steppe/runtime/internal';
+import { offsetOfReply } from '@steppe/runtime/internal';
+import { json } from 'node:stream/consumers';
+import { jsonField } from '../../shared/json-field.js';
+import type { AgentFacts, AgentTarget } from './agent-facts.js';
+import { readDiagnostics, readSettings } from './agent-facts.js';
+import type { Deadline } from './deadline.js';
+import type { Fact } from './fact.js';
+import { textAt } from './untrusted-json.js';
+
+export interface UnhealthyJob {
+  readonly namespace: string;
+  readonly id: string;
+  readonly status: string;
+  readonly reason: string;
+}
+
+export interface LeaderAnswer {
+  /** Empty if the server that answered knows no leader. */
+  readonly address: string;
+  /** The clock of the agent at the address against this machine's, to within a second. */
+  readonly clock: ClockOffset | undefined;
+}
+
+export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
+const PAGE_SIZE = 1_000;
+/** No region has it, so only a rule for all namespaces allows it. */
+const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
+
+/** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
+export class RegionReader {
+  readonly #client: ApiClient;
+  readonly #deadline: Deadline;
+  #tokenProblem: Promise<string | undefined> | undefined;
+
+  constructor(client: ApiClient, deadline: Deadline) {
+    this.#client = client;
+    this.#deadline = deadline;
+  }
+
+  leader(): Promise<Fact<LeaderAnswer>> {
+    return this.#deadline.attempt(async (options) => {
+      const sentMs = Date.now();
+      const { header, body } = await this.#client.download('/v1/status/leader', { stale: true }, options);
+      // The header has whole seconds.
+      const date = offsetOfReply(Date.parse(header('date') ?? '') + 500, sentMs, Date.now());
+      const address = await json(body);
+      if (typeof address !== 'string') throw new Error('the response is not an address');
+      return { address, clock: date && { ...date, errorMs: date.errorMs + 500 } };
+    });
+  }
+
+  /** The servers that have not left. @param region - default: that of the server that answers */
+  servers(region: string): Promise<Fact<readonly AgentMember[]>> {
+    return this.#read('node:read', async (options) => {
+      const { Members, ServerRegion } = await this.#client.get('/v1/agent/members', { stale: true }, options);
+      return Members.filter(({ Tags, Status }) => Tags?.['region'] === (region || ServerRegion) && Status !== 'left');
+    });
+  }
+
+  autopilot(): Promise<Fact<OperatorHealthReply>> {
+    return this.#read('operator:read', async (options) => {
+      const report = await this.#client.get('/v1/operator/autopilot/health', {}, options).catch(reportIn);
+      if (isAutopilotReport(report)) return report;
+      throw new Error('the response is not a health report');
+    });
+  }
+
+  nodes(): Promise<Fact<readonly NodeListStub[]>> {
+    return this.#pages('node:read', (page, options) =>
+      this.#client.page('/v1/nodes', { ...page, resources: true }, options),
+    );
+  }
+
+  jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
+    return this.#pages('list-jobs and read-job', async (page, options) => {
+      const query = { ...page, namespace: '*', status: 'failing,degraded,blocked' };
+      const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
+      const jobs = await json(body);
+      if (!Array.isArray(jobs)) throw new Error('the response is not a list');
+      const value = jobs.map((job) => ({
+        namespace: textAt(job, 'Namespace'),
+        id: textAt(job, 'ID'),
+        status: textAt(job, 'Status'),
+        reason: textAt(job, 'Reason'),
+      }));
+      return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
+    });
+  }
+
+  /** A list of all namespaces silently omits those that the token may not see. */
+  async seesAllJobs(): Promise<Fact<unknown>> {
+    return this.#read('list-jobs and read-job in namespace "*"', (options) =>
+      this.#client
+        .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
+        .then(({ body }) => json(body)),
+    );
+  }
+
+  async agent(target: AgentTarget): Promise<Pick<AgentFacts, 'settings' | 'diagnostics'>> {
+    const settings = await this.#read('agent:read', (options) => readSettings(this.#client, target, options));
+    if ('missing' in settings) return { settings, diagnostics: settings };
+    // Second, so that its round trip, which limits the precision of the clock, has no handshake.
+    return {
+      settings,
+      diagnostics: await this.#read('agent:read', (options) => readDiagnostics(this.#client, target, options)),
+    };
+  }
+
+  async #pages<T>(
+    permission: string,
+    read: (
+      page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },
+      options: RequestOptions,
+    ) => Promise<Page<readonly T[] | null>>,
+  ): Promise<Fact<readonly T[]>> {
+    const items: T[] = [];
+    let next: string | undefined;
+    do {
+      const query = { stale: true, per_page: PAGE_SIZE, next_token: next };
+      const page = await this.#read(permission, (options) => read(query, options));
+      if ('missing' in page) return page;
+      for (const item of page.value.value ?? []) items.push(item);
+      next = page.value.nextToken;
+    } while (next !== undefined && next !== '');
+    return { value: items };
+  }
+
+  #read<T>(permission: string, read: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
+    return this.#deadline.attempt((options) =>
+      read(options).catch(async (error: unknown) => {
+        if (!(error instanceof UnexpectedResponse)) throw error;
+        if (error.status === 404 && !/node/i.test(error.body)) throw new Error(NOT_SUPPORTED);
+        if (error.status !== 403) throw error;
+        this.#tokenProblem ??= this.#checkToken();
+        throw new Error((await this.#tokenProblem) ?? `the token lacks ${permission}`);
+      }),
+    );
+  }
+
+  /** `undefined` if the token is valid. */
+  async #checkToken(): Promise<string | undefined> {
+    if (!this.#client.hasToken) return 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
+    const isValid = await this.#deadline.attempt((options) =>
+      this.#client.get('/v1/acl/token/self', { stale: true }, options).then(
+        () => true,
+        (error: unknown) => !(error instanceof UnexpectedResponse && [403, 404].includes(error.status)),
+      ),
+    );
+    if ('missing' in isValid || isValid.value) return undefined;
+    return 'the token is unknown or has expired: set NOMAD_TOKEN to the secret ID of a valid token';
+  }
+}
+
+const isAutopilotReport = (value: unknown): value is OperatorHealthReply => Array.isArray(jsonField(value, 'Servers'));

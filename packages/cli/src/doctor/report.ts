@@ -1,0 +1,115 @@
+import { CHECKS } from './checks/all-checks.js';
+import type { Facts, Finding, Gap, Severity } from './checks/check.js';
+import { NODE_SAMPLE } from './facts/region-facts.js';
+
+/** As monitoring plugins have them. */
+export const EXIT_CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } satisfies Readonly<Record<string, number>>;
+
+export interface Report {
+  readonly status: keyof typeof EXIT_CODES;
+  /** The most severe first. */
+  readonly findings: readonly GroupedFinding[];
+  readonly gaps: readonly GroupedGap[];
+  /** IDs of checks. */
+  readonly passed: readonly string[];
+  readonly skipped: readonly string[];
+  /** What was left out on purpose. */
+  readonly notes: readonly string[];
+}
+
+/** Findings of one check that differ only in their subject. */
+export interface GroupedFinding extends Pick<Finding, 'severity' | 'cause' | 'remedy'> {
+  readonly id: string;
+  readonly subjects: readonly string[];
+}
+
+export interface GroupedGap {
+  readonly id: string;
+  /** Empty if the check saw nothing for this reason. */
+  readonly subjects: readonly string[];
+  readonly reason: string;
+}
+
+const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'info'];
+/** Causes quote nodes and jobs. */
+const MAX_TEXT = 600;
+
+export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
+  const results = CHECKS.filter(({ id, applies }) => !skipped.has(id) && applies?.(facts) !== false).map((check) => ({
+    id: check.id,
+    outcomes: check.judge(facts),
+  }));
+  const findings = results
+    .flatMap(({ id, outcomes }) =>
+      groupFindings(
+        id,
+        outcomes.filter((outcome) => 'severity' in outcome),
+      ),
+    )
+    .toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  const gaps = results.flatMap(({ id, outcomes }) =>
+    groupGaps(
+      id,
+      outcomes.filter((outcome) => 'reason' in outcome),
+    ),
+  );
+  const worst = findings[0]?.severity ?? 'info';
+  const withoutFindings = gaps.length > 0 ? 'unknown' : 'ok';
+  return {
+    status: worst === 'info' ? withoutFindings : worst,
+    findings,
+    gaps,
+    passed: results.filter(({ outcomes }) => outcomes.length === 0).map(({ id }) => id),
+    skipped: [...skipped],
+    notes: notesOf(facts, skipped),
+  };
+}
+
+function groupFindings(id: string, findings: readonly Finding[]): readonly GroupedFinding[] {
+  return groups(findings, ({ severity, cause, remedy }) => [severity, bounded(cause), remedy].join('\n')).map(
+    (group) => {
+      const [{ severity, cause, remedy, values = {} }] = group;
+      const subjects = subjectsOf(group);
+      const filled = remedy.replace(
+        /\b[A-Z_]{3,}\b/g,
+        (word) => (subjects.length === 1 ? values[word] : undefined) ?? word,
+      );
+      return { id, severity, subjects, cause: bounded(cause), remedy: filled };
+    },
+  );
+}
+
+const groupGaps = (id: string, gaps: readonly Gap[]): readonly GroupedGap[] =>
+  groups(gaps, ({ reason }) => bounded(reason)).map((group) => ({
+    id,
+    subjects: group.some(({ subject }) => subject === '') ? [] : subjectsOf(group),
+    reason: bounded(group[0].reason),
+  }));
+
+const subjectsOf = (group: readonly { readonly subject: string }[]): readonly string[] => [
+  ...new Set(group.map(({ subject }) => bounded(subject))),
+];
+
+const bounded = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);
+
+/** In the order of their first items. */
+export function groups<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
+  const byKey = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = byKey.get(key);
+    if (group === undefined) byKey.set(key, [item]);
+    else group.push(item);
+  }
+  return [...byKey.values()];
+}
+
+function notesOf({ machine, region: { unaskedNodes } }: Facts, skipped: ReadonlySet<string>): readonly string[] {
+  const noConfig =
+    'This machine has no agent configuration in the default places, so its files were not checked; -config names one.';
+  const sample = `Clocks, disks, certificates, security and health were checked on ${NODE_SAMPLE} of ${NODE_SAMPLE + unaskedNodes} nodes; -all-nodes asks all.`;
+  return [
+    ...(machine.installations.length === 0 && !skipped.has('machine.config') ? [noConfig] : []),
+    ...(unaskedNodes > 0 ? [sample] : []),
+  ];
+}
