@@ -19,7 +19,7 @@ beforeEach(() => {
   leadership.isLeader = true;
   const log = (message: string): void => void logged.push(message);
   const own = { update: (offset: ClockOffset | undefined): void => void (told['a'] = offset?.offsetMs) };
-  const logger = Object.assign(Object.create(silentLogger) as typeof silentLogger, { warn: log, info: log });
+  const logger = { ...silentLogger, warn: log, info: log };
   clocks = new ServerClocks({ leadership, own, clock, logger });
 });
 

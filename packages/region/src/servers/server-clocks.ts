@@ -47,7 +47,7 @@ export class ServerClocks implements MetricSource {
     return this.#current().flatMap(({ warning }) => warning?.message ?? []);
   }
 
-  /** From the majority of the servers, or from the leader if no majority agrees. */
+  /** From the majority of the servers, or from the leader if too few of them agree. */
   offsetOf(address: string): ClockOffset | undefined {
     return this.#assessed.get(address)?.offset;
   }
