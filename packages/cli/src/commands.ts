@@ -3,6 +3,7 @@ import { AGENT_GROUP } from './agent/commands.js';
 import { ALLOC_GROUP } from './alloc/commands.js';
 import { AUDIT_GROUP } from './audit/commands.js';
 import { DEPLOYMENT_GROUP } from './deployment/commands.js';
+import { DOCTOR_GROUP } from './doctor/commands.js';
 import { EVAL_GROUP } from './eval/commands.js';
 import { FMT_GROUP } from './fmt/commands.js';
 import { GOSSIP_GROUP } from './gossip/commands.js';
@@ -37,6 +38,7 @@ const GROUPS: readonly CommandGroup[] = [
   ACL_GROUP,
   AGENT_GROUP,
   AUDIT_GROUP,
+  DOCTOR_GROUP,
   FMT_GROUP,
   GOSSIP_GROUP,
   MONITOR_GROUP,

@@ -13,6 +13,8 @@ export const REGION_METRICS = {
   /** Whether all servers are healthy, and how many more may fail. */
   serversHealthy: 'nomad.autopilot.healthy',
   failureTolerance: 'nomad.autopilot.failure_tolerance',
+  /** Seconds between the fastest and the slowest clock of the servers. */
+  clockSkew: 'nomad.autopilot.clock_skew_seconds',
 
   /** Jobs by status: there is one for `pending`, `running` and `dead`. */
   jobStatus: 'nomad.job_status',

@@ -98,7 +98,7 @@ describe('self', () => {
     const self = await get<SelfWire>('/v1/agent/self');
     expect(Object.keys(self.config)).toContain('ACL');
     expect(self.member.Name).not.toBe('');
-    expect(Object.keys(self.stats).toSorted()).toEqual(['client', 'nomad', 'raft', 'runtime', 'serf']);
+    expect(Object.keys(self.stats).toSorted()).toEqual(['client', 'nomad', 'raft', 'runtime', 'serf', 'state']);
   });
 
   test('every statistic is a correct string', async () => {

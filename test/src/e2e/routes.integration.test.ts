@@ -41,6 +41,7 @@ const closed = await closedPort();
 const rows: readonly Row[] = [
   { path: '/v1/agent/health', type: JSON_TYPE, shows: { server: { ok: true }, client: { ok: true } } },
   { path: '/v1/agent/health?type=server', type: JSON_TYPE, shows: { server: { ok: true, message: 'ok' } } },
+  { path: '/v1/agent/diagnostics', type: JSON_TYPE, shows: { Disks: [], Time: expect.any(String) } },
   { path: '/v1/agent/gossip', type: JSON_TYPE, shows: { Members: [{ Status: 'alive', Suspicions: [] }] } },
   { path: '/v1/agent/members', type: JSON_TYPE, shows: { ServerRegion: 'global', Members: [{ Status: 'alive' }] } },
   {

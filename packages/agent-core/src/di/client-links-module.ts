@@ -6,6 +6,8 @@ import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
+import { AgentClock } from '../clock/agent-clock.js';
+import { TimedServerLink } from '../clock/timed-server-link.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { DiskSender } from '../client/disk-sender.js';
 import { AgentIdentity } from './tokens.js';
@@ -21,7 +23,13 @@ export const clientLinksModule = new ContainerModule(({ bind }) => {
     { rpc: RpcClient, logger: namedLogger('client') },
     ({ rpc, logger }) => new RpcAllocLink(rpc, logger),
   );
-  provide(bind(ServerLink), { rpc: RpcClient }, ({ rpc }) => new RpcServerLink(rpc));
+  provide(
+    bind(ServerLink),
+    { rpc: RpcClient, identity: AgentIdentity, clock: AgentClock },
+    ({ rpc, identity, clock }) =>
+      // The leader measures the clocks of servers, and more often.
+      identity.roles.server ? new RpcServerLink(rpc) : new TimedServerLink(rpc, clock),
+  );
   provide(
     bind(ReverseSelf),
     { identity: AgentIdentity, client: ClientRuntime },

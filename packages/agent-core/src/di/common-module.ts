@@ -6,6 +6,7 @@ import { rpcModule } from './rpc-module.js';
 import { httpModule } from './http-module.js';
 import { agentRoutesModule } from './agent-routes-module.js';
 import { clientRoutesModule } from './client-routes-module.js';
+import { diagnosticsModule } from './diagnostics-module.js';
 
 /** Services of every agent, regardless of its roles. The app binds `AgentConfig` and `AgentHost`. */
 export const commonModule = combineModules([
@@ -16,4 +17,5 @@ export const commonModule = combineModules([
   httpModule,
   agentRoutesModule,
   clientRoutesModule,
+  diagnosticsModule,
 ]);

@@ -5,6 +5,7 @@
 export { AGENT_ERRORS } from '../routes/errors.js';
 export { additionsOf, checkOptions, invalidOptions } from '../di/app-options.js';
 export { wireAgent } from '../di/wiring/wire-agent.js';
+export { AgentClock } from '../clock/agent-clock.js';
 export { combineModules } from '../di/combine-modules.js';
 export { LocalMember, RequestAdmission, TokenSubstitution } from '../di/tokens.js';
 export { isAuthoritative } from '../identity/agent-identity.js';

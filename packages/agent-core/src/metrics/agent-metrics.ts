@@ -13,6 +13,8 @@ export const AGENT_METRICS = {
   /** Gauges: open file descriptors, and their limit. */
   openFiles: 'runtime.open_fds',
   maxFiles: 'runtime.max_fds',
+  /** Gauge: how far the agent's clock is ahead of the majority of the servers, seconds. */
+  clockOffset: 'runtime.clock_offset_seconds',
   /** Gauge: resident set size, bytes. */
   residentSet: 'runtime.sys_bytes',
   /** Gauge: bytes outside the heap that V8 tracks (array buffers). */

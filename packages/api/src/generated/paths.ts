@@ -200,6 +200,12 @@ export interface AffinityInput {
   Weight?: number | null;
 }
 
+export interface AgentDiagnostics {
+  Checks: readonly { Message: string; Name: string; OK: boolean; Role: 'client' | 'server' }[];
+  Disks: readonly { AvailableBytes: number; FreeInodes: number; Inodes: number; Path: string; SizeBytes: number }[];
+  Time: string;
+}
+
 export interface AgentHealth {
   message: string;
   ok: boolean;
@@ -2054,6 +2060,7 @@ export interface OneTimeToken {
 }
 
 export interface OperatorHealthReply {
+  ClockWarnings?: readonly string[];
   FailureTolerance: number;
   Healthy: boolean;
   Leader: string;
@@ -2416,6 +2423,8 @@ export interface SecretInput {
 
 export interface ServerHealth {
   Address: string;
+  /** How far its clock is ahead of the majority, or else of the leader, such as `-3ms`. */
+  ClockOffset?: string;
   Healthy: boolean;
   ID: string;
   /** A duration such as `12.5ms`. */
@@ -3549,6 +3558,21 @@ export interface Paths {
   '/v1/agent/console': {
     /** List the links and pages that were added to the web console. */
     get: { parameters: {}; reply: readonly ConsoleEntry[] };
+  };
+  '/v1/agent/diagnostics': {
+    /** Read the result of each health check, the free space and the time of an agent. */
+    get: {
+      parameters: {
+        /** Node that answers. */ node_id?: string;
+        /** Server that answers: its name, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: AgentDiagnostics;
+    };
   };
   '/v1/agent/force-leave': {
     /** Mark a failed member as left, or remove it from the pool. */

@@ -34,6 +34,8 @@ export interface HeartbeatReply {
   readonly index: number;
   /** RPC addresses of the region's servers, `host:port`. */
   readonly servers: readonly string[];
+  /** The time by the majority of the servers, Unix milliseconds; missing if it is unknown, and in replies of earlier versions. */
+  readonly regionTimeMs?: number;
   /** Number of nodes in the region. */
   readonly nodeCount: number;
   /** The node's state as the servers see it; missing in replies of earlier versions. */

@@ -11,6 +11,7 @@ export { NodeOperations } from '../jobs/node-operations.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
 export { restoreRegion } from '../backups/restore-region.js';
+export { ServerClocks } from '../servers/server-clocks.js';
 export { SEARCH_CONTEXTS } from '../search/built-in-contexts.js';
 export { PublishedKeys } from '@steppe/region-client/internal';
 export type { JobAuthor } from '../jobs/store-job.js';

@@ -1,5 +1,5 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
-import { OperationMeter } from '@steppe/agent-core/internal';
+import { AgentClock, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { DiskHandovers, SelfDrains } from '@steppe/region/internal';
@@ -48,10 +48,12 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
+      ownClock: AgentClock,
       clock: Clock,
     },
-    ({ identity, nodes, allocations, reports, volumes, state, leadership, rpc, connections, clock }) =>
+    ({ identity, nodes, allocations, reports, volumes, state, leadership, rpc, connections, ownClock, clock }) =>
       new ClusterEndpoints({
+        ownClock,
         serverId: identity.serverId ?? '',
         nodes,
         allocations,

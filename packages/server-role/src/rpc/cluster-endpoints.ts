@@ -11,7 +11,8 @@ import {
   StatusHasNodeConnection,
   StatusPing,
 } from '@steppe/agent-core/internal';
-import type { NodeCredentials } from '@steppe/domain';
+import type { AgentClock } from '@steppe/agent-core/internal';
+import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
 import { Secret } from '@steppe/domain';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import type { SelfDrains } from '@steppe/region/internal';
@@ -35,6 +36,7 @@ export interface ClusterEndpointsDeps {
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
+  readonly ownClock?: Pick<AgentClock, 'stamp'>;
   readonly clock: Clock;
 }
 
@@ -83,6 +85,7 @@ export class ClusterEndpoints implements RpcContribution {
       (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
+    const stamp = (reply: HeartbeatReply): HeartbeatReply => deps.ownClock?.stamp(reply) ?? reply;
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
@@ -90,12 +93,12 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       rpcEndpoint(
         NodeRegister,
-        onLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId))),
+        onLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId)).then(stamp)),
       ),
       rpcEndpoint(
         NodeUpdateStatus,
         onLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
-          nodes.updateStatus(nodeId, new Secret(secretId), status, description),
+          nodes.updateStatus(nodeId, new Secret(secretId), status, description).then(stamp),
         ),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
