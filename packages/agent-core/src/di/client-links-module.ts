@@ -13,6 +13,8 @@ import {
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
+import { AgentClock } from '../clock/agent-clock.js';
+import { TimedServerLink } from '../clock/timed-server-link.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { DiskSender } from '../client/disk-sender.js';
 import { AgentIdentity } from './tokens.js';
@@ -30,8 +32,10 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
   );
   provide(
     bind(ServerLink),
-    { rpc: RpcClient, identity: AgentIdentity },
-    ({ rpc, identity }) => new RpcServerLink(rpc, { isOfServer: identity.roles.server }),
+    { rpc: RpcClient, identity: AgentIdentity, clock: AgentClock },
+    ({ rpc, identity, clock }) =>
+      // The leader measures the clocks of servers, and more often.
+      identity.roles.server ? new RpcServerLink(rpc, { isOfServer: true }) : new TimedServerLink(rpc, clock),
   );
   provide(
     bind(ReverseSelf),

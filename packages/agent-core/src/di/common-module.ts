@@ -8,6 +8,7 @@ import { certificatesModule } from './certificates-module.js';
 import { httpModule } from './http-module.js';
 import { agentRoutesModule } from './agent-routes-module.js';
 import { clientRoutesModule } from './client-routes-module.js';
+import { diagnosticsModule } from './diagnostics-module.js';
 
 /** Services of every agent, regardless of its roles. The app binds `AgentConfig` and `AgentHost`. */
 export const commonModule = combineModules([
@@ -21,4 +22,5 @@ export const commonModule = combineModules([
   certificatesModule,
   agentRoutesModule,
   clientRoutesModule,
+  diagnosticsModule,
 ]);

@@ -2218,6 +2218,7 @@ export interface OneTimeToken {
 }
 
 export interface OperatorHealthReply {
+  ClockWarnings?: readonly string[];
   FailureTolerance: number;
   Healthy: boolean;
   Leader: string;
@@ -2586,6 +2587,8 @@ export interface SecretInput {
 
 export interface ServerHealth {
   Address: string;
+  /** How far its clock is ahead of the majority, or else of the leader, such as `-3ms`. */
+  ClockOffset?: string;
   Healthy: boolean;
   ID: string;
   /** A duration such as `12.5ms`. */
@@ -3729,6 +3732,21 @@ export interface Paths {
   '/v1/agent/console': {
     /** List the links and pages that were added to the web console. */
     get: { parameters: {}; reply: readonly ConsoleEntry[] };
+  };
+  '/v1/agent/diagnostics': {
+    /** Read the result of each health check, the free space and the time of an agent. */
+    get: {
+      parameters: {
+        /** Node that answers. */ node_id?: string;
+        /** Server that answers: its name, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: AgentDiagnostics;
+    };
   };
   '/v1/agent/force-leave': {
     /** Mark a failed member as left, or remove it from the pool. */

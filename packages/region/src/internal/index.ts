@@ -20,6 +20,7 @@ export { JoinTokens } from '../join/join-tokens.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
 export { restoreRegion } from '../backups/restore-region.js';
+export { ServerClocks } from '../servers/server-clocks.js';
 export { SEARCH_CONTEXTS } from '../search/built-in-contexts.js';
 export { PublishedKeys } from '@steppe/region-client/internal';
 export type { JobAuthor } from '../jobs/store-job.js';

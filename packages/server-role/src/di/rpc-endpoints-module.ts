@@ -1,5 +1,5 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
-import { OperationMeter } from '@steppe/agent-core/internal';
+import { AgentClock, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { DiskHandovers, NodeAdmission, SelfDrains } from '@steppe/region/internal';
@@ -49,10 +49,12 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
+      ownClock: AgentClock,
       clock: Clock,
     },
-    ({ identity, nodes, admission, allocations, reports, volumes, state, leadership, rpc, connections, clock }) =>
+    ({ identity, nodes, admission, allocations, reports, volumes, state, leadership, rpc, connections, ownClock, clock }) =>
       new ClusterEndpoints({
+        ownClock,
         serverId: identity.serverId ?? '',
         nodes,
         admission,

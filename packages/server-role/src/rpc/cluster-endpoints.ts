@@ -11,7 +11,8 @@ import {
   StatusHasNodeConnection,
   StatusPing,
 } from '@steppe/agent-core/internal';
-import type { NodeCredentials } from '@steppe/domain';
+import type { AgentClock } from '@steppe/agent-core/internal';
+import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
 import { Secret } from '@steppe/domain';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import type { NodeAdmission, SelfDrains } from '@steppe/region/internal';
@@ -36,6 +37,7 @@ export interface ClusterEndpointsDeps {
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
+  readonly ownClock?: Pick<AgentClock, 'stamp'>;
   readonly clock: Clock;
 }
 
@@ -84,8 +86,9 @@ export class ClusterEndpoints implements RpcContribution {
       (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
+    const stamp = (reply: HeartbeatReply): HeartbeatReply => deps.ownClock?.stamp(reply) ?? reply;
     const register = onLeader(NodeRegister, ({ node, secretId, ...request }) =>
-      admission.register(node, new Secret(secretId), request),
+      admission.register(node, new Secret(secretId), request).then(stamp),
     );
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
@@ -100,7 +103,7 @@ export class ClusterEndpoints implements RpcContribution {
         NodeUpdateStatus,
         onLeader(NodeUpdateStatus, async ({ nodeId, secretId, status, description, heldIdentity }) => {
           const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description);
-          return heldIdentity === undefined ? reply : admission.withIdentity(reply, nodeId, heldIdentity);
+          return stamp(heldIdentity === undefined ? reply : await admission.withIdentity(reply, nodeId, heldIdentity));
         }),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
