@@ -2,6 +2,7 @@ import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
 import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { issuerIn, namesIn } from '@steppe/certificates/internal';
 import { ownLoopbackHost } from '@steppe/testing';
+import { NODES } from '@steppe/state';
 import { X509Certificate } from 'node:crypto';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { soon } from '../settings/configured-agents.js';
@@ -52,12 +53,17 @@ test('a renewal keeps the key and the mode, and does not read the configuration'
   expect(readConfig).not.toHaveBeenCalled();
 });
 
-test('a client whose certificate expired while it was off recovers, unless it was purged', async () => {
+test('a client whose certificate expired while it was off recovers, even after its collection, but not after a purge', async () => {
   const server = await agents.issuer();
   const host = ownLoopbackHost();
   const first = await agents.node(server, { host });
   const id = await readyNode(server);
   await first.agent.stop();
+  await server.state().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
+  await soon(async () => {
+    await server.call('/v1/system/gc', { body: {} });
+    expect(server.state().snapshot().get(NODES, id)).toBeUndefined();
+  });
   const second = await agents.node(server, { host, ageHours: 11 });
   await isRenewed(second);
   await second.agent.stop();
@@ -67,7 +73,7 @@ test('a client whose certificate expired while it was off recovers, unless it wa
   expect((await server.call(`/v1/node/${id}/purge`, { body: {} })).status).toBe(200);
   const third = await agents.node(server, { host, ageHours: 11 });
   await hasLogged(third, 'steppe join');
-  await hasLogged(third, 'the node is not registered');
+  await hasLogged(third, 'was purged');
 });
 
 test('the CA changes in three rounds, without a file being copied to a client', async () => {

@@ -5,6 +5,8 @@ import { dirname } from 'node:path';
 import type { TlsFinding } from './check-block.js';
 import { checkBlock } from './check-block.js';
 import { expiriesOf, expiryWarning, warnsFrom } from './expiry.js';
+import { problemWith, readPrivateKey } from './pem-files.js';
+import type { LoadedBlock } from './tls-blocks.js';
 import { filesOf, loadBlock, tlsBlocks } from './tls-blocks.js';
 
 /** @throws TLS_FILES_UNUSABLE with one line for each error */
@@ -31,8 +33,20 @@ export function validateTls(config: AgentConfig, nowMs: number): readonly string
       return [...found.filter((each) => !unread.has(each.message)), { isError: false, message }];
     }
     const due = expiriesOf(block, willRenew && files.name === 'tls', nowMs).filter((each) => nowMs >= warnsFrom(each));
-    return [...found, ...due.map((each) => ({ isError: false, message: expiryWarning(each, nowMs) }))];
+    const ofCaKey = files.name === 'tls' ? checkCaKey(config, block) : [];
+    return [...found, ...ofCaKey, ...due.map((each) => ({ isError: false, message: expiryWarning(each, nowMs) }))];
   });
   assertNoErrors(findings);
   return findings.map(({ message }) => message);
+}
+
+/** A running agent leaves this check to its issuer. */
+function checkCaKey({ tls }: AgentConfig, { cas }: LoadedBlock): readonly TlsFinding[] {
+  if (tls.caKeyFile === '') return [];
+  const file = { setting: 'tls.ca_key_file', path: tls.caKeyFile };
+  const { value: key, problem } = readPrivateKey(file);
+  if (problem !== undefined) return [{ isError: true, message: problem }];
+  const { value: trusted = [] } = cas;
+  if (key === undefined || trusted.length === 0 || trusted.some((ca) => ca.checkPrivateKey(key))) return [];
+  return [{ isError: true, message: problemWith(file, `is not the key of a CA in tls.ca_file ${tls.caFile}`) }];
 }

@@ -204,6 +204,12 @@ export interface AgentCertificateRenewal {
   ExpirationTime: string;
 }
 
+export interface AgentDiagnostics {
+  Checks: readonly { Message: string; Name: string; OK: boolean; Role: 'client' | 'server' }[];
+  Disks: readonly { AvailableBytes: number; FreeInodes: number; Inodes: number; Path: string; SizeBytes: number }[];
+  Time: string;
+}
+
 export interface AgentHealth {
   message: string;
   ok: boolean;
@@ -848,6 +854,9 @@ export interface Enrollment {
   CertificateTTL?: string;
   Datacenter: string;
   GossipKeys?: readonly string[];
+  /** Admits a client with this name to the pool of the join token. */
+  IntroductionToken?: string;
+  NodePool?: string;
   Region: string;
   Role: 'server' | 'client';
   Servers: readonly EnrollmentServer[];
@@ -1768,6 +1777,8 @@ export interface JoinToken {
   Description: string;
   ExpirationTime: string;
   ID: string;
+  /** The pool that its clients are admitted to; empty for servers. */
+  NodePool: string;
   RevokeTime: string | null;
   Role: 'server' | 'client';
   Status: 'active' | 'expired' | 'revoked';
@@ -1775,6 +1786,8 @@ export interface JoinToken {
 
 export interface JoinTokenRequest {
   Description?: string;
+  /** Only for clients. Default: `default`. */
+  NodePool?: string;
   Role: 'server' | 'client';
   /** A duration such as `30m`. Default: 1h for servers, 24h for clients. */
   TTL?: string;
@@ -1977,6 +1990,8 @@ export interface NewJoinToken {
   Description: string;
   ExpirationTime: string;
   ID: string;
+  /** The pool that its clients are admitted to; empty for servers. */
+  NodePool: string;
   RevokeTime: string | null;
   Role: 'server' | 'client';
   Status: 'active' | 'expired' | 'revoked';
@@ -3737,8 +3752,8 @@ export interface Paths {
     /** Read the result of each health check, the free space and the time of an agent. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -4091,8 +4106,8 @@ export interface Paths {
     /** Renew the certificate of an agent now; a client also gets the CAs of its server. */
     put: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;

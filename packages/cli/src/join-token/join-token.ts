@@ -18,18 +18,19 @@ export const joinTokenCreate = defineCommand({
     ...OUTPUT_FLAGS,
     role: { kind: 'string', oneOf: ['client', 'server'], usage: 'role of the joining machines; default client' },
     ttl: { kind: 'string', value: 'duration', usage: 'time until it expires; default 24h for clients, 1h for servers' },
+    'node-pool': { kind: 'string', value: 'pool', usage: 'node pool that the clients join, instead of the default pool' },
     description: { kind: 'string', usage: 'what the token is for' },
   },
   takes: '',
   help: 'Creates a token with which any number of machines can join until it expires, and prints the command for them.',
   run: async ({ flags, io }) => {
-    const { role = 'client', ttl, description = '' } = flags;
+    const { role = 'client', ttl, description = '', 'node-pool': pool = '' } = flags;
     if (role !== 'client' && role !== 'server') throw new UsageError(`-role must be client or server, got ${role}`);
     if (ttl !== undefined) positiveDuration('-ttl', ttl);
     // The secret cannot be read again, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
     const token = await send('creating join token', () =>
-      clientOf({ flags, io }).post('/v1/join-tokens', {}, { Role: role, TTL: ttl ?? '', Description: description }),
+      clientOf({ flags, io }).post('/v1/join-tokens', {}, { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description }),
     );
     const command = `steppe join ${shellWord(token.Address)} ${shellWord(token.Token)}`;
     const output = formatted(flags, { ...token, Command: command });
@@ -52,11 +53,12 @@ export const joinTokenList = defineCommand({
     const rows = tokens.map((each) => [
       each.ID,
       each.Role,
+      each.NodePool,
       each.Status,
       formatTime(each.ExpirationTime),
       each.Description,
     ]);
-    const table = formatColumns([['ID', 'Role', 'Status', 'Expires', 'Description'], ...rows]);
+    const table = formatColumns([['ID', 'Role', 'Node Pool', 'Status', 'Expires', 'Description'], ...rows]);
     io.writeOut(formatted(flags, tokens) ?? `${tokens.length === 0 ? 'No join tokens found' : table}\n`);
     return 0;
   },

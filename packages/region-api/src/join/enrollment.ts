@@ -2,13 +2,13 @@ import type { CertificateIssuer, IssuedCertificate, RenewalRequest } from '@step
 import { readPem } from '@steppe/agent-core/internal';
 import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp, isSameDigest, isSteppeError, Secret, secretDigest } from '@steppe/domain';
+import { encodeTimestamp, isSteppeError, Secret, secretDigest } from '@steppe/domain';
 import type { Membership, ServerMember } from '@steppe/gossip';
 import { parseServerMember } from '@steppe/gossip';
-import type { JoinTokens } from '@steppe/region/internal';
-import type { Logger } from '@steppe/runtime';
+import type { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
+import { admittedPool } from '@steppe/region/internal';
+import type { Clock, Logger } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
-import { NODE_SECRETS, NODES } from '@steppe/state';
 import type { JoinToken } from '@steppe/state/internal';
 import { clientAddresses, includesAddress } from './client-addresses.js';
 import { joinError } from './errors.js';
@@ -20,8 +20,13 @@ interface EnrollmentDeps {
   readonly tokens: JoinTokens;
   readonly state: Pick<StateStore, 'catchUp' | 'snapshot' | 'isLoaded'>;
   readonly membership: Pick<Membership, 'members' | 'localKeys'>;
+  readonly introductions: Pick<IntroductionTokens, 'mint'>;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
+
+/** An introduction token lasts as long as its join token, within these bounds. It cannot be revoked. */
+const INTRODUCTION_TTL_MS = { min: 30 * 60_000, max: 7 * 86_400_000 };
 
 /** What a server needs to be the equal of the others. */
 interface ServerSecrets {
@@ -32,6 +37,8 @@ interface ServerSecrets {
 
 interface Enrolled extends IssuedCertificate {
   readonly secrets?: ServerSecrets;
+  /** For a client. */
+  readonly introduction?: { readonly token: Secret; readonly nodePool: string };
 }
 
 /** Decides who gets a certificate, and with which names. */
@@ -61,7 +68,7 @@ export class Enrollment {
       logger.warn('refused a joining machine', { ...fields, error: refusal.message });
       throw refusal;
     }
-    const enrolled = await (token.role === 'server' ? this.#forServer(asked) : this.#forClient(asked.request, from));
+    const enrolled = await (token.role === 'server' ? this.#forServer(asked) : this.#forNewNode(asked, token, from));
     logger.info('issued a certificate to a joining machine', fields);
     return enrolled;
   }
@@ -69,8 +76,9 @@ export class Enrollment {
   /** @throws RENEWAL_REFUSED, STATE_UNCONFIRMED, CERTIFICATE_REQUEST_INVALID, ISSUER_MISSING */
   async renew({ nodeId, secretId, request }: RenewalRequest, from: string): Promise<IssuedCertificate> {
     const state = await this.#confirmedState();
-    const hasSecret = isSameDigest(state.get(NODE_SECRETS, nodeId)?.digest ?? '', secretDigest(new Secret(secretId)));
-    if (!hasSecret || state.get(NODES, nodeId) === undefined) throw joinError('RENEWAL_REFUSED');
+    const applicant = { node: { id: nodeId, name: '', nodePool: '' }, digest: secretDigest(new Secret(secretId)) };
+    // A node that was off until its certificate expired has usually been garbage-collected too.
+    if (admittedPool(state, applicant, this.#deps.clock.now()) === undefined) throw joinError('RENEWAL_REFUSED');
     const issued = await this.#forClient(request, from);
     this.#deps.logger.info('renewed the certificate of a node', { node_id: nodeId, from });
     return issued;
@@ -112,6 +120,15 @@ export class Enrollment {
         stateSecret: new Secret(stateSecret.trim()),
       },
     };
+  }
+
+  async #forNewNode({ name, request }: EnrollmentRequest, joinToken: JoinToken, from: string): Promise<Enrolled> {
+    const issued = await this.#forClient(request, from);
+    const { introductions, clock } = this.#deps;
+    const { nodePool, expiresAtMs } = joinToken;
+    const ttlMs = Math.min(Math.max(expiresAtMs - clock.now(), INTRODUCTION_TTL_MS.min), INTRODUCTION_TTL_MS.max);
+    const token = await introductions.mint({ nodeName: name, nodePool, ttlMs });
+    return { ...issued, introduction: { token, nodePool } };
   }
 
   async #forClient(request: string, from: string): Promise<IssuedCertificate> {

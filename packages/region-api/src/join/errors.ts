@@ -30,7 +30,7 @@ export const JOIN_ERRORS = {
     status: 409,
     text: (name: string, address: string) => `a live server at ${address} already has the name "${name}"`,
   },
-  RENEWAL_REFUSED: { status: 403, text: 'the node is not registered in this region, or has another secret' },
+  RENEWAL_REFUSED: { status: 403, text: 'the node is unknown in this region, was purged, or has another secret' },
   STATE_UNCONFIRMED: {
     status: 503,
     text: 'the server cannot check credentials while its region has no quorum; try again',

@@ -86,7 +86,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const { enrollment, config } = this.#deps;
     const from = tlsCaller(request);
     const asked = decodeEnrollment(await readFields(request));
-    const { certificate, ca, secrets } = await enrollment.enroll(asked, from);
+    const { certificate, ca, secrets, introduction } = await enrollment.enroll(asked, from);
     const { acl, region, datacenter, tls } = config();
     const reply = {
       ACLEnabled: acl.enabled,
@@ -96,6 +96,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Region: region,
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),
+      ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
       ...(secrets && {
         CAKey: secrets.caKey.reveal(),
         CertificateTTL: formatGoDuration(msToNanoseconds(tls.certificateTtlMs)),
@@ -118,6 +119,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Description: token.description,
       ExpirationTime: encodeTimestamp(token.expiresAtMs),
       ID: token.id,
+      NodePool: token.nodePool,
       RevokeTime: token.revokedAtMs > 0 ? encodeTimestamp(token.revokedAtMs) : null,
       Role: token.role,
       Status: this.#deps.tokens.statusOf(token),

@@ -1,7 +1,7 @@
 import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
-import { JoinTokens } from '@steppe/region/internal';
+import { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -20,7 +20,7 @@ export const joinModule = new ContainerModule(({ bind }) => {
   provide(bind(JoinTokens), { state: StateStore, clock: Clock }, (deps) => new JoinTokens(deps));
   provide(
     bind(Enrollment),
-    { ...shared, state: StateStore, membership: Membership },
+    { ...shared, state: StateStore, membership: Membership, introductions: IntroductionTokens, clock: Clock },
     ({ reloader, ...deps }) => new Enrollment({ ...deps, config: () => reloader.config }),
   );
   provide(

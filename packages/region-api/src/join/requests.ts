@@ -1,7 +1,7 @@
 import type { RenewalRequest } from '@steppe/agent-core/internal';
 import type { AgentRole } from '@steppe/certificates/internal';
 import { isHost } from '@steppe/certificates/internal';
-import { isSteppeError, nanosecondsToMs, parseGoDuration, Secret } from '@steppe/domain';
+import { ALL_NODE_POOL, DEFAULT_NODE_POOL, isSteppeError, nanosecondsToMs, parseGoDuration, Secret } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import { decodeJsonObject } from '@steppe/http/internal';
@@ -35,12 +35,14 @@ export async function readFields(request: ApiRequest): Promise<Fields> {
 
 export function decodeTokenRequest(fields: Fields): {
   readonly role: AgentRole;
+  readonly nodePool: string;
   readonly description: string;
   readonly ttlMs: number;
 } {
   const role = roleOf(fields);
   const description = line(fields, 'Description', '');
-  return { role, description, ttlMs: parseTtl(text(fields, 'TTL', '') || DEFAULT_TTL[role]) };
+  const ttlMs = parseTtl(text(fields, 'TTL', '') || DEFAULT_TTL[role]);
+  return { role, nodePool: poolOf(fields, role), description, ttlMs };
 }
 
 export function decodeEnrollment(fields: Fields): EnrollmentRequest {
@@ -79,6 +81,13 @@ function roleOf(fields: Fields): AgentRole {
   const role = fields.get('role');
   if (role === 'server' || role === 'client') return role;
   throw invalid('Role must be "server" or "client"');
+}
+
+function poolOf(fields: Fields, role: AgentRole): string {
+  const pool = text(fields, 'NodePool', role === 'client' ? DEFAULT_NODE_POOL : '');
+  if (role === 'server' && pool !== '') throw invalid('NodePool applies only to tokens for clients');
+  if (role === 'server' || (/^[\w-]{1,128}$/.test(pool) && pool !== ALL_NODE_POOL)) return pool;
+  throw invalid(`NodePool must have up to 128 letters, digits, dashes and underscores, and not be "${ALL_NODE_POOL}"`);
 }
 
 function hostsOf(fields: Fields): readonly string[] {

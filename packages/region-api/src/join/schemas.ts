@@ -10,6 +10,7 @@ const TOKEN = {
   Description: TEXT,
   ExpirationTime: TIME,
   ID: TEXT,
+  NodePool: described('The pool that its clients are admitted to; empty for servers.'),
   RevokeTime: orNull(TIME),
   Role: ROLE,
   Status: oneOf('active', 'expired', 'revoked'),
@@ -21,7 +22,7 @@ export const JOIN_TOKEN_REQUEST = named(
   'JoinTokenRequest',
   objectOf(
     { Role: ROLE },
-    { Description: TEXT, TTL: described('A duration such as `30m`. Default: 1h for servers, 24h for clients.') },
+    { Description: TEXT, NodePool: described('Only for clients. Default: `default`.'), TTL: described('A duration such as `30m`. Default: 1h for servers, 24h for clients.') },
   ),
 );
 
@@ -56,7 +57,7 @@ export const ENROLLMENT = named(
       Role: ROLE,
       Servers: listOf(named('EnrollmentServer', objectOf({ GossipAddress: TEXT, Name: TEXT, RPCAddress: TEXT }))),
     },
-    { CAKey: TEXT, CertificateTTL: TEXT, GossipKeys: listOf(TEXT), StateSecret: TEXT },
+    { CAKey: TEXT, CertificateTTL: TEXT, GossipKeys: listOf(TEXT), IntroductionToken: described('Admits a client with this name to the pool of the join token.'), NodePool: TEXT, StateSecret: TEXT },
   ),
 );
 

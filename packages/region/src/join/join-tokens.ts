@@ -13,7 +13,7 @@ const MAX_COLLECTED = 32;
 type Role = JoinToken['role'];
 type StoredToken = Omit<JoinToken, 'createIndex' | 'modifyIndex'>;
 
-interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'description'> {
+interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'nodePool' | 'description'> {
   readonly secret: Secret;
   readonly ttlMs: number;
 }

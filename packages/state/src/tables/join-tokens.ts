@@ -8,6 +8,8 @@ export interface JoinToken {
   /** See `secretDigest`; the secret itself is not stored. */
   readonly digest: string;
   readonly role: 'server' | 'client';
+  /** The pool that its clients are admitted to; empty for servers. */
+  readonly nodePool: string;
   readonly description: string;
   readonly createdAtMs: number;
   readonly expiresAtMs: number;
@@ -23,7 +25,7 @@ export const JOIN_TOKENS = defineTable<JoinToken>({
   key: ({ id }) => id,
   codec: checkedJsonCodec(
     wireSchema({
-      ...fieldsOf(text, 'id', 'digest', 'role', 'description'),
+      ...fieldsOf(text, 'id', 'digest', 'role', 'nodePool', 'description'),
       ...fieldsOf(decimal, 'createdAtMs', 'expiresAtMs', 'revokedAtMs'),
     }),
     ['id', 'digest', 'role', 'expiresAtMs', 'revokedAtMs'],

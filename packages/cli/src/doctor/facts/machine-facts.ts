@@ -66,7 +66,7 @@ export async function machineFacts(
     return {
       paths,
       role: roleOf(config),
-      tls: config.tls.http || config.tls.rpc ? readTlsFiles(config) : undefined,
+      tls: config.tls.http || config.tls.rpc ? readTlsFiles(config, Date.now()) : undefined,
       secretFiles: secretPaths(config).map((path) => ({ path, mode: modeOf(path) })),
       etcdProblem,
       disks,
@@ -94,10 +94,8 @@ function secretPaths({ tls, server, files }: AgentConfig): readonly string[] {
   const withSecrets = readSources(files, diskFiles).sources.filter(({ layer }) =>
     SECRET_SETTINGS.some((setting) => setting.split('.').reduce<unknown>(jsonField, layer) !== undefined),
   );
-  const keys = [tls.keyFile, jsonField(tls, 'caKeyFile'), server.state.secretFile, server.state.etcd.keyFile];
-  return [...keys, ...withSecrets.map(({ file }) => file)].flatMap((path) =>
-    typeof path === 'string' && path !== '' ? path : [],
-  );
+  const keys = [tls.keyFile, tls.caKeyFile, server.state.secretFile, server.state.etcd.keyFile];
+  return [...keys, ...withSecrets.map(({ file }) => file)].filter((path) => path !== '');
 }
 
 function modeOf(path: string): Fact<number | null> {

@@ -1,8 +1,9 @@
+import { validateTls } from '@steppe/agent-core/internal';
+import { certificatesIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { diskFiles } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { jsonField } from '../../shared/json-field.js';
+import type { X509Certificate } from 'node:crypto';
 import type { Fact } from './fact.js';
 import { isForbidden } from './installations.js';
 
@@ -22,35 +23,38 @@ export interface Expiring {
   readonly renewsItself: boolean;
 }
 
-const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-
-export function readTlsFiles({ tls, server, region }: AgentConfig): Fact<TlsFiles> {
+export function readTlsFiles(config: AgentConfig, nowMs: number): Fact<TlsFiles> {
+  const { tls } = config;
   try {
-    const [own, ...chain] = certificatesIn('tls.cert_file', tls.certFile);
-    const authorities = tls.rpc || tls.caFile !== '' ? certificatesIn('tls.ca_file', tls.caFile) : [];
-    const key = parsed('tls.key_file', tls.keyFile, (text) => createPrivateKey(text));
+    const [own, ...chain] = readCertificates(tls.certFile);
+    const authorities = tls.rpc || tls.caFile !== '' ? readCertificates(tls.caFile) : [];
+    // A key that this user may not read is no fault of the agent.
+    for (const path of [tls.keyFile, tls.caKeyFile]) if (path !== '') diskFiles.readFile(path);
     const issuer = authorities
       .filter((authority) => [own, ...chain].some((signed) => signed.verify(authority.publicKey)))
       .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo))[0];
-    const name = `server.${region}.nomad`;
-    const problems = [
-      ...(own.checkPrivateKey(key) ? [] : [`${tls.keyFile} is not the key of ${tls.certFile}`]),
-      // The API alone may have a certificate of any CA.
-      ...(tls.rpc && issuer === undefined ? [`no CA in ${tls.caFile} has signed ${tls.certFile}`] : []),
-      ...(tls.rpc && server.enabled && own.checkHost(name) === undefined
-        ? [`${tls.certFile} lacks the name ${name}`]
-        : []),
-    ];
     const certificates: readonly Expiring[] = [
-      { kind: 'certificate', file: tls.certFile, ...periodOf(own), renewsItself: jsonField(tls, 'autoRenew') === true },
+      { kind: 'certificate', file: tls.certFile, ...periodOf(own), renewsItself: tls.autoRenew },
       ...(issuer === undefined
         ? []
         : [{ kind: 'CA', file: tls.caFile, ...periodOf(issuer), renewsItself: false } satisfies Expiring]),
     ];
-    return { value: { problem: problems[0], certificates } };
+    // Certificates outside of their period have findings of their own.
+    const isInPeriod = certificates.every(({ startsMs = 0, expiresMs }) => startsMs <= nowMs && nowMs < expiresMs);
+    return { value: { problem: isInPeriod ? refusalOf(config, nowMs) : undefined, certificates } };
   } catch (error) {
     if (isForbidden(error)) return { missing: `${errorMessage(error)}: run this command as root` };
-    return { value: { problem: errorMessage(error), certificates: [] } };
+    return { value: { problem: refusalOf(config, nowMs) ?? errorMessage(error), certificates: [] } };
+  }
+}
+
+/** Why the agent would refuse its TLS settings. */
+function refusalOf(config: AgentConfig, nowMs: number): string | undefined {
+  try {
+    validateTls(config, nowMs);
+    return undefined;
+  } catch (error) {
+    return errorMessage(error).split('\n', 1)[0];
   }
 }
 
@@ -59,18 +63,8 @@ const periodOf = ({ validFrom, validTo }: X509Certificate): Pick<Expiring, 'star
   expiresMs: Date.parse(validTo),
 });
 
-const certificatesIn = (setting: string, path: string): readonly [X509Certificate, ...X509Certificate[]] =>
-  parsed(setting, path, (text) => {
-    const [first = '', ...others] = text.match(PEM_CERTIFICATE) ?? [];
-    return [new X509Certificate(first), ...others.map((pem) => new X509Certificate(pem))];
-  });
-
-function parsed<T>(setting: string, path: string, parse: (text: string) => T): T {
-  if (path === '') throw new Error(`${setting} is not set`);
-  const text = diskFiles.readFile(path);
-  try {
-    return parse(text);
-  } catch (error) {
-    throw new Error(`${setting} ${path} is not a PEM file of that kind`, { cause: error });
-  }
+function readCertificates(path: string): readonly [X509Certificate, ...X509Certificate[]] {
+  const [first, ...others] = certificatesIn(diskFiles.readFile(path));
+  if (first === undefined) throw new Error(`${path} has no certificate`);
+  return [first, ...others];
 }
