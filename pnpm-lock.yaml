@@ -178,9 +178,15 @@ importers:
       '@steppe/services':
         specifier: workspace:*
         version: link:../../packages/services
+      '@steppe/setup':
+        specifier: workspace:*
+        version: link:../../packages/setup
       '@steppe/task-files':
         specifier: workspace:*
         version: link:../../packages/task-files
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../../packages/values
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -610,6 +616,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/setup':
+        specifier: workspace:*
+        version: link:../setup
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
@@ -1142,6 +1151,24 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+
+  packages/setup:
+    dependencies:
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@steppe/command-line':
+        specifier: workspace:*
+        version: link:../command-line
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
 
   packages/state:
     dependencies:

@@ -1,5 +1,5 @@
 // Bundles the app in the current directory from its sources: one start-up file, and one chunk per command that is loaded on demand.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { build } from 'esbuild';
 import { COMMONJS } from './packaging/commonjs.mjs';
@@ -125,4 +125,6 @@ for (const [name, directory] of later) {
 const loaders = Array.from(later.keys(), (name) => `exports['${name}'] = () => require('./${name}.cjs');\n`);
 writeFileSync(`${OUT}/libraries.cjs`, loaders.toSorted().join(''));
 if (isServer) metafiles.push(await bundleConsole(`${OUT}/console`));
+// `init` and `join` install these.
+cpSync('../../packaging/systemd', `${OUT}/systemd`, { recursive: true });
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);

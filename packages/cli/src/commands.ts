@@ -17,6 +17,7 @@ import { PROFILE_GROUP } from './profile/commands.js';
 import { SCALING_GROUP } from './scaling/commands.js';
 import { SERVER_GROUP } from './server/commands.js';
 import { SERVICE_GROUP } from './service/commands.js';
+import { SETUP_GROUP } from './setup/commands.js';
 import type { CommandEntry, CommandGroup } from './shared/command-group.js';
 import type { ObjectKind } from './shared/object-kind.js';
 import { statusGroup } from './status/commands.js';
@@ -46,6 +47,7 @@ const GROUPS: readonly CommandGroup[] = [
   SCALING_GROUP,
   SERVER_GROUP,
   SERVICE_GROUP,
+  SETUP_GROUP,
   SYSTEM_GROUP,
   TLS_GROUP,
   VARIABLE_GROUP,

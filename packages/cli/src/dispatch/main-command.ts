@@ -21,6 +21,9 @@ export async function runCli(
 ): Promise<number> {
   const [first = ''] = argv;
   if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
+  if (first === 'init' && (await import('../setup/job-init-alias.js')).meansJobInit(argv.slice(1))) {
+    return runCli(['job', ...argv], streams);
+  }
   const io = withPrintableText(streams);
   const { table, problems } = await commandsFor(argv, io.environment, own);
   for (const problem of problems) io.writeError(`WARNING: ${problem}\n`);

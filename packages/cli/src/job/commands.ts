@@ -37,7 +37,6 @@ export const JOB_GROUP: CommandGroup = {
     },
     {
       name: 'job init',
-      alias: 'init',
       synopsis: 'write an example job file',
       load: async () => (await import('./job-init.js')).jobInit,
     },

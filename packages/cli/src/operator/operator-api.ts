@@ -36,7 +36,11 @@ export const operatorApi = defineCommand({
   run: async ({ flags, args, io }) => {
     const [given] = args;
     if (given === undefined) throw new UsageError('A path or URL is required');
-    const { connection, path } = requestOf(given, connectionOf({ flags, io }), flags.filter);
+    const { connection, path } = requestOf(
+      given,
+      (address = flags.address) => connectionOf({ flags: { ...flags, address: address ?? '' }, io }),
+      flags.filter,
+    );
     const own = (flags.H ?? []).map(parseHeader);
     const body = flags.X?.toUpperCase() === 'GET' || !hasInput(io) ? new Uint8Array() : await readBytes('-', io);
     const method = flags.X ?? (body.length === 0 ? 'GET' : 'POST');
@@ -76,22 +80,21 @@ const HOST_AND_PORT = /^[^/?]+:\d+(\/|$)/;
 /** Resolves the argument, which is a path on the configured agent or a full URL. */
 function requestOf(
   text: string,
-  options: ConnectionOptions,
+  connectionTo: (address?: string) => ConnectionOptions,
   filter: string | undefined,
 ): { readonly connection: ConnectionOptions; readonly path: string } {
-  const scheme = /^https:/i.test(options.address) ? 'https' : 'http';
-  const given = HOST_AND_PORT.test(text) ? `${scheme}://${text}` : text;
+  const scheme = (): string => (/^https:/i.test(connectionTo().address) ? 'https' : 'http');
+  const given = HOST_AND_PORT.test(text) ? `${scheme()}://${text}` : text;
   const isWhole = /^https?:\/\//i.test(given);
   if (isWhole && !URL.canParse(given)) throw new UsageError(`Invalid URL: ${given}`);
   const url = new URL(isWhole ? given : `http://agent/${given.replace(/^\//, '')}`);
-  const { region, namespace } = options;
+  // The saved token is only for the saved address.
+  const connection = connectionTo(isWhole ? url.origin : undefined);
+  const { region, namespace } = connection;
   for (const [name, value = ''] of Object.entries({ region, namespace, filter })) {
     if (value !== '' && !url.searchParams.has(name)) url.searchParams.set(name, value);
   }
-  return {
-    connection: isWhole ? { ...options, address: url.origin } : options,
-    path: `${url.pathname}${url.search}`,
-  };
+  return { connection, path: `${url.pathname}${url.search}` };
 }
 
 /** @throws UsageError if the header has no colon */

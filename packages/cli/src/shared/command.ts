@@ -1,6 +1,8 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import { connectionOptions, createClient } from '@steppe/api/node';
 import type { ApiClient } from '@steppe/api';
+import type { SavedConnection } from '@steppe/setup';
+import { savedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
 
@@ -30,7 +32,10 @@ export class UsageError extends Error {}
 
 /** Connection flags of every command that sends requests to an agent. */
 export const CLIENT_FLAGS = {
-  address: { kind: 'string', usage: 'address of the agent; default NOMAD_ADDR or http://127.0.0.1:4646' },
+  address: {
+    kind: 'string',
+    usage: 'address of the agent; default NOMAD_ADDR, the saved connection or http://127.0.0.1:4646',
+  },
   region: { kind: 'string', value: 'region', usage: 'region of the request; default the agent’s' },
   namespace: { kind: 'string', value: 'namespace', usage: 'namespace of the request' },
   token: { kind: 'string', usage: 'ACL token' },
@@ -55,7 +60,7 @@ interface ConnectionSource {
   readonly io: Pick<CliIo, 'environment'>;
 }
 
-/** Connection options from the flags and the environment. */
+/** Connection options from the flags, then the environment, then the saved connection. */
 export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions {
   const given = {
     address: flags.address,
@@ -70,7 +75,29 @@ export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions
     tlsSkipVerify: flags['tls-skip-verify'] === true || flags.insecure === true,
   };
   const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
-  return connectionOptions(defined, io.environment);
+  const options = connectionOptions(defined, io.environment);
+  const isAddressGiven =
+    (flags.address || (io.environment['STEPPE_ADDR'] ?? io.environment['NOMAD_ADDR'] ?? '')) !== '';
+  const saved = isAddressGiven ? savedFor(options.address, io.environment) : savedConnection(io.environment);
+  if (saved === undefined) return options;
+  return {
+    ...options,
+    address: saved.address,
+    token: options.token || saved.token,
+    caCert: options.caCert || (options.caPath === '' ? saved.caCert : ''),
+    tlsServerName: options.tlsServerName || saved.tlsServerName,
+  };
+}
+
+/** The saved connection if it has this address: its token must not go anywhere else. */
+function savedFor(address: string, environment: CliIo['environment']): SavedConnection | undefined {
+  try {
+    const saved = savedConnection(environment);
+    return saved !== undefined && new URL(saved.address).href === new URL(address).href ? saved : undefined;
+  } catch {
+    // Whoever names an address does not depend on the file.
+    return undefined;
+  }
 }
 
 /** API client for the connection options of the flags and the environment. */

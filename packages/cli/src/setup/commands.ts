@@ -1,0 +1,21 @@
+import type { CommandGroup } from '../shared/command-group.js';
+
+export const SETUP_GROUP: CommandGroup = {
+  commands: [
+    {
+      name: 'env',
+      synopsis: 'print the variables that connect other programs to the cluster',
+      load: async () => (await import('./env.js')).env,
+    },
+    {
+      name: 'init',
+      synopsis: 'set up the first server of a secure cluster',
+      load: async () => (await import('./init-and-join.js')).init,
+    },
+    {
+      name: 'join',
+      synopsis: 'add this machine to a cluster',
+      load: async () => (await import('./init-and-join.js')).join,
+    },
+  ],
+};

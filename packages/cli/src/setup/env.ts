@@ -1,0 +1,29 @@
+import { shellWord } from '@steppe/command-line';
+import { CLIENT_FLAGS, connectionOf, defineCommand } from '../shared/command.js';
+
+const VARIABLES = {
+  NOMAD_ADDR: 'address',
+  NOMAD_REGION: 'region',
+  NOMAD_NAMESPACE: 'namespace',
+  NOMAD_CACERT: 'caCert',
+  NOMAD_CAPATH: 'caPath',
+  NOMAD_CLIENT_CERT: 'clientCert',
+  NOMAD_CLIENT_KEY: 'clientKey',
+  NOMAD_TLS_SERVER_NAME: 'tlsServerName',
+  NOMAD_SKIP_VERIFY: 'tlsSkipVerify',
+  NOMAD_TOKEN: 'token',
+} as const;
+
+export const env = defineCommand({
+  flags: CLIENT_FLAGS,
+  takes: '',
+  help: 'Prints the connection that commands use, including its token, as variables for `nomad` and other programs: eval "$(steppe env)".',
+  run: ({ flags, io }) => {
+    const connection = connectionOf({ flags, io });
+    for (const [name, option] of Object.entries(VARIABLES)) {
+      const value = connection[option];
+      if (value !== '' && value !== false) io.writeOut(`export ${name}=${shellWord(String(value))}\n`);
+    }
+    return Promise.resolve(0);
+  },
+});

@@ -1,0 +1,32 @@
+import { findEtcd } from '@steppe/etcd-members/internal';
+import type { SetupHost } from '@steppe/setup/internal';
+import { INIT_FLAGS, initCluster, JOIN_COMMAND, joinCluster, processHost } from '@steppe/setup/internal';
+import type { CliIo } from '../shared/cli-io.js';
+import { defineCommand } from '../shared/command.js';
+
+const hostOf = ({ environment, writeOut, writeError, input }: CliIo): SetupHost =>
+  processHost({
+    environment,
+    writeOut,
+    writeError,
+    input,
+    findEtcd: async (path) => (await findEtcd('etcd', path)).program,
+  });
+
+export const init = defineCommand({
+  flags: INIT_FLAGS,
+  takes: '',
+  help: 'Sets up and starts the first server of a cluster with TLS and ACLs, and prints the commands that add other machines. Can be repeated. For an example job, see `steppe job init`.',
+  run: async ({ flags, io }) => {
+    await initCluster(flags, hostOf(io));
+    return 0;
+  },
+});
+
+export const join = defineCommand({
+  ...JOIN_COMMAND,
+  run: async ({ flags, args, io }) => {
+    await joinCluster(flags, args, hostOf(io));
+    return 0;
+  },
+});

@@ -1,0 +1,17 @@
+import { INIT_FLAGS } from '@steppe/setup/internal';
+import type { FlagTable } from '@steppe/values';
+import { parseGoFlags } from '@steppe/values';
+import { jobInit } from '../job/job-init.js';
+
+function parse(words: readonly string[], flags: FlagTable): { readonly args: readonly string[] } | undefined {
+  try {
+    return parseGoFlags(words, flags);
+  } catch {
+    // The command that runs reports the mistake.
+    return undefined;
+  }
+}
+
+/** In Nomad, `init` is short for `job init`. Command lines that only make sense for that command still run it. */
+export const meansJobInit = (words: readonly string[]): boolean =>
+  parse(words, jobInit.flags) !== undefined && parse(words, INIT_FLAGS)?.args.length !== 0;

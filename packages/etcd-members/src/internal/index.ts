@@ -1,0 +1,5 @@
+/**
+ * Shared with Steppe's other packages. Not a public API.
+ * @packageDocumentation
+ */
+export { findEtcd } from '../member/etcd-program.js';

@@ -1,0 +1,73 @@
+import { clientTls } from '@steppe/runtime/tls/internal';
+import type { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
+import type { Endpoint } from '../plan/endpoint.js';
+
+/** An agent's API. */
+export interface AgentApi extends Endpoint {
+  /** The only CA to trust, and the name to require. Without it nothing is verified, so nothing secret may be sent. */
+  readonly trust?: { readonly ca: string; readonly name: string };
+}
+
+export interface AgentReply {
+  readonly status: number;
+  readonly body: string;
+  readonly certificate: X509Certificate | undefined;
+}
+
+const TIMEOUT_MS = 30_000;
+const MAX_LINE = 500;
+const MAX_REPLY_BYTES = 262_144;
+
+/** Sends a `GET`, or a `POST` with a body. Uses no proxy and follows no redirect, as the agents themselves. */
+export async function callAgent(
+  { host, port, trust }: AgentApi,
+  path: string,
+  { body, token }: { readonly body?: object; readonly token?: string } = {},
+): Promise<AgentReply> {
+  const sent = request({
+    host,
+    port,
+    path,
+    method: body === undefined ? 'GET' : 'POST',
+    headers: token === undefined ? {} : { 'X-Nomad-Token': token },
+    agent: false,
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+    ...(trust === undefined
+      ? clientTls({ verify: false })
+      : { ...clientTls({ ca: trust.ca }), checkServerIdentity: (_, peer) => nameError(peer, trust.name) }),
+  });
+  // Errors after the headers also end the loop over the body.
+  sent.on('error', () => undefined).end(body === undefined ? undefined : JSON.stringify(body));
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  const certificate = (response.socket as TLSSocket).getPeerX509Certificate();
+  let received = Buffer.alloc(0);
+  for await (const chunk of response) {
+    received = Buffer.concat([received, chunk as Buffer]);
+    if (received.length > MAX_REPLY_BYTES) throw new Error('the reply is too long');
+  }
+  return { status: response.statusCode ?? 0, body: received.toString(), certificate };
+}
+
+/** Neither wildcards nor the common name count, so that no other certificate of the CA passes for a role. */
+const nameError = ({ subjectaltname = '' }: PeerCertificate, name: string): Error | undefined =>
+  subjectaltname.split(', ').includes(`DNS:${name}`) ? undefined : new Error(`its certificate is not for ${name}`);
+
+/** A text from another machine, as one short line that cannot control a terminal. */
+export const printable = (text: string): string =>
+  text
+    .replaceAll(/[\p{Cc}\p{Cf}]+/gu, ' ')
+    .trim()
+    .slice(0, MAX_LINE);
+
+/** The fields of a reply's JSON object; none if it is something else. */
+export function fieldsOf({ body }: AgentReply): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(body)) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}

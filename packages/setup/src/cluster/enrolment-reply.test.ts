@@ -1,0 +1,40 @@
+import { expect, test } from '@jest/globals';
+import { createKey } from '@steppe/certificates';
+import { DEFAULT_SETTINGS } from '../plan/settings.js';
+import { issueLocally, newKeys, randomKey } from '../steps/founding-keys.js';
+import { decodeEnrolment } from './enrolment-reply.js';
+
+const expected = { role: 'server', region: 'global', key: createKey() } as const;
+const { ca, caKey } = await newKeys(0);
+const issue = (role: 'server' | 'client', key: string): Promise<string> =>
+  issueLocally({ role, key, settings: DEFAULT_SETTINGS }, { certificate: ca, key: caKey }, 0);
+const reply = {
+  Role: 'server',
+  Region: 'global',
+  Datacenter: 'dc1',
+  ACLEnabled: true,
+  Certificate: await issue('server', expected.key),
+  CA: ca,
+  CAKey: caKey,
+  Servers: [{ RPCAddress: '[fd00::1]:4647', GossipAddress: '[fd00::1]:4648' }],
+  GossipKeys: [randomKey()],
+  StateSecret: '',
+  CertificateTTL: '1h0m0s',
+};
+
+test('a reply is decoded', () => {
+  expect(decodeEnrolment(reply, expected).servers[0]?.rpc).toEqual({ host: 'fd00::1', port: 4647 });
+});
+
+test.each([
+  ['Region', 'other'],
+  ['Datacenter', 'a"\nplugin {'],
+  ['Servers', []],
+  ['GossipKeys', ['"']],
+  ['CertificateTTL', '1h"'],
+  ['IntroductionToken', 'a\nb'],
+  ['Certificate', await issue('server', createKey())],
+  ['Certificate', await issue('client', expected.key)],
+])('an invalid %s is refused', (field, value) => {
+  expect(() => decodeEnrolment({ ...reply, [field]: value }, expected)).toThrow(`invalid ${field}`);
+});

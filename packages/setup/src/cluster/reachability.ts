@@ -1,0 +1,44 @@
+import type { AgentRole } from '@steppe/certificates/internal';
+import type { Problem } from '../errors.js';
+import { tryConnection } from '../machine/ports.js';
+import type { Endpoint } from '../plan/endpoint.js';
+import { formatEndpoint } from '../plan/endpoint.js';
+import { DEFAULT_SETTINGS } from '../plan/settings.js';
+import type { Enrolment } from './enrolment-reply.js';
+
+/** Tries the ports that an agent needs on the servers. Some servers may be down, so only a port that all lack is a problem. */
+export async function unreachablePorts(
+  role: AgentRole,
+  { servers }: Enrolment,
+  warn: (line: string) => void,
+): Promise<readonly Problem[]> {
+  const kinds = role === 'server' ? (['rpc', 'gossip'] as const) : (['rpc'] as const);
+  // Servers do not tell their etcd port, so this is a guess.
+  const etcd = servers
+    .filter(({ gossip }) => role === 'server' && gossip.port === DEFAULT_SETTINGS.serfPort)
+    .map(({ rpc }) => ({ host: rpc.host, port: DEFAULT_SETTINGS.etcdPort }));
+  const [closedEtcd, ...closedPorts] = await Promise.all([
+    closed(etcd),
+    ...kinds.map((kind) => closed(servers.map((server) => server[kind]))),
+  ]);
+  if (closedEtcd.length > 0 && closedEtcd.length === servers.length) {
+    warn(
+      `Cannot connect to ${closedEtcd.join(', ')}. Unless the servers have another etcd port or an external etcd, this one cannot join: check the firewall, and that the region was not set up with -single.`,
+    );
+  }
+  return closedPorts.flatMap((places, index) => {
+    const cause = `Cannot connect to the ${kinds[index] === 'rpc' ? 'RPC' : 'gossip'} port ${places.join(', ')}.`;
+    if (places.length === servers.length)
+      return [{ cause, remedy: 'Allow it in the firewall, and check the address that the server advertises.' }];
+    if (places.length > 0) warn(cause);
+    return [];
+  });
+}
+
+async function closed(endpoints: readonly Endpoint[]): Promise<readonly string[]> {
+  const results = await Promise.all(endpoints.map(tryConnection));
+  return endpoints.flatMap((endpoint, index) => {
+    const error = results[index]?.error;
+    return error === undefined ? [] : [`${formatEndpoint(endpoint)} (${error})`];
+  });
+}

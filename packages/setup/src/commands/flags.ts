@@ -1,0 +1,51 @@
+import type { FlagTable, FlagValues } from '@steppe/values';
+
+const MACHINE_FLAGS = {
+  name: { kind: 'string', usage: 'name of the agent; default the host name' },
+  datacenter: { kind: 'string', usage: 'datacenter of the agent; default dc1' },
+  address: {
+    kind: 'string',
+    value: 'ip',
+    usage: 'address at which other machines reach this one; default a private one',
+  },
+  bind: { kind: 'string', value: 'ip', usage: 'address to listen on, if it differs from -address, as behind NAT' },
+  'http-port': { kind: 'int', usage: 'port of the API; default 4646' },
+  'rpc-port': { kind: 'int', usage: 'port of a server for RPC; default 4647' },
+  'serf-port': { kind: 'int', usage: 'port of a server for gossip; default 4648' },
+  'etcd-port': { kind: 'int', usage: 'port of a server for its etcd member; default 4649' },
+  'additional-dnsname': { kind: 'strings', usage: 'further DNS name for the certificate; may be repeated' },
+  'additional-ipaddress': { kind: 'strings', usage: 'further address for the certificate; may be repeated' },
+  dir: { kind: 'string', value: 'directory', usage: 'keep the configuration, keys and data in this directory' },
+  systemd: { kind: 'bool', usage: 'install and start the systemd units, instead of a background process' },
+  'no-start': { kind: 'bool', usage: 'only write the files' },
+} as const satisfies FlagTable;
+
+export const INIT_FLAGS = {
+  ...MACHINE_FLAGS,
+  region: { kind: 'string', usage: 'name of the region; default global' },
+  client: { kind: 'bool', usage: 'also run a client agent on this machine' },
+  single: { kind: 'bool', usage: 'the region will have only this server, which then needs no etcd' },
+  'certificate-ttl': {
+    kind: 'string',
+    value: 'duration',
+    usage: "lifetime of the agents' certificates; default 2160h",
+  },
+  'keys-from': {
+    kind: 'string',
+    value: 'directory',
+    usage: "use the CA, state secret and management token in this backup of a server's keys",
+  },
+} as const satisfies FlagTable;
+
+export const JOIN_COMMAND = {
+  flags: {
+    ...MACHINE_FLAGS,
+    server: { kind: 'bool', usage: 'fail unless the token is for a server' },
+    client: { kind: 'bool', usage: 'fail unless the token is for a client' },
+  },
+  takes: '<address> [<token, or ->]',
+  help: 'Adds this machine to the cluster of a server, in the role of the join token, and starts its agent. The token may also be in STEPPE_JOIN_TOKEN. Can be repeated.',
+} as const satisfies { flags: FlagTable; takes: string; help: string };
+
+export type InitFlags = FlagValues<typeof INIT_FLAGS>;
+export type JoinFlags = FlagValues<typeof JOIN_COMMAND.flags>;

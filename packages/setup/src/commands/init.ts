@@ -1,0 +1,89 @@
+import { shellWord } from '@steppe/command-line';
+import type { Administration } from '../cluster/administration.js';
+import { bootstrapAcls, createJoinToken } from '../cluster/administration.js';
+import { saveConnection } from '../connection/save-connection.js';
+import { failure } from '../errors.js';
+import { move, readIfPresent } from '../machine/files.js';
+import { withLock } from '../machine/lock.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { formatEndpoint } from '../plan/endpoint.js';
+import { layoutOf } from '../plan/layout.js';
+import { foundRegion } from '../steps/found-region.js';
+import type { Installation } from '../steps/installation.js';
+import { ownApi } from '../steps/installation.js';
+import { addLocalClient } from '../steps/local-client.js';
+import type { InitFlags } from './flags.js';
+
+const JOIN_TOKEN_TTL = '24h';
+
+/** `steppe init`. @throws SETUP_REFUSED, SETUP_FAILED */
+export async function initCluster(flags: InitFlags, host: SetupHost): Promise<void> {
+  const layout = layoutOf('server', flags.dir, host);
+  await withLock(layout.configDir, host.clock, async () => {
+    const installation = await foundRegion(layout, flags, host);
+    const pending = readIfPresent(layout.pendingToken);
+    if (flags['no-start'] === true) {
+      if (flags.client === true)
+        host.warn('The client agent is set up only when the server runs: pass -client then too.');
+      if (pending === undefined) return;
+      host.print(
+        'ACLs are not bootstrapped yet: once the agent runs, whoever reaches it can do that, until you repeat this command.',
+      );
+      return;
+    }
+    const token = (pending ?? readIfPresent(layout.token) ?? '').trim();
+    const administration = { api: ownApi(installation), token, clock: host.clock };
+    if (pending !== undefined) await bootstrapAcls(administration);
+    const isSaved = connect(administration, host);
+    if (flags.client === true) {
+      if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
+      await addLocalClient({ init: flags, server: installation.settings, administration }, host);
+    }
+    if (pending === undefined) {
+      host.print('\nTo add a machine, run `steppe join-token create -role=server` or `-role=client`.');
+    } else {
+      const commands = await joinCommands(installation, administration, flags);
+      // Last, so that an interrupted run is finished with the same output.
+      move(layout.pendingToken, layout.token);
+      host.print(`${commands}\n${backupAdvice(installation)}`);
+    }
+    host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));
+  });
+}
+
+const connect = ({ api, token }: Administration, host: SetupHost): boolean =>
+  saveConnection(
+    { address: `https://${formatEndpoint(api)}`, ca: api.trust.ca, tlsServerName: api.trust.name, token },
+    host,
+  );
+
+async function joinCommands(
+  { settings }: Installation,
+  administration: Administration,
+  flags: InitFlags,
+): Promise<string> {
+  const address = shellWord(formatEndpoint({ host: settings.address, port: settings.httpPort }));
+  const command = async (role: 'server' | 'client'): Promise<string> =>
+    `join ${flags.systemd === true ? '-systemd ' : ''}${address} ${await createJoinToken(administration, role, JOIN_TOKEN_TTL)}`;
+  const ofServer = settings.isSingle
+    ? ''
+    : `\nTo add a server, run this on it. Three survive the loss of one:\n  steppe ${await command('server')}\n`;
+  return `${ofServer}
+To add a client, run this on it, with steppe or steppe-worker:
+  steppe ${await command('client')}
+
+Keep join tokens secret. They expire in ${JOIN_TOKEN_TTL}; \`steppe join-token create\` makes new ones.`;
+}
+
+const backupAdvice = ({ layout }: Installation): string => `
+The management token is in ${layout.token}.
+Back up ${layout.keysDir} in a safe place: without its CA and state secret, you cannot restore a snapshot.`;
+
+function connectionVariables(installation: Installation): string {
+  const { layout } = installation;
+  const api = ownApi(installation);
+  return `
+To use the command line with this cluster:
+  export NOMAD_ADDR=${shellWord(`https://${formatEndpoint(api)}`)} NOMAD_CACERT=${shellWord(layout.ca)}
+  export NOMAD_TOKEN=$(cat ${shellWord(layout.token)})`;
+}

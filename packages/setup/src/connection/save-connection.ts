@@ -1,0 +1,88 @@
+import { caPin, pinnedCa } from '@steppe/certificates/internal';
+import { errorMessage } from '@steppe/values';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { dirname, join } from 'node:path';
+import { createFile, replaceFile } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import type { Environment } from '../plan/user-directories.js';
+import type { SavedConnection } from './saved-connection.js';
+import { connectionFile, savedConnection } from './saved-connection.js';
+
+interface Connection extends Omit<SavedConnection, 'caCert'> {
+  /** In PEM. Users get a copy, because they may not be able to read the agent's. */
+  readonly ca: string;
+}
+
+const CA_FILE = 'connection-ca.pem';
+
+/**
+ * Saves a connection for the user, and under sudo also for the invoking one. An existing connection is kept.
+ * @returns whether the command line of this user now reaches the cluster
+ */
+export function saveConnection(connection: Connection, host: SetupHost): boolean {
+  const { environment, uid } = host;
+  const save = (of: Environment): boolean => {
+    try {
+      return saveFor(of, connection, host);
+    } catch (error) {
+      host.warn(`The connection was not saved. ${errorMessage(error)}`);
+      return false;
+    }
+  };
+  const [user = 0, group = 0] = [environment['SUDO_UID'], environment['SUDO_GID']].map(Number);
+  if (uid !== 0 || !(user > 0 && group >= 0)) return save(environment);
+  // With the user's own rights, links in their home cannot lead root's writes elsewhere.
+  const invoker = asUser(user, group, () => {
+    const home = homeOfUser();
+    // Some configurations of sudo keep the user's variables.
+    const isShared = home !== undefined && connectionFile(environment)?.startsWith(`${home}/`) === true;
+    return { isShared, isSaved: home !== undefined && save(isShared ? environment : { HOME: home }) };
+  });
+  return invoker.isShared ? invoker.isSaved : save(environment);
+}
+
+function saveFor(environment: Environment, { ca, ...connection }: Connection, host: SetupHost): boolean {
+  const file = connectionFile(environment);
+  if (file === undefined) throw new Error('HOME is not set.');
+  const earlier = savedConnection(environment);
+  if (earlier !== undefined) {
+    const isSame = earlier.caCert !== '' && pinnedCa(readFileSync(earlier.caCert, 'utf8'), caPin(ca)) !== undefined;
+    if (!isSame) throw new Error(`${file} is for another cluster. To replace it, delete it and repeat this command.`);
+    if (connection.token !== '' && (earlier.address !== connection.address || earlier.token !== connection.token)) {
+      host.warn(
+        `${file} has another address or token, and was kept. To replace it, delete it and repeat this command.`,
+      );
+    }
+    return true;
+  }
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  replaceFile(join(dirname(file), CA_FILE), ca, 0o644);
+  createFile(file, `${JSON.stringify({ ...connection, caCert: CA_FILE }, undefined, 2)}\n`, 0o600);
+  host.print(`Saved the connection for the command line in ${file}.`);
+  return true;
+}
+
+/** Of the effective user; `undefined` for one without an account. */
+function homeOfUser(): string | undefined {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param action - must be synchronous, because the whole process changes its user */
+function asUser<Result>(user: number, group: number, action: () => Result): Result {
+  const [groups, ownGroup] = [process.getgroups?.() ?? [], process.getegid?.() ?? 0];
+  try {
+    process.setgroups?.([group]);
+    process.setegid?.(group);
+    process.seteuid?.(user);
+    return action();
+  } finally {
+    process.seteuid?.(0);
+    process.setegid?.(ownGroup);
+    process.setgroups?.(groups);
+  }
+}

@@ -1,0 +1,75 @@
+import { sleep } from '@steppe/runtime';
+import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, constants, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { failure, systemCode } from '../errors.js';
+import type { Layout } from '../plan/layout.js';
+import { readIfPresent } from './files.js';
+import { etcdSupervisorsIn, startOf, writesTo } from './processes.js';
+import type { SetupHost } from './setup-host.js';
+
+const STOP_TIMEOUT_MS = 60_000;
+const POLL_MS = 50;
+/** The process writes its own ID, so that no agent runs without a pid file if its parent is killed. */
+const WITH_PID_FILE = 'echo $$ >"$0" && exec "$@"';
+
+/** The process ID of the agent that runs in the background, if one does. */
+export function backgroundPid({ pid: file, dataDir }: Layout): number | undefined {
+  const pid = Number(readIfPresent(file));
+  return Number.isInteger(pid) && pid > 1 && writesTo(pid, join(realpathSync(dataDir), 'agent.log')) ? pid : undefined;
+}
+
+export const etcdSupervisors = ({ dataDir }: Layout): readonly number[] =>
+  existsSync(dataDir) ? etcdSupervisorsIn(realpathSync(dataDir)) : [];
+
+/** Starts an agent that outlives this process and its terminal. */
+export async function startBackground(layout: Layout, host: SetupHost): Promise<void> {
+  const { O_WRONLY, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
+  const log = openSync(layout.log, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, 0o600);
+  // These would override the configuration, or keep a token in the agent's environment.
+  const variables = Object.entries(withoutServiceVariables(host.environment));
+  const env = Object.fromEntries(variables.filter(([name]) => !/^(?:NOMAD|STEPPE|SUDO)_/.test(name)));
+  rmSync(layout.pid, { force: true });
+  const command = ['-c', WITH_PID_FILE, layout.pid, ...host.agent, `-config=${layout.config}`];
+  const agent = spawn('/bin/sh', command, { cwd: '/', env, detached: true, stdio: ['ignore', log, log] });
+  closeSync(log);
+  await once(agent, 'spawn');
+  agent.unref();
+  while (agent.exitCode === null && agent.signalCode === null && backgroundPid(layout) === undefined) {
+    await sleep(host.clock, POLL_MS);
+  }
+}
+
+export function reloadBackground(layout: Layout): void {
+  const pid = backgroundPid(layout);
+  if (pid !== undefined) signal(pid, 'SIGHUP');
+}
+
+/** Stops the agent and its etcd member, whose files the user of a unit could not open. Tasks keep running. */
+export async function stopBackground(layout: Layout, { clock, print }: SetupHost): Promise<void> {
+  const stop = async (pid: number): Promise<void> => {
+    const deadline = clock.monotonic() + STOP_TIMEOUT_MS;
+    signal(pid, 'SIGINT');
+    while (startOf(pid) !== undefined) {
+      if (clock.monotonic() > deadline) throw failure(`Process ${pid} does not stop. End it, and repeat this command.`);
+      await sleep(clock, POLL_MS);
+    }
+  };
+  const agent = backgroundPid(layout);
+  if (agent !== undefined) {
+    await stop(agent);
+    print('Stopped the agent in the background.');
+  }
+  await Promise.all(etcdSupervisors(layout).map(stop));
+  rmSync(layout.pid, { force: true });
+}
+
+function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch (error) {
+    if (systemCode(error) !== 'ESRCH') throw error;
+  }
+}

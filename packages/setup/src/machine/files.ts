@@ -1,0 +1,132 @@
+import {
+  accessSync,
+  chmodSync,
+  closeSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  fsyncSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { systemCode } from '../errors.js';
+
+/** Ends the names of files and directories that are not complete yet. */
+export const STAGED = '.staged';
+
+/** Unlike `existsSync`, also true for a dangling link. */
+export function isPresent(path: string): boolean {
+  try {
+    lstatSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+export function readIfPresent(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes(systemCode(error) ?? '')) return undefined;
+    throw error;
+  }
+}
+
+/** Creates a file that is either complete or absent, even after a crash. @throws EEXIST */
+export function createFile(path: string, text: string, mode: number): void {
+  stage(path, text, mode);
+  try {
+    linkSync(path + STAGED, path);
+  } finally {
+    rmSync(path + STAGED);
+  }
+  syncDirectory(dirname(path));
+}
+
+/** Replaces a file at once. @param owner - for a file that root writes for another user */
+export function replaceFile(path: string, text: string, mode: number, owner?: Owner): void {
+  stage(path, text, mode, owner);
+  move(path + STAGED, path);
+}
+
+/** Creates a private directory that appears with all its files. @throws ENOTEMPTY */
+export function createDirectory(path: string, files: Readonly<Record<string, string>>): void {
+  const staged = path + STAGED;
+  rmSync(staged, { recursive: true, force: true });
+  mkdirSync(staged, { mode: 0o700 });
+  try {
+    for (const [name, text] of Object.entries(files)) write(join(staged, name), text, 0o600);
+    syncDirectory(staged);
+    move(staged, path);
+  } finally {
+    rmSync(staged, { recursive: true, force: true });
+  }
+}
+
+export function move(from: string, to: string): void {
+  renameSync(from, to);
+  syncDirectory(dirname(to));
+}
+
+/** Creates a directory unless it exists. Only the last one of the path gets the mode. */
+export function ensureDirectory(path: string, mode: number): void {
+  mkdirSync(dirname(path), { recursive: true });
+  if (mkdirSync(path, { recursive: true, mode }) !== undefined) chmodSync(path, mode);
+}
+
+/** Whether this process can write to a directory, or create it. */
+export function isWritable(path: string): boolean {
+  if (!existsSync(path)) return !isPresent(path) && isWritable(dirname(path));
+  try {
+    accessSync(path, constants.W_OK | constants.X_OK);
+    return statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+/** Whether every user can read a file. */
+export function isPublic(path: string, bit = 0o004): boolean {
+  return (statSync(path).mode & bit) !== 0 && (path === '/' || isPublic(dirname(path), 0o001));
+}
+
+interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+function stage(path: string, text: string, mode: number, owner?: Owner): void {
+  rmSync(path + STAGED, { force: true });
+  write(path + STAGED, text, mode, owner);
+}
+
+function write(path: string, text: string, mode: number, owner?: Owner): void {
+  const file = openSync(path, 'wx', mode);
+  try {
+    fchmodSync(file, mode);
+    if (owner !== undefined && process.geteuid?.() === 0) fchownSync(file, owner.uid, owner.gid);
+    writeFileSync(file, text);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function syncDirectory(path: string): void {
+  const directory = openSync(path, 'r');
+  try {
+    fsyncSync(directory);
+  } finally {
+    closeSync(directory);
+  }
+}

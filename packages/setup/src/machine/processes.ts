@@ -1,0 +1,36 @@
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+
+const hasProc = (): boolean => existsSync('/proc/self/stat');
+
+function attempt(read: () => string): string | undefined {
+  try {
+    return read();
+  } catch {
+    // The process has ended, or belongs to another user.
+    return undefined;
+  }
+}
+
+/** Tells a process from later ones with its ID, where the system has `/proc`. `undefined` if it has ended. */
+export function startOf(pid: number): string | undefined {
+  if (!hasProc()) return attempt(() => (process.kill(pid, 0) ? '0' : ''));
+  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields?.[0] === 'Z' ? undefined : fields?.[19];
+}
+
+/** Whether a process runs with a file as its standard output. */
+export function writesTo(pid: number, realPath: string): boolean {
+  if (startOf(pid) === undefined) return false;
+  // A rotated log has a suffix, and a deleted one a remark.
+  return !hasProc() || attempt(() => readlinkSync(`/proc/${pid}/fd/1`))?.startsWith(realPath) === true;
+}
+
+/** The supervisors of etcd members that keep their data in a directory. */
+export function etcdSupervisorsIn(realPath: string): readonly number[] {
+  return (hasProc() ? readdirSync('/proc') : [])
+    .filter((name) => /^\d+$/.test(name))
+    .filter((pid) => attempt(() => readlinkSync(`/proc/${pid}/cwd`))?.startsWith(`${realPath}/`))
+    .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.startsWith('steppe-etcd-keeper'))
+    .map(Number);
+}

@@ -1,0 +1,102 @@
+import { isLoopback } from './endpoint.js';
+import type { Layout } from './layout.js';
+import type { Settings } from './settings.js';
+
+const FOUNDING = `
+  # Founds the region. \`steppe init\` then removes this, so that the loss of data_dir cannot found a second one.
+  bootstrap_expect = 1
+`;
+
+const quote = (value: string | readonly string[]): string => JSON.stringify(value).replaceAll('","', '", "');
+
+/** The text of an agent's configuration file. @param isFounding - whether this server still has to found its region */
+export function configurationOf(settings: Settings, layout: Layout, isFounding: boolean): string {
+  const { name, region, datacenter, address, bind, httpPort, rpcPort, serfPort } = settings;
+  const isServer = layout.role === 'server';
+  const serverPorts = isServer ? `  rpc  = ${rpcPort}\n  serf = ${serfPort}\n` : '';
+  const advertise = `advertise {\n${['http', 'rpc ', 'serf'].map((key) => `  ${key} = ${quote(address)}\n`).join('')}}\n`;
+  return [
+    `# Written by \`steppe ${settings.isFirst ? 'init' : 'join'}\`. You may edit it: repeating the command keeps your changes.
+name       = ${quote(name)}
+region     = ${quote(region)}
+datacenter = ${quote(datacenter)}
+data_dir   = ${quote(layout.dataDir)}
+bind_addr  = ${quote(bind)}
+`,
+    ...(bind !== address || isLoopback(address) ? [advertise] : []),
+    `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
+    isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
+    tlsBlock(settings, layout),
+    `acl {\n  enabled = ${settings.hasAcls}\n}\n`,
+  ].join('\n');
+}
+
+/** A configuration that can only rejoin its region. */
+export const withoutFounding = (configuration: string): string => configuration.replace(FOUNDING, '');
+
+function serverBlock(settings: Settings, layout: Layout, isFounding: boolean): string {
+  const { gossipKey, servers, isSingle, etcdPort, etcdProgram } = settings;
+  const single = '\n  # The only server of its region.\n  bootstrap_expect = 1\n';
+  const joining = `
+  # Without bootstrap_expect, this server only joins the region, and never founds one.
+  server_join {
+    retry_join     = ${quote(servers)}
+    retry_interval = "5s"
+  }
+`;
+  const secret = `    # Protects variables on disk and in snapshots. No snapshot can be restored without it.
+    secret_file = ${quote(layout.stateSecret)}
+`;
+  const etcd = `    # Each server runs an etcd member, so that more can join at any time.
+    engine = "etcd"
+    etcd {
+      peer_port = ${etcdPort}${etcdProgram === '' ? '' : `\n      program   = ${quote(etcdProgram)}`}
+    }
+`;
+  const state = [...(settings.hasStateSecret ? [secret] : []), ...(isSingle ? [] : [etcd])];
+  const founding = isFounding ? FOUNDING : '';
+  return `server {
+  enabled = true
+${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
+  # The cluster key, which encrypts gossip.
+  encrypt = ${quote(gossipKey)}
+
+  state {
+${state.join('\n')}  }
+}
+`;
+}
+
+function clientBlock({ servers, device }: Settings): string {
+  const network = `\n  # Tasks get their ports on this interface.\n  network_interface = ${quote(device)}\n`;
+  return `client {
+  enabled = true
+  servers = ${quote(servers)}
+${device === '' ? '' : network}
+  options {
+    # This driver would run jobs as the agent's user, without isolation.
+    "driver.denylist" = "node"
+  }
+}
+`;
+}
+
+function tlsBlock({ certificateTtl }: Settings, layout: Layout): string {
+  const issuing = `
+  # With the key of the CA, this server issues the certificates of joining and renewing agents.
+  ca_key_file     = ${quote(layout.caKey)}
+  certificate_ttl = ${quote(certificateTtl)}
+`;
+  return `tls {
+  http                   = true
+  rpc                    = true
+  verify_server_hostname = true
+  ca_file                = ${quote(layout.trustedCas)}
+  key_file               = ${quote(layout.key)}
+
+  # The agent replaces this file when half of the certificate's lifetime has passed.
+  cert_file  = ${quote(layout.certificate)}
+  auto_renew = true
+${layout.role === 'server' ? issuing : ''}}
+`;
+}

@@ -1,0 +1,138 @@
+import { isHost } from '@steppe/certificates/internal';
+import { parseGoDuration } from '@steppe/values';
+import { isIP } from 'node:net';
+import type { InitFlags } from '../commands/flags.js';
+import type { Problem } from '../errors.js';
+import { isPort } from './endpoint.js';
+
+export const DEFAULT_SETTINGS = {
+  region: 'global',
+  datacenter: 'dc1',
+  name: '',
+  address: '',
+  bind: '',
+  /** The network interface of `bind`; empty if it has none. */
+  device: '',
+  httpPort: 4646,
+  rpcPort: 4647,
+  serfPort: 4648,
+  etcdPort: 4649,
+  dnsNames: [] as readonly string[],
+  ipAddresses: [] as readonly string[],
+  /** The other servers: their gossip addresses for a server, and their RPC addresses for a client. */
+  servers: [] as readonly string[],
+  gossipKey: '',
+  certificateTtl: '2160h',
+  /** A cluster that was configured by hand may lack these two. */
+  hasAcls: true,
+  hasStateSecret: true,
+  /** Whether `init` has set up this server. */
+  isFirst: false,
+  isSingle: false,
+  /** Empty if etcd is in a directory that every search path has. */
+  etcdProgram: '',
+};
+
+/** What an agent's configuration is written from. */
+export type Settings = Readonly<typeof DEFAULT_SETTINGS>;
+
+const SETTING_OF_FLAG = {
+  region: 'region',
+  datacenter: 'datacenter',
+  name: 'name',
+  address: 'address',
+  bind: 'bind',
+  'http-port': 'httpPort',
+  'rpc-port': 'rpcPort',
+  'serf-port': 'serfPort',
+  'etcd-port': 'etcdPort',
+  'additional-dnsname': 'dnsNames',
+  'additional-ipaddress': 'ipAddresses',
+  'certificate-ttl': 'certificateTtl',
+  single: 'isSingle',
+} as const satisfies Partial<Record<keyof InitFlags, keyof Settings>>;
+
+type SettingFlag = keyof typeof SETTING_OF_FLAG;
+
+const MIN_CERTIFICATE_TTL_MS = 2_000;
+
+const givenFlags = (flags: InitFlags): readonly SettingFlag[] =>
+  (Object.keys(SETTING_OF_FLAG) as SettingFlag[]).filter((flag) => flags[flag] !== undefined);
+
+/** The settings of a first run. */
+export function settingsOf(flags: InitFlags, defaults: Pick<Settings, 'name' | 'address'>): Settings {
+  const given = Object.fromEntries(givenFlags(flags).map((flag) => [SETTING_OF_FLAG[flag], flags[flag]]));
+  return { ...DEFAULT_SETTINGS, ...defaults, bind: flags.address ?? defaults.address, ...given };
+}
+
+/** A region is part of the DNS names in certificates. */
+export const isRegion = (text: string): boolean => /^[a-z\d](?:[a-z\d_-]{0,61}[a-z\d])?$/i.test(text);
+
+export const isName = (text: string): boolean => /^\w[\w.-]{0,127}$/.test(text);
+const isAddress = (text: string): boolean => isIP(text) !== 0 && isHost(text);
+const isWildcard = (text: string): boolean => /^[0.:]+$/.test(text);
+
+/** `NaN` for a text that is not a duration. */
+export function durationMs(text: string): number {
+  try {
+    return Number(parseGoDuration(text)) / 1e6;
+  } catch {
+    return Number.NaN;
+  }
+}
+
+export const isCertificateTtl = (text: string): boolean => durationMs(text) >= MIN_CERTIFICATE_TTL_MS;
+
+const NAME_FORM = 'letters, digits, ".", "-" and "_"';
+const PORT_RULE = [(text: string) => isPort(Number(text)), 'a port from 1 to 65535'] as const;
+const RULES: Readonly<Partial<Record<SettingFlag, readonly [isValid: (text: string) => boolean, form: string]>>> = {
+  region: [isRegion, 'letters, digits, "-" and "_"'],
+  datacenter: [isName, NAME_FORM],
+  name: [isName, NAME_FORM],
+  address: [(text) => isAddress(text) && !isWildcard(text), 'the IP address at which other machines reach this one'],
+  bind: [isAddress, 'an IP address of this machine, or 0.0.0.0'],
+  'http-port': PORT_RULE,
+  'rpc-port': PORT_RULE,
+  'serf-port': PORT_RULE,
+  'etcd-port': PORT_RULE,
+  'additional-dnsname': [(text) => isIP(text) === 0 && isHost(text), 'a DNS name without wildcards'],
+  'additional-ipaddress': [isAddress, 'an IP address'],
+  'certificate-ttl': [isCertificateTtl, 'a duration of at least 2s, such as 720h'],
+};
+
+/** Values that cannot be used, including defaults such as the host name. */
+export function invalidSettings(settings: Settings): readonly Problem[] {
+  return Object.entries(RULES).flatMap(([flag, [isValid, form]]) => {
+    const values = [settings[SETTING_OF_FLAG[flag as SettingFlag]]].flat().map(String);
+    if (flag === 'bind' && settings.bind === settings.address) return [];
+    return values
+      .filter((value) => !isValid(value))
+      .map((value) => ({
+        cause:
+          value === '' ? `This machine has no default for -${flag}.` : `-${flag} cannot be ${JSON.stringify(value)}.`,
+        remedy: `Pass -${flag} with ${form}.`,
+      }));
+  });
+}
+
+/** Flags of a repeated run that ask for something else than the agent has. */
+export function changedFlags(flags: InitFlags, settings: Settings, config: string): readonly Problem[] {
+  return givenFlags(flags).flatMap((flag) => {
+    const [wanted = '', actual = ''] = [flags[flag], settings[SETTING_OF_FLAG[flag]]].map(String);
+    if (wanted === actual || (flag === 'certificate-ttl' && durationMs(wanted) === durationMs(actual))) return [];
+    const remedy = flag.startsWith('additional-')
+      ? 'Leave the flag out: a repeated run does not change the names in the certificate.'
+      : `Leave the flag out. To change the setting, edit ${config} and restart the agent.`;
+    return [{ cause: `This machine was set up with -${flag}=${actual || '""'}, not ${wanted}.`, remedy }];
+  });
+}
+
+/** The names for the agent's certificate, besides its role. */
+export const hostsOf = ({ address, dnsNames, ipAddresses }: Settings): readonly string[] => [
+  address,
+  ...dnsNames,
+  ...ipAddresses,
+];
+
+/** The address at which this machine reaches its own agent. */
+export const localAddress = ({ bind }: Settings): string => (isWildcard(bind) ? '127.0.0.1' : bind);

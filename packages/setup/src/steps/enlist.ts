@@ -1,0 +1,142 @@
+import { createKey } from '@steppe/certificates';
+import type { JoinTokenParts } from '@steppe/certificates/internal';
+import { pinnedCa } from '@steppe/certificates/internal';
+import { privateAddress } from '@steppe/values';
+import { readFileSync } from 'node:fs';
+import { enrol } from '../cluster/enrol.js';
+import type { Enrolment } from '../cluster/enrolment-reply.js';
+import { unreachablePorts } from '../cluster/reachability.js';
+import type { JoinFlags } from '../commands/flags.js';
+import type { Problem } from '../errors.js';
+import { problemsOf, refusal, refuseIfAny } from '../errors.js';
+import { tryConnection } from '../machine/ports.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import type { Endpoint } from '../plan/endpoint.js';
+import { formatEndpoint } from '../plan/endpoint.js';
+import type { Layout } from '../plan/layout.js';
+import type { Settings } from '../plan/settings.js';
+import { hostsOf, invalidSettings, settingsOf } from '../plan/settings.js';
+import type { Installation } from './installation.js';
+import {
+  completeInstallation,
+  createInstallation,
+  needsCertificate,
+  readInstallation,
+  trustedCas,
+  writeCertificate,
+  writeIntroductionToken,
+  writeTrustedCas,
+} from './installation.js';
+import { startAgent } from './start-agent.js';
+import { surveyMachine } from './survey.js';
+
+interface Request {
+  readonly layout: Layout;
+  readonly flags: JoinFlags;
+  readonly server: Endpoint;
+  readonly token: JoinTokenParts;
+}
+
+/** Sets up an agent with a join token, or finishes that, and starts it. The caller holds the lock. */
+export async function enlist(request: Request, host: SetupHost): Promise<Installation> {
+  const earlier = readInstallation(request.layout, host);
+  return earlier === undefined ? firstRun(request, host) : repeatedRun(earlier, request, host);
+}
+
+async function firstRun({ layout, flags, server, token }: Request, host: SetupHost): Promise<Installation> {
+  // The route to the server shows which of the machine's networks is the cluster's.
+  const { from: address = privateAddress(host.interfaces) ?? '' } = await tryConnection(server);
+  const wanted = settingsOf(flags, { name: host.hostName, address });
+  const survey = await surveyMachine({ layout, flags, earlier: undefined, wanted }, host);
+  if (invalidSettings(wanted).length > 0) throw refusal(...survey.problems);
+  const key = createKey();
+  const enrolment = await enrol(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host.clock).catch(
+    (error: unknown) => {
+      throw refusal(...survey.problems, ...problemsOf(error));
+    },
+  );
+  refuseIfAny([...survey.problems, ...(await unreachablePorts(layout.role, enrolment, host.warn))]);
+
+  const { certificate, ca, region, hasAcls, ofServer } = enrolment;
+  const settings: Settings = {
+    ...survey.settings,
+    region,
+    hasAcls,
+    datacenter: flags.datacenter ?? enrolment.datacenter,
+    servers: serversOf(layout, enrolment),
+    ...(ofServer && {
+      gossipKey: ofServer.gossipKeys[0] ?? '',
+      certificateTtl: ofServer.certificateTtl.replace(/(?<=h)0m0s$/, ''),
+      hasStateSecret: ofServer.stateSecret !== '',
+    }),
+  };
+  host.print(
+    `Joining the region ${region} as the ${layout.role} ${settings.name}, with the address ${settings.address}.`,
+  );
+  if (ofServer !== undefined && ofServer.gossipKeys.length > 1) {
+    host.warn(
+      'The servers have several cluster keys, and this one gets only the primary one. Install the others again.',
+    );
+  }
+  const secrets = ofServer && {
+    caKey: ofServer.caKey,
+    ...(settings.hasStateSecret && { stateSecret: ofServer.stateSecret }),
+  };
+  const installation = createInstallation({ layout, settings, certificate }, { ca, key, ...secrets });
+  completeInstallation(installation, host);
+  if (enrolment.introductionToken !== undefined) writeIntroductionToken(layout, enrolment.introductionToken);
+  await startAgent(installation, { ...survey, hasNewCertificate: false }, host);
+  return installation;
+}
+
+async function repeatedRun(earlier: Installation, request: Request, host: SetupHost): Promise<Installation> {
+  const { layout, settings } = earlier;
+  const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
+  refuseIfAny([...otherCluster(layout, request.token), ...survey.problems]);
+  const hasNewCertificate = needsCertificate(earlier, host);
+  const enrolment = await enrolAgain(earlier, { ...request, isNeeded: hasNewCertificate }, host);
+
+  host.print(`This machine has already joined, as the ${layout.role} ${settings.name}.`);
+  completeInstallation(earlier, host);
+  if (enrolment?.introductionToken !== undefined) writeIntroductionToken(layout, enrolment.introductionToken);
+  if (enrolment !== undefined && hasNewCertificate) {
+    if (layout.role === 'client') writeTrustedCas(layout, enrolment.ca);
+    writeCertificate(layout, enrolment.certificate);
+    host.print('Replaced the expired certificate.');
+  }
+  const known = enrolment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrolment);
+  const added = known.filter((server) => !settings.servers.includes(server));
+  if (added.length > 0)
+    host.warn(`Add ${added.join(', ')} to "servers" in ${layout.config}, for the agent's next start.`);
+  await startAgent(earlier, { ...survey, hasNewCertificate }, host);
+  return earlier;
+}
+
+/** An agent with a valid certificate can start without this, for example after its token has expired. */
+async function enrolAgain(
+  { layout, settings }: Installation,
+  { server, token, isNeeded }: Request & { readonly isNeeded: boolean },
+  host: SetupHost,
+): Promise<Enrolment | undefined> {
+  if (!isNeeded && layout.role === 'server') return undefined;
+  const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
+  return enrol(server, applicant, host.clock).catch((error: unknown) => {
+    if (isNeeded) throw error;
+    for (const { cause } of problemsOf(error))
+      host.warn(`Continuing with the certificate that this machine has. ${cause}`);
+    return undefined;
+  });
+}
+
+const serversOf = ({ role }: Layout, { servers }: Enrolment): readonly string[] =>
+  servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));
+
+function otherCluster(layout: Layout, { pin }: JoinTokenParts): readonly Problem[] {
+  if (pinnedCa(trustedCas(layout), pin) !== undefined) return [];
+  return [
+    {
+      cause: 'This machine belongs to another cluster than the token.',
+      remedy: `To move it, stop its agent, and move away ${layout.config}, ${layout.keysDir} and ${layout.dataDir}.`,
+    },
+  ];
+}

@@ -1,0 +1,46 @@
+import { parseJoinToken } from '@steppe/certificates/internal';
+import type { Administration } from '../cluster/administration.js';
+import { createJoinToken } from '../cluster/administration.js';
+import type { InitFlags, JoinFlags } from '../commands/flags.js';
+import type { Problem } from '../errors.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { layoutOf } from '../plan/layout.js';
+import type { Settings } from '../plan/settings.js';
+import { invalidSettings, settingsOf } from '../plan/settings.js';
+import { enlist } from './enlist.js';
+import { readInstallation } from './installation.js';
+import { surveyMachine } from './survey.js';
+
+/** The client of `init -client` is an agent of its own: isolating tasks needs root, which a server should not have. */
+const HTTP_PORT_OFFSET = 10;
+const TOKEN_TTL = '5m';
+
+function clientFlags({ systemd = false }: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
+  const { name, datacenter, address, bind, httpPort } = server;
+  return { systemd, ...(!isRepeat && { name, datacenter, address, bind, 'http-port': httpPort + HTTP_PORT_OFFSET }) };
+}
+
+export async function localClientProblems(
+  init: InitFlags,
+  server: Settings,
+  host: SetupHost,
+): Promise<readonly Problem[]> {
+  if (invalidSettings(server).length > 0) return [];
+  const layout = layoutOf('client', init.dir, host);
+  const earlier = readInstallation(layout, host);
+  const flags = clientFlags(init, server, earlier !== undefined);
+  const { problems } = await surveyMachine({ layout, flags, earlier, wanted: settingsOf(flags, server) }, host);
+  return problems.map(({ cause, remedy }) => ({ cause: `For the client agent: ${cause}`, remedy }));
+}
+
+/** Joins a client agent to the server on this machine. */
+export async function addLocalClient(
+  { init, server, administration }: { init: InitFlags; server: Settings; administration: Administration },
+  host: SetupHost,
+): Promise<void> {
+  const layout = layoutOf('client', init.dir, host);
+  const flags = clientFlags(init, server, readInstallation(layout, host) !== undefined);
+  const token = parseJoinToken(await createJoinToken(administration, 'client', TOKEN_TTL));
+  const { host: address, port } = administration.api;
+  await enlist({ layout, flags, server: { host: address, port }, token }, host);
+}

@@ -1,0 +1,96 @@
+import { shellWord } from '@steppe/command-line';
+import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import { createReadStream, statSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { callAgent, printable } from '../cluster/agent-api.js';
+import { failure } from '../errors.js';
+import { backgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { installUnits, isUnitActive, reloadUnit, startUnit, unitLog, unitOf } from '../machine/systemd.js';
+import type { Layout } from '../plan/layout.js';
+import type { Runner, StartFacts, StartStep } from '../plan/start-plan.js';
+import { startPlan } from '../plan/start-plan.js';
+import type { Installation } from './installation.js';
+import { ownApi } from './installation.js';
+
+const READY_TIMEOUT_MS = 120_000;
+const POLL_MS = 250;
+const LOG_TAIL_BYTES = 65_536;
+const LOG_LINES = 12;
+
+const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Promise<void> | void>> = {
+  'stop background': stopBackground,
+  'install units': installUnits,
+  'start background': startBackground,
+  'start unit': startUnit,
+  'reload background': reloadBackground,
+  'reload unit': reloadUnit,
+};
+
+/** Starts the agent unless it runs, and waits until it is ready. @throws SETUP_FAILED with the cause from its log */
+export async function startAgent(installation: Installation, facts: StartFacts, host: SetupHost): Promise<void> {
+  const { layout, settings } = installation;
+  for (const step of startPlan(facts)) await STEPS[step](layout, host);
+  const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
+  if (runner === 'other' && facts.hasNewCertificate)
+    host.warn('Send SIGHUP to the agent, so that it reads its new certificate.');
+  if (!facts.wantsStart) {
+    const command = [...host.agent, `-config=${layout.config}`].map(shellWord).join(' ');
+    if (facts.running === undefined)
+      host.print(`The agent was not started. Repeat this command without -no-start, or run:\n  ${command}`);
+    return;
+  }
+  const goal = layout.role === 'server' ? 'knows the leader' : 'has registered';
+  host.print(`Waiting until the ${layout.role} ${goal} ...`);
+  await untilReady(installation, runner, host);
+  host.print(`The ${layout.role} ${settings.name} is ready.`);
+  if (runner === 'systemd')
+    host.print(`  Log:  journalctl -u ${unitOf(layout)}\n  Stop: systemctl stop ${unitOf(layout)}`);
+  if (runner === 'background') {
+    host.print(`  Log:  ${layout.log}\n  Stop: kill $(cat ${shellWord(layout.pid)})`);
+    host.print(
+      `  It does not start at boot. Repeat this command to start it again${layout.isSystem ? ', or add -systemd' : ''}.`,
+    );
+  }
+}
+
+async function untilReady(installation: Installation, runner: Runner, host: SetupHost): Promise<void> {
+  const { layout } = installation;
+  const api = ownApi(installation);
+  const deadline = host.clock.monotonic() + READY_TIMEOUT_MS;
+  const fail = async (what: string): Promise<Error> =>
+    failure(`The agent ${what}\n${await logExcerpt(layout, runner, host)}\nRemove the cause, and repeat this command.`);
+  for (;;) {
+    const trouble = await callAgent(api, '/v1/agent/health').then(
+      ({ status, body }) => (status === 200 ? undefined : body),
+      errorMessage,
+    );
+    if (trouble === undefined) return;
+    if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
+    if (host.clock.monotonic() > deadline) {
+      throw await fail(`is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(trouble)}`);
+    }
+    await sleep(host.clock, POLL_MS);
+  }
+}
+
+async function hasEnded(layout: Layout, runner: Runner, host: SetupHost): Promise<boolean> {
+  if (runner === 'systemd') return !(await isUnitActive(layout, host));
+  return runner === 'background' && backgroundPid(layout) === undefined;
+}
+
+/** The last lines of the log that are not routine. */
+async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Promise<string> {
+  if (runner === 'other') return '';
+  const log = runner === 'systemd' ? await unitLog(layout, host) : await tail(layout.log);
+  const lines = log.split('\n').filter((line) => line.trim() !== '');
+  const notable = lines.filter(
+    (line) => !/\[(?:TRACE|DEBUG|INFO)\]|^ {4}\s*[\w ]+[:=]/.test(line) || /waiting/.test(line),
+  );
+  const shown = (notable.length > 0 ? notable : lines).slice(-LOG_LINES).map((line) => `  ${printable(line)}\n`);
+  return `\nFrom ${runner === 'systemd' ? `journalctl -u ${unitOf(layout)}` : layout.log}:\n${shown.join('')}`;
+}
+
+const tail = (file: string): Promise<string> =>
+  text(createReadStream(file, { start: Math.max(0, statSync(file).size - LOG_TAIL_BYTES) }));

@@ -1,0 +1,133 @@
+import { errorMessage } from '@steppe/values';
+import { createPrivateKey } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { dirname } from 'node:path';
+import { callAgent } from '../cluster/agent-api.js';
+import type { InitFlags } from '../commands/flags.js';
+import type { Problem } from '../errors.js';
+import { backgroundPid, etcdSupervisors } from '../machine/background.js';
+import { isPresent, isWritable } from '../machine/files.js';
+import { listenError } from '../machine/ports.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { hasUnit, isUnitActive, systemdProblems } from '../machine/systemd.js';
+import { formatEndpoint, isPort } from '../plan/endpoint.js';
+import type { Layout } from '../plan/layout.js';
+import type { Settings } from '../plan/settings.js';
+import { changedFlags, invalidSettings, localAddress } from '../plan/settings.js';
+import type { Runner, StartFacts } from '../plan/start-plan.js';
+import type { Installation } from './installation.js';
+
+/** What a run finds on the machine before it changes anything. */
+export interface Survey extends Omit<StartFacts, 'hasNewCertificate'> {
+  /** Completed with what the machine has. */
+  readonly settings: Settings;
+  readonly problems: readonly Problem[];
+}
+
+interface Subject {
+  readonly layout: Layout;
+  readonly flags: InitFlags;
+  readonly earlier: Installation | undefined;
+  /** Used on a first run. */
+  readonly wanted: Settings;
+}
+
+const USUAL_DIRECTORIES = ['/usr/bin', '/usr/local/bin'];
+const ETCD_REMEDY =
+  'On Debian and Ubuntu: `apt-get install -y etcd-server`, then `systemctl disable --now etcd`, because only the program is needed.';
+
+export async function surveyMachine({ layout, flags, earlier, wanted }: Subject, host: SetupHost): Promise<Survey> {
+  const isRepeat = earlier !== undefined;
+  const settings = earlier?.settings ?? wanted;
+  const running = isRepeat ? await runnerOf(earlier, host) : undefined;
+  const wantsSystemd = flags.systemd === true || (isRepeat && hasUnit(layout));
+  const etcd = layout.role === 'server' && !settings.isSingle && !isRepeat ? await etcdOf(settings, host) : {};
+  const programs = [etcd.program ?? settings.etcdProgram].filter(existsSync).map((path) => realpathSync(path));
+  const problems = [
+    ...(isRepeat
+      ? changedFlags(flags, settings, layout.config)
+      : [...invalidSettings(settings), ...foreignFiles(layout)]),
+    ...unwritableDirectories(layout),
+    ...(running === undefined ? await portProblems(layout, settings) : []),
+    ...(etcd.problem === undefined ? [] : [etcd.problem]),
+    ...(wantsSystemd ? systemdProblems(layout, { isRepeat, programs }, host) : []),
+    ...(wantsSystemd && running === 'other'
+      ? [{ cause: 'The agent is running outside of systemd.', remedy: 'Stop it first.' }]
+      : []),
+  ];
+  const found = {
+    device: host.interfaces().find(({ address }) => address === settings.address)?.interface ?? '',
+    etcdProgram: etcd.program === undefined || USUAL_DIRECTORIES.includes(dirname(etcd.program)) ? '' : etcd.program,
+  };
+  const wantsStart = flags['no-start'] !== true;
+  return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
+}
+
+async function runnerOf({ layout, settings }: Installation, host: SetupHost): Promise<Runner | undefined> {
+  if (backgroundPid(layout) !== undefined) return 'background';
+  if (await isUnitActive(layout, host)) return 'systemd';
+  const api = { host: localAddress(settings), port: settings.httpPort };
+  const reply = await callAgent(api, '/v1/agent/health').catch(() => undefined);
+  // Its key identifies the agent even if the certificate has expired.
+  return reply?.certificate?.checkPrivateKey(createPrivateKey(readFileSync(layout.key))) ? 'other' : undefined;
+}
+
+async function etcdOf({ isFirst }: Settings, host: SetupHost): Promise<{ program?: string; problem?: Problem }> {
+  try {
+    const program = await host.findEtcd?.(host.environment['PATH'] ?? '');
+    return program === undefined ? {} : { program };
+  } catch (error) {
+    const remedy = isFirst ? `${ETCD_REMEDY} For a region with only this server, pass -single instead.` : ETCD_REMEDY;
+    return { problem: { cause: errorMessage(error), remedy } };
+  }
+}
+
+function foreignFiles({ config, keysDir, dataDir }: Layout): readonly Problem[] {
+  // A volume that is mounted for the data has this directory.
+  const hasData =
+    existsSync(dataDir) && isWritable(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
+  return [...[config, keysDir].filter(isPresent), ...(hasData ? [dataDir] : [])].map((path) => ({
+    cause: `${path} exists already, and is not from \`steppe init\` or \`steppe join\`.`,
+    remedy: 'Stop the agent that uses it and move it away, or choose another directory with -dir.',
+  }));
+}
+
+const unwritableDirectories = ({ configDir, dataDir }: Layout): readonly Problem[] =>
+  [configDir, dataDir]
+    .filter((directory) => !isWritable(directory))
+    .map((directory) => ({
+      cause: `${directory} is not a directory that you can create or write to.`,
+      remedy: 'Use sudo, or choose another directory with -dir.',
+    }));
+
+async function portProblems(layout: Layout, settings: Settings): Promise<readonly Problem[]> {
+  const { bind: host, httpPort, rpcPort, serfPort, etcdPort, isSingle } = settings;
+  // An etcd member keeps its port for a while after its agent has stopped.
+  const needsEtcdPort = !isSingle && etcdSupervisors(layout).length === 0;
+  const ofServer = { rpc: rpcPort, serf: serfPort, ...(needsEtcdPort && { etcd: etcdPort }) };
+  const ports = Object.entries({ http: httpPort, ...(layout.role === 'server' && ofServer) });
+  const problems: Problem[] = [];
+  for (const [name, port] of ports.filter(([, each]) => isIP(host) !== 0 && isPort(each))) {
+    const remedy = `Choose another port with -${name}-port.`;
+    const [first] = ports.find(([, other]) => other === port) ?? [];
+    if (first !== name) problems.push({ cause: `Port ${port} is also that of -${first}-port.`, remedy });
+    for (const protocol of name === 'serf' ? (['tcp', 'udp'] as const) : (['tcp'] as const)) {
+      const code = await listenError({ host, port }, protocol);
+      if (code === undefined) continue;
+      if (code !== 'EADDRINUSE' && code !== 'EACCES') return [foreignAddress(host, code)];
+      const place = `${formatEndpoint({ host, port })} (${protocol.toUpperCase()})`;
+      problems.push(
+        code === 'EACCES'
+          ? { cause: `You may not listen on ${place}.`, remedy }
+          : { cause: `${place} is in use.`, remedy: `${remedy} Or stop the program that \`ss -tulpn\` shows for it.` },
+      );
+    }
+  }
+  return problems;
+}
+
+const foreignAddress = (address: string, code: string): Problem => ({
+  cause: `This machine cannot listen on ${address} (${code}).`,
+  remedy: 'Pass one of its addresses as -address. Behind NAT, keep that flag and add -bind with a local address.',
+});
