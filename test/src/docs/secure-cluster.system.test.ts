@@ -1,116 +1,154 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, skipUnless } from '@steppe/testing';
-import { existsSync } from 'node:fs';
-import type { Command, Step } from './page-steps.js';
-import { stableLines, stepsOf } from './page-steps.js';
-import type { Host } from './test-hosts.js';
-import { canCreateHosts, TestHosts } from './test-hosts.js';
+import { ADDRESSES, PageReader, WITHIN_MS } from './page-reader.js';
+import { stepsOf } from './page-steps.js';
+import { TestHosts, whyNoHosts } from './test-hosts.js';
 
-const WITHIN_MS = 120_000;
 jest.setTimeout(5 * WITHIN_MS);
 
-const ADDRESSES = {
-  workstation: '10.0.0.2',
-  'server-1': '10.0.0.11',
-  'server-2': '10.0.0.12',
-  'server-3': '10.0.0.13',
-  'client-1': '10.0.0.21',
-  'client-2': '10.0.0.22',
-};
-
 const hosts = new TestHosts();
+const reader = new PageReader(hosts);
 
-function named(machines: string | undefined): readonly Host[] {
-  const role = machines?.replace(/^each /, '');
-  const found = hosts.all.filter(({ name }) => name === role || name.startsWith(`${role}-`));
-  if (found.length === 0) throw new Error(`a block must say on which machine it runs, but says: ${machines}`);
-  return found;
-}
+/** The tutorial, with certificates that are renewed every half minute. */
+const tutorial = stepsOf('docs/start/secure-cluster.md').map((step) => ({
+  ...step,
+  commands: step.commands.map(({ line, output }) => ({
+    line: line.replace(/^steppe init/, '$& -certificate-ttl=1m'),
+    output,
+  })),
+}));
+const loss = tutorial.findIndex(({ heading }) => heading.endsWith('Lose a server'));
 
-/** Runs a command, and expects the output that the page shows. */
-async function run(host: Host, { line, output }: Command): Promise<void> {
-  if (line === 'systemctl poweroff') return host.powerOff();
-  const attempt = async (): Promise<void> => {
-    const result = await host.run(line);
-    // An attempt that a change of leader has interrupted may have succeeded. The next command checks the token.
-    if (result.output.includes('ACL bootstrap already done')) return;
-    const lines = stableLines(result.output.split('\n'));
-    const isAsShown = stableLines(output).every((shown) => lines.includes(shown));
-    const shouldFail = output[0]?.startsWith('Error') ?? false;
-    if (!isAsShown || (result.code !== 0) !== shouldFail)
-      throw new Error(`${host.name}$ ${line}\n${result.output}\nexit code: ${result.code}`);
-  };
-  // A reader repeats a request while the cluster elects a leader or starts a task.
-  return /^(?:curl|steppe (?!tls))/.test(line) ? eventually(WITHIN_MS, attempt) : attempt();
-}
+/** Sends requests to the shop, and through each agent to the leader, until `~/stop` exists. */
+const LOAD = `
+  token=$(cat deploy.token)
+  shop=$(steppe service info -t '{{ range . }}{{ .Address }}:{{ .Port }}{{ end }}' proxy)
+  curl -fsS --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null http://$shop/
+  request() { curl -sS -o /dev/null -w '%{http_code}\\n' "$@" || true; }
+  (until [ -e ~/stop ]; do
+    request http://$shop/
+    for agent in server:11 server:12 server:13 client:21 client:22; do
+      name=\${agent%:*}.global.nomad
+      request --cacert ~/.config/steppe/connection-ca.pem --resolve $name:4646:10.0.0.\${agent#*:} -H "X-Nomad-Token: $token" https://$name:4646/v1/jobs
+    done
+    sleep 0.2
+  done; touch ~/stopped) > ~/load 2>&1 &`;
 
-async function follow(steps: readonly Step[]): Promise<void> {
-  expect(steps).not.toEqual([]);
-  for (const { machines, commands } of steps) {
-    await Promise.all(
-      named(machines).map(async (host) => {
-        for (const command of commands) await run(host, command);
-      }),
+/** Waits until agents present other certificates than they do now. @param agents - the last parts of their addresses */
+async function untilRenewed(...agents: readonly number[]): Promise<void> {
+  const serialOf = (agent: number): Promise<string> =>
+    reader.on(
+      'workstation',
+      `{ openssl s_client -connect 10.0.0.${agent}:4646 </dev/null 2>/dev/null || true; } | openssl x509 -noout -serial`,
     );
+  const before = new Map<number, string>();
+  for (const agent of agents) before.set(agent, await serialOf(agent));
+  for (const [agent, serial] of before) {
+    await eventually(WITHIN_MS, async () => {
+      await reader.on('workstation', 'sleep 0.5');
+      expect(await serialOf(agent)).not.toBe(serial);
+    });
   }
 }
 
-const on = (machines: string, line: string, ...output: readonly string[]): Promise<void> =>
-  follow([{ heading: '', machines, commands: [{ line, output }] }]);
-
-async function boot(name: string): Promise<void> {
-  await Promise.all(named(name).map((host) => host.powerOn()));
-  await on(name, 'systemctl boot');
-}
-
-function missing(): string | undefined {
-  if (!HAS_ETCD) return 'etcd is not installed';
-  if (!['/usr/bin/node', '/usr/local/bin/node'].some((path) => existsSync(path)))
-    return 'node is not installed in /usr';
-  return canCreateHosts() ? undefined : 'needs root and namespaces';
-}
-
-const reason = missing();
+const nodeNames = `steppe node status -t '{{ range . }}{{ .Name }} {{ .Status }}{{ "\\n" }}{{ end }}'`;
+const reason = whyNoHosts();
 
 skipUnless(
   describe,
   reason === undefined,
   reason ?? '',
-)('on five hosts and a workstation', () => {
-  const tutorial = stepsOf('docs/start/secure-cluster.md');
-  const guide = stepsOf('docs/operating/certificates.md');
-  const section = (title: string): readonly Step[] => guide.filter(({ heading }) => heading === title);
-
+)('a cluster made with init and join', () => {
   beforeAll(async () => {
-    await hosts.create(ADDRESSES);
-    await on('workstation', 'mkdir ~/steppe; cp -r /run/shared/packaging ~/steppe');
+    await hosts.create({ ...ADDRESSES, spare: '10.0.0.30' });
+    await reader.on('workstation', 'mkdir ~/steppe');
+    await reader.on('spare', 'ln -s /run/shared/server/main.mjs /usr/local/bin/steppe');
   });
   afterAll(() => hosts.remove());
 
-  test('the tutorial builds a cluster that runs a job and survives the loss of a server', async () => {
-    await follow(tutorial.slice(0, -1));
-    await boot('server-1');
-    await follow(tutorial.slice(-1));
-    await on('workstation', 'curl -fsS --cacert ca.pem https://10.0.0.11:4646/ui/', '<!doctype html>');
+  test('is built by the tutorial, and runs its job', async () => {
+    await reader.follow(tutorial.slice(0, loss));
+    await reader.on(
+      'server-1',
+      'curl -fsS --cacert /etc/steppe/server-keys/ca.pem https://10.0.0.11:4646/ui/',
+      '<!doctype html>',
+    );
+    await reader.refused('each server', "grep -E '^ *bootstrap_expect' /etc/steppe/server.hcl");
+    await reader.on('each client', 'ls /etc/steppe/worker-keys | xargs', 'ca.pem key.pem setup.json');
   });
 
-  test('the guide to certificates replaces that cluster’s CA, certificates and cluster key', async () => {
-    const deploy = section('Deploying certificates');
-    const change = section('Changing the CA');
-    await follow([...change.slice(0, 1), ...deploy]);
-    await follow([...section('Renewing certificates'), ...deploy]);
-    await follow([...change.slice(1), ...deploy]);
-    await follow([...section('Checking expiry'), ...section('Rotating the cluster key')]);
+  test('runs the shop without a failed request while all certificates are renewed', async () => {
+    const settings = `node_class = "'$([ $HOSTNAME = client-1 ] && echo main || echo web)'" meta { examples = "/run/shared/examples" }`;
+    await reader.on(
+      'each client',
+      `sed -i -e '/denylist/d' -e '/^client {/a ${settings}' /etc/steppe/worker.hcl; systemctl restart steppe-worker`,
+    );
+    await reader.on('server-1', 'steppe var put -force nomad/jobs/shop password=secret');
+    await Promise.all([
+      reader.on('server-1', 'steppe job run /run/shared/examples/shop/shop.hcl'),
+      reader.on('workstation', 'steppe job run /run/shared/examples/shop/proxy.hcl'),
+    ]);
+    await reader.on('workstation', LOAD);
+    await untilRenewed(11, 12, 13, 21, 22);
+    await reader.on('workstation', 'touch ~/stop; until [ -e ~/stopped ]; do sleep 0.1; done');
+    expect(await reader.on('workstation', 'sort -u ~/load')).toBe('200\n');
+  });
 
-    // Only new connections prove that the others accept the new credentials. Without a keyring, the server uses `encrypt`.
-    await on('server-3', 'rm /var/lib/steppe/server/serf.keyring');
-    for (const name of ['server-3', 'client-2']) {
-      await on(name, 'systemctl poweroff');
-      await boot(name);
-    }
-    await on('workstation', 'steppe node status -address=https://10.0.0.22:4646 -tls-server-name=client.global.nomad');
-    await on('workstation', "steppe server members -address=https://10.0.0.13:4646 -t '{{ len . }}'", '3');
-    await follow(tutorial.slice(-1));
+  test('refuses expired, revoked and wrong-role tokens, and leaves no files', async () => {
+    const join = (flags = ''): Promise<string> =>
+      reader.refused('spare', `steppe join ${flags} 10.0.0.12 CLIENT_TOKEN`);
+    await reader.on('server-1', 'steppe join-token revoke CLIENT_TOKEN');
+    await eventually(WITHIN_MS, async () => expect(await join('-no-start')).toMatch(/revoked/));
+    await reader.on('server-1', 'steppe join-token create -ttl=1s; sleep 1');
+    expect(await join()).toMatch(/expired/);
+    await reader.on('server-1', 'steppe join-token create');
+    expect(await join('-server')).toContain('The token is for a client, not a server.');
+    // The text of a token only claims a role.
+    const asServer =
+      't=$(echo CLIENT_TOKEN | sed "s/client/server/; s/-....$//"); t=$t-$(printf $t | sha256sum | cut -c1-4)';
+    await reader.on('spare', asServer);
+    expect(await reader.refused('spare', 'steppe join 10.0.0.12 $t')).toMatch(/refused this machine: .*client/);
+    expect(await reader.refused('client-1', 'steppe-worker join 10.0.0.12 SERVER_TOKEN')).toContain(
+      'can only be a client',
+    );
+    await reader.on('spare', 'test ! -e /etc/steppe -a ! -e /var/lib/steppe -a ! -e /var/lib/steppe-worker');
+  });
+
+  test('sends no token to a client agent, or to a server with another CA', async () => {
+    expect(await reader.refused('spare', 'steppe join 10.0.0.21 SERVER_TOKEN')).toContain('10.0.0.21:4646');
+    await reader.on('spare', 'HOME=/root/other steppe init -single -dir=/root/other -http-port=5646 > /dev/null');
+    expect(await reader.refused('spare', 'steppe join 10.0.0.30:5646 CLIENT_TOKEN')).toContain(
+      'has another CA than the one that the token pins',
+    );
+    await reader.on('spare', 'kill $(cat /root/other/server-data/agent.pid)');
+  });
+
+  test('admits machines and renews certificates without its first server, which can return', async () => {
+    await reader.follow(tutorial.slice(loss, -1));
+    await reader.on('workstation', 'steppe join-token create');
+    await Promise.all([
+      untilRenewed(12, 13, 21, 22),
+      reader.on('spare', 'echo CLIENT_TOKEN | steppe join https://10.0.0.13:4646 -'),
+    ]);
+    await reader.on('workstation', nodeNames, 'client-1 ready', 'client-2 ready', 'spare ready');
+    await reader.boot('server-1');
+    await reader.follow(tutorial.slice(-1));
+  });
+
+  test('is rebuilt from a snapshot and the keys of a server', async () => {
+    await reader.on('server-1', 'steppe operator snapshot save backup.snap');
+    await reader.on('each server', 'systemctl poweroff');
+    await reader.powerOn('server-1');
+    await reader.on('server-1', 'mkdir backup; mv /etc/steppe/* /var/lib/steppe backup');
+    await reader.on('server-1', 'steppe init -systemd -keys-from=backup/server-keys');
+    await reader.on('server-1', 'steppe operator snapshot restore backup.snap', 'Snapshot Restored');
+    await reader.on('server-1', 'steppe var get -item=password nomad/jobs/shop', 'secret');
+    await reader.on('server-1', 'steppe join-token create');
+    await reader.on(
+      'client-1',
+      ': > /var/lib/steppe-worker/agent-cert.pem; steppe-worker join 10.0.0.11 CLIENT_TOKEN',
+      'The client client-1 is ready.',
+    );
+    await reader.on('server-1', 'steppe alloc fs -job proxy');
   });
 });

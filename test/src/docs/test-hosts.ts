@@ -1,6 +1,7 @@
+import { HAS_ETCD } from '@steppe/state/testing';
 import { Program, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
@@ -18,10 +19,10 @@ const PRIVATE_FILES = `
     mount -t overlay -o lowerdir=$path,upperdir=/run/upper$path,workdir=/run/work$path overlay $path
   done
   for path in /root /var/lib /var/log; do mount -t tmpfs -o mode=755 tmpfs $path; done
-  mkdir -p /etc/systemd/system`;
+  mkdir -p /etc/systemd/system /run/systemd/system`;
 
 /** Whether this process may create hosts. */
-export const canCreateHosts = (): boolean =>
+const canCreateHosts = (): boolean =>
   process.getuid?.() === 0 &&
   spawnSync('unshare', [
     ...'--net --mount --uts --pid --fork bash -ec'.split(' '),
@@ -29,6 +30,14 @@ export const canCreateHosts = (): boolean =>
     'bash',
     tmpdir(),
   ]).status === 0;
+
+/** Why a test cannot run a cluster on hosts, if it cannot. */
+export function whyNoHosts(): string | undefined {
+  if (!HAS_ETCD) return 'etcd is not installed';
+  if (!['/usr/bin/node', '/usr/local/bin/node'].some((path) => existsSync(path)))
+    return 'node is not installed in /usr';
+  return canCreateHosts() ? undefined : 'needs root and namespaces';
+}
 
 /** Runs a script, and then idles to keep its namespaces alive. It ends with this process at the latest. */
 async function hold(prefix: readonly string[], script: string, ...args: readonly string[]): Promise<Program> {
@@ -124,6 +133,7 @@ function sharedFiles(): string {
   const shared = mkdtempSync(join(tmpdir(), 'steppe-hosts-'));
   const copies = {
     bin: 'test/src/docs/stand-ins',
+    examples: 'examples',
     packaging: 'packaging',
     server: 'apps/server/dist/bundle',
     worker: 'apps/worker/dist/bundle',

@@ -1,0 +1,94 @@
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { skipUnless } from '@steppe/testing';
+import { PageReader, WITHIN_MS } from '../docs/page-reader.js';
+import { TestHosts, whyNoHosts } from '../docs/test-hosts.js';
+
+jest.setTimeout(3 * WITHIN_MS);
+
+const hosts = new TestHosts();
+const reader = new PageReader(hosts);
+const run = (line: string, ...output: readonly string[]): Promise<string> => reader.on('alder', line, ...output);
+const refused = (line: string): Promise<string> => reader.refused('alder', line);
+
+/** Makes a process kill itself at its nth rename or link. */
+const KILLER = `
+  const fs = require('fs');
+  let left = Number(process.env.KILL_AT);
+  for (const name of ['renameSync', 'linkSync']) {
+    const original = fs[name];
+    fs[name] = (...args) => (--left === 0 ? process.kill(process.pid, 'SIGKILL') : original(...args));
+  }
+  require('module').syncBuiltinESMExports();`;
+
+const reason = whyNoHosts();
+
+skipUnless(
+  describe,
+  reason === undefined,
+  reason ?? '',
+)('steppe init', () => {
+  beforeAll(async () => {
+    await hosts.create({ alder: '10.0.0.11' });
+    await run('ln -s /run/shared/server/main.mjs /usr/local/bin/steppe; useradd -m -d /var/lib/ann ann');
+  });
+  afterAll(() => hosts.remove());
+
+  test('reports all problems at once, and changes nothing', async () => {
+    await run(
+      'mkdir -p foreign/server-data bin; touch foreign/server.hcl foreign/server-data/x; ln -s $(command -v node) bin',
+    );
+    const output = await refused(
+      'PATH=/root/bin /usr/local/bin/steppe init -dir=foreign -region="a b" -rpc-port=4646 -systemd',
+    );
+    for (const text of [
+      '-region cannot be',
+      'server.hcl exists',
+      'server-data exists',
+      'also that of',
+      '-single',
+      'Leave out -dir',
+    ]) {
+      expect(output).toContain(text);
+    }
+    await run('ls -A foreign | xargs', 'server-data server.hcl');
+  });
+
+  test('finishes what killed runs have begun, also for the user of sudo', async () => {
+    await run(`cat > killer.cjs <<'EOF'${KILLER}\nEOF`);
+    // The first run ends before its keys appear, and each other one a step later than the previous.
+    for (const step of [1, 2, 2, 2]) await refused(`KILL_AT=${step} node -r ./killer.cjs /usr/local/bin/steppe init`);
+    expect(await run('SUDO_UID=$(id -u ann) SUDO_GID=$(id -g ann) steppe init')).toMatch(
+      /steppe join 10.0.0.11:4646 steppe1-server/,
+    );
+    await run('steppe acl token self');
+    await run('setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe acl token self');
+    await run(
+      'stat -c "%U %a" ~ann/.config/steppe/connection.json /etc/steppe/server-keys/management.token',
+      'ann 600',
+      'root 600',
+    );
+    expect(await run('find /etc/steppe /var/lib/steppe -name "*.staged" -o -name ".setup-*"')).toBe('');
+  });
+
+  test('changes nothing when it is repeated, and refuses other settings', async () => {
+    const state =
+      'find /etc/steppe ~/.config /var/lib/steppe/agent.pid -type f | sort | xargs sha256sum; steppe join-token list -json';
+    const before = await run(state);
+    await run('steppe init -region=global -certificate-ttl=2160h', 'The server alder is ready.');
+    expect(await refused('steppe init -region=north')).toContain('set up with -region=global, not north');
+    expect(await refused('steppe init -dir=second')).toMatch(/4646 \(TCP\) is in use[^]*4648 \(UDP\) is in use/);
+    expect(await run(state)).toBe(before);
+  });
+
+  test('hands the agent over to systemd, and adds a client', async () => {
+    await run('steppe init -systemd -client', 'Stopped the agent in the background.', 'The client alder is ready.');
+    await run('stat -c %U /proc/$(cat /run/steppe.pid)', 'steppe');
+    await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
+  });
+
+  test('shows why an agent has not started', async () => {
+    const init = 'steppe init -single -dir=broken -address=127.0.0.1';
+    await run(`${init} -no-start; rm broken/server-keys/state-secret`);
+    expect(await refused(init)).toMatch(/The agent has stopped[^]*state-secret/);
+  });
+});
