@@ -20,7 +20,8 @@ async function output(line: string, variables: CliIo['environment'] = {}): Promi
   let text = '';
   const write = (more: string | Uint8Array): void => void (text += String(more));
   const environment = { XDG_CONFIG_HOME: home, ...variables };
-  await runCli(line.split(' '), { writeOut: write, writeError: write, isInputTerminal: true, environment } as CliIo);
+  const io: Partial<CliIo> = { writeOut: write, writeError: write, isInputTerminal: true, environment };
+  await runCli(line.split(' '), io as CliIo);
   return text;
 }
 

@@ -1,13 +1,11 @@
 import { createKey } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
-import { pinnedCa } from '@steppe/certificates/internal';
 import { privateAddress } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { enrol } from '../cluster/enrol.js';
 import type { Enrolment } from '../cluster/enrolment-reply.js';
 import { unreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
-import type { Problem } from '../errors.js';
 import { problemsOf, refusal, refuseIfAny } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -22,11 +20,11 @@ import {
   createInstallation,
   needsCertificate,
   readInstallation,
-  trustedCas,
   writeCertificate,
   writeIntroductionToken,
   writeTrustedCas,
 } from './installation.js';
+import { otherCluster, otherRoleProblems } from './membership.js';
 import { startAgent } from './start-agent.js';
 import { surveyMachine } from './survey.js';
 
@@ -48,14 +46,18 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
   const { from: address = privateAddress(host.interfaces) ?? '' } = await tryConnection(server);
   const wanted = settingsOf(flags, { name: host.hostName, address });
   const survey = await surveyMachine({ layout, flags, earlier: undefined, wanted }, host);
-  if (invalidSettings(wanted).length > 0) throw refusal(...survey.problems);
+  const problems = [
+    ...otherRoleProblems({ layout, dir: flags.dir, httpPort: wanted.httpPort, pins: [token.pin] }, host),
+    ...survey.problems,
+  ];
+  if (invalidSettings(wanted).length > 0) throw refusal(...problems);
   const key = createKey();
   const enrolment = await enrol(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host.clock).catch(
     (error: unknown) => {
-      throw refusal(...survey.problems, ...problemsOf(error));
+      throw refusal(...problems, ...problemsOf(error));
     },
   );
-  refuseIfAny([...survey.problems, ...(await unreachablePorts(layout.role, enrolment, host.warn))]);
+  refuseIfAny([...problems, ...(await unreachablePorts(layout.role, enrolment, host.warn))]);
 
   const { certificate, ca, region, hasAcls, ofServer } = enrolment;
   const settings: Settings = {
@@ -92,7 +94,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
 async function repeatedRun(earlier: Installation, request: Request, host: SetupHost): Promise<Installation> {
   const { layout, settings } = earlier;
   const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
-  refuseIfAny([...otherCluster(layout, request.token), ...survey.problems]);
+  refuseIfAny([...otherCluster(layout, [request.token.pin]), ...survey.problems]);
   const hasNewCertificate = needsCertificate(earlier, host);
   const enrolment = await enrolAgain(earlier, { ...request, isNeeded: hasNewCertificate }, host);
 
@@ -130,13 +132,3 @@ async function enrolAgain(
 
 const serversOf = ({ role }: Layout, { servers }: Enrolment): readonly string[] =>
   servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));
-
-function otherCluster(layout: Layout, { pin }: JoinTokenParts): readonly Problem[] {
-  if (pinnedCa(trustedCas(layout), pin) !== undefined) return [];
-  return [
-    {
-      cause: 'This machine belongs to another cluster than the token.',
-      remedy: `To move it, stop its agent, and move away ${layout.config}, ${layout.keysDir} and ${layout.dataDir}.`,
-    },
-  ];
-}

@@ -21,6 +21,7 @@ import {
   writeCertificate,
 } from './installation.js';
 import { localClientProblems } from './local-client.js';
+import { otherRoleProblems, pinsOf, startOver } from './membership.js';
 import { startAgent } from './start-agent.js';
 import type { Survey } from './survey.js';
 import { surveyMachine } from './survey.js';
@@ -31,14 +32,16 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
   if (earlier?.settings.isFirst === false) {
     throw refusal({
       cause: 'This machine has joined a cluster, so it cannot found one.',
-      remedy: `Repeat \`steppe join\` to start its agent. To start over, stop it, and move away ${layout.config}, ${layout.keysDir} and ${layout.dataDir}.`,
+      remedy: `Repeat \`steppe join\` to start its agent. ${startOver(layout)}`,
     });
   }
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
   const wanted = { ...settingsOf(flags, defaults), isFirst: true };
   const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
   const backup = backupOf(flags, earlier, host);
+  const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(backup.keys?.ca ?? '') };
   refuseIfAny([
+    ...(earlier === undefined ? otherRoleProblems(newcomer, host) : []),
     ...survey.problems,
     ...implausibleClock(host.clock.now()),
     ...backup.problems,
@@ -94,8 +97,7 @@ function backupOf(
     const keys = keysFromBackup(directory, clock.now());
     if (earlier === undefined || readFileSync(earlier.layout.caKey, 'utf8') === keys.caKey)
       return { keys, problems: [] };
-    const { config, keysDir, dataDir } = earlier.layout;
-    const remedy = `To start over, stop its agent, and move away ${config}, ${keysDir} and ${dataDir}.`;
+    const remedy = startOver(earlier.layout);
     return { problems: [{ cause: `This machine was set up with another CA than that in ${directory}.`, remedy }] };
   } catch (error) {
     return { problems: problemsOf(error) };

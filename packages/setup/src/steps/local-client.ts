@@ -15,9 +15,13 @@ import { surveyMachine } from './survey.js';
 const HTTP_PORT_OFFSET = 10;
 const TOKEN_TTL = '5m';
 
-function clientFlags({ systemd = false }: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
+function clientFlags({ systemd = false, dir }: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
   const { name, datacenter, address, bind, httpPort } = server;
-  return { systemd, ...(!isRepeat && { name, datacenter, address, bind, 'http-port': httpPort + HTTP_PORT_OFFSET }) };
+  return {
+    systemd,
+    ...(dir !== undefined && { dir }),
+    ...(!isRepeat && { name, datacenter, address, bind, 'http-port': httpPort + HTTP_PORT_OFFSET }),
+  };
 }
 
 export async function localClientProblems(
