@@ -116,11 +116,11 @@ skipUnless(
 
   test('sends no token to a client agent, or to a server with another CA', async () => {
     expect(await reader.refused('spare', 'steppe join 10.0.0.21 SERVER_TOKEN')).toContain('10.0.0.21:4646');
-    await reader.on('spare', 'HOME=/root/other steppe init -single -dir=/root/other -http-port=5646 > /dev/null');
+    await reader.on('spare', 'HOME=/root/other steppe init -dir=/root/other -http-port=5646 > /dev/null');
     expect(await reader.refused('spare', 'steppe join 10.0.0.30:5646 CLIENT_TOKEN')).toContain(
       'has another CA than the one that the token pins',
     );
-    await reader.on('spare', 'kill $(cat /root/other/server-data/agent.pid)');
+    await reader.on('spare', 'kill -9 $(cat /root/other/server-data/agent.pid)');
   });
 
   test('admits machines and renews certificates without its first server, which can return', async () => {
@@ -149,6 +149,8 @@ skipUnless(
       ': > /var/lib/steppe-worker/agent-cert.pem; steppe-worker join 10.0.0.11 CLIENT_TOKEN',
       'The client client-1 is ready.',
     );
+    // The client may have dropped this address from its list while the first server was lost.
+    await reader.on('client-1', 'systemctl restart steppe-worker');
     await reader.on('server-1', 'steppe alloc fs -job proxy');
   });
 });

@@ -86,8 +86,16 @@ skipUnless(
     await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
   });
 
+  test('uses the directories of another user, and keeps their connection to another cluster', async () => {
+    const output = await run(
+      'setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe init -address=127.0.0.2',
+    );
+    expect(output).toMatch(/connection.json is for another cluster[^]*export NOMAD_ADDR=https:..127.0.0.2:4646/);
+    await run('test -f ~ann/.config/steppe/server.hcl -a -f ~ann/.local/share/steppe/server/agent.pid');
+  });
+
   test('shows why an agent has not started', async () => {
-    const init = 'steppe init -single -dir=broken -address=127.0.0.1';
+    const init = 'steppe init -dir=broken -address=127.0.0.1';
     await run(`${init} -no-start; rm broken/server-keys/state-secret`);
     expect(await refused(init)).toMatch(/The agent has stopped[^]*state-secret/);
   });

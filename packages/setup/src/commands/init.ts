@@ -14,7 +14,8 @@ import { ownApi } from '../steps/installation.js';
 import { addLocalClient } from '../steps/local-client.js';
 import type { InitFlags } from './flags.js';
 
-const JOIN_TOKEN_TTL = '24h';
+/** A server token gives access to all secrets, so it expires soon. */
+const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 
 /** `steppe init`. @throws SETUP_REFUSED, SETUP_FAILED */
 export async function initCluster(flags: InitFlags, host: SetupHost): Promise<void> {
@@ -64,7 +65,7 @@ async function joinCommands(
 ): Promise<string> {
   const address = shellWord(formatEndpoint({ host: settings.address, port: settings.httpPort }));
   const command = async (role: 'server' | 'client'): Promise<string> =>
-    `join ${flags.systemd === true ? '-systemd ' : ''}${address} ${await createJoinToken(administration, role, JOIN_TOKEN_TTL)}`;
+    `join ${flags.systemd === true ? '-systemd ' : ''}${address} ${await createJoinToken(administration, role, JOIN_TOKEN_TTL[role])}`;
   const ofServer = settings.isSingle
     ? ''
     : `\nTo add a server, run this on it. Three survive the loss of one:\n  steppe ${await command('server')}\n`;
@@ -72,7 +73,7 @@ async function joinCommands(
 To add a client, run this on it, with steppe or steppe-worker:
   steppe ${await command('client')}
 
-Keep join tokens secret. They expire in ${JOIN_TOKEN_TTL}; \`steppe join-token create\` makes new ones.`;
+Keep join tokens secret. Those for servers expire in ${JOIN_TOKEN_TTL.server}, and for clients in ${JOIN_TOKEN_TTL.client}; \`steppe join-token create\` makes new ones.`;
 }
 
 const backupAdvice = ({ layout }: Installation): string => `

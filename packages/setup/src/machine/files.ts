@@ -21,7 +21,7 @@ import { dirname, join } from 'node:path';
 import { systemCode } from '../errors.js';
 
 /** Ends the names of files and directories that are not complete yet. */
-export const STAGED = '.staged';
+const STAGED = '.staged';
 
 /** Unlike `existsSync`, also true for a dangling link. */
 export function isPresent(path: string): boolean {

@@ -68,7 +68,7 @@ export function settingsOf(flags: InitFlags, defaults: Pick<Settings, 'name' | '
 /** A region is part of the DNS names in certificates. */
 export const isRegion = (text: string): boolean => /^[a-z\d](?:[a-z\d_-]{0,61}[a-z\d])?$/i.test(text);
 
-export const isName = (text: string): boolean => /^\w[\w.-]{0,127}$/.test(text);
+const isName = (text: string): boolean => /^\w[\w.-]{0,127}$/.test(text);
 const isAddress = (text: string): boolean => isIP(text) !== 0 && isHost(text);
 const isWildcard = (text: string): boolean => /^[0.:]+$/.test(text);
 

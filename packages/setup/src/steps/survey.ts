@@ -33,7 +33,7 @@ interface Subject {
   readonly wanted: Settings;
 }
 
-const USUAL_DIRECTORIES = ['/usr/bin', '/usr/local/bin'];
+const USUAL_DIRECTORIES = new Set(['/usr/bin', '/usr/local/bin']);
 const ETCD_REMEDY =
   'On Debian and Ubuntu: `apt-get install -y etcd-server`, then `systemctl disable --now etcd`, because only the program is needed.';
 
@@ -58,7 +58,7 @@ export async function surveyMachine({ layout, flags, earlier, wanted }: Subject,
   ];
   const found = {
     device: host.interfaces().find(({ address }) => address === settings.address)?.interface ?? '',
-    etcdProgram: etcd.program === undefined || USUAL_DIRECTORIES.includes(dirname(etcd.program)) ? '' : etcd.program,
+    etcdProgram: etcd.program === undefined || USUAL_DIRECTORIES.has(dirname(etcd.program)) ? '' : etcd.program,
   };
   const wantsStart = flags['no-start'] !== true;
   return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
