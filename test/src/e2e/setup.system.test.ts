@@ -90,7 +90,8 @@ skipUnless(
     const output = await run(
       'setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe init -address=127.0.0.2',
     );
-    expect(output).toMatch(/connection.json is for another cluster[^]*export NOMAD_ADDR=https:..127.0.0.2:4646/);
+    expect(output).toContain('connection.json is for another cluster');
+    expect(output).toContain('export NOMAD_ADDR=https://127.0.0.2:4646');
     await run('test -f ~ann/.config/steppe/server.hcl -a -f ~ann/.local/share/steppe/server/agent.pid');
   });
 
