@@ -102,7 +102,16 @@ test('a client gets no secret, and no name or address of a server', async () => 
     ['127.9.9.9', []],
   ] as const) {
     const { Certificate = '', ...rest } = (await enroll(text, 'client', claims, from)).json();
-    expect(Object.keys(rest)).toEqual(['ACLEnabled', 'CA', 'Datacenter', 'IntroductionToken', 'NodePool', 'Region', 'Role', 'Servers']);
+    expect(Object.keys(rest)).toEqual([
+      'ACLEnabled',
+      'CA',
+      'Datacenter',
+      'IntroductionToken',
+      'NodePool',
+      'Region',
+      'Role',
+      'Servers',
+    ]);
     expect(namesIn(Certificate)).toEqual({
       dnsNames: ['client.global.nomad', 'localhost'],
       addresses: [...loopback, ...own],
@@ -116,8 +125,15 @@ test('a client is introduced with its name, to the pool of the token, until the 
   const claims = JSON.parse(Buffer.from(IntroductionToken.split('.')[1] ?? '', 'base64url').toString());
   expect([NodePool, claims.nomad_node_pool, claims.nomad_node_name]).toEqual(['gpu', 'gpu', 'new']);
   expect(claims.exp).toBeCloseTo(Date.parse(ExpirationTime) / 1_000, -2);
-  for (const [Role, pool] of [['server', 'gpu'], ['client', 'all'], ['client', 'a b']]) {
-    expect(await create({ Role, NodePool: pool })).toMatchObject({ status: 400, text: expect.stringContaining('NodePool') });
+  for (const [Role, pool] of [
+    ['server', 'gpu'],
+    ['client', 'all'],
+    ['client', 'a b'],
+  ]) {
+    expect(await create({ Role, NodePool: pool })).toMatchObject({
+      status: 400,
+      text: expect.stringContaining('NodePool'),
+    });
   }
 });
 

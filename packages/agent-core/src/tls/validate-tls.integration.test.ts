@@ -118,6 +118,13 @@ skipUnless(
     expect(outcome(settings)).toContain(reason);
   });
 
+  test('the key of the CA must belong to a trusted one', () => {
+    expect(outcome({ tls: { caKeyFile: path('ca.key') } })).toBe('valid: ');
+    expect(outcome({ tls: { caKeyFile: path('short.key') } })).toContain(
+      'short.key is not the key of a CA in tls.ca_file',
+    );
+  });
+
   test.each<readonly [Case, RegExp]>([
     [{}, /^$/],
     [{ cert: 'combined', key: 'combined' }, /^$/],

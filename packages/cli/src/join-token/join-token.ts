@@ -18,7 +18,11 @@ export const joinTokenCreate = defineCommand({
     ...OUTPUT_FLAGS,
     role: { kind: 'string', oneOf: ['client', 'server'], usage: 'role of the joining machines; default client' },
     ttl: { kind: 'string', value: 'duration', usage: 'time until it expires; default 24h for clients, 1h for servers' },
-    'node-pool': { kind: 'string', value: 'pool', usage: 'node pool that the clients join, instead of the default pool' },
+    'node-pool': {
+      kind: 'string',
+      value: 'pool',
+      usage: 'node pool that the clients join, instead of the default pool',
+    },
     description: { kind: 'string', usage: 'what the token is for' },
   },
   takes: '',
@@ -30,7 +34,11 @@ export const joinTokenCreate = defineCommand({
     // The secret cannot be read again, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
     const token = await send('creating join token', () =>
-      clientOf({ flags, io }).post('/v1/join-tokens', {}, { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description }),
+      clientOf({ flags, io }).post(
+        '/v1/join-tokens',
+        {},
+        { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description },
+      ),
     );
     const command = `steppe join ${shellWord(token.Address)} ${shellWord(token.Token)}`;
     const output = formatted(flags, { ...token, Command: command });

@@ -1,7 +1,14 @@
 import type { RenewalRequest } from '@steppe/agent-core/internal';
 import type { AgentRole } from '@steppe/certificates/internal';
 import { isHost } from '@steppe/certificates/internal';
-import { ALL_NODE_POOL, DEFAULT_NODE_POOL, isSteppeError, nanosecondsToMs, parseGoDuration, Secret } from '@steppe/domain';
+import {
+  ALL_NODE_POOL,
+  DEFAULT_NODE_POOL,
+  isSteppeError,
+  nanosecondsToMs,
+  parseGoDuration,
+  Secret,
+} from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import { decodeJsonObject } from '@steppe/http/internal';

@@ -22,7 +22,11 @@ export const JOIN_TOKEN_REQUEST = named(
   'JoinTokenRequest',
   objectOf(
     { Role: ROLE },
-    { Description: TEXT, NodePool: described('Only for clients. Default: `default`.'), TTL: described('A duration such as `30m`. Default: 1h for servers, 24h for clients.') },
+    {
+      Description: TEXT,
+      NodePool: described('Only for clients. Default: `default`.'),
+      TTL: described('A duration such as `30m`. Default: 1h for servers, 24h for clients.'),
+    },
   ),
 );
 
@@ -57,7 +61,14 @@ export const ENROLLMENT = named(
       Role: ROLE,
       Servers: listOf(named('EnrollmentServer', objectOf({ GossipAddress: TEXT, Name: TEXT, RPCAddress: TEXT }))),
     },
-    { CAKey: TEXT, CertificateTTL: TEXT, GossipKeys: listOf(TEXT), IntroductionToken: described('Admits a client with this name to the pool of the join token.'), NodePool: TEXT, StateSecret: TEXT },
+    {
+      CAKey: TEXT,
+      CertificateTTL: TEXT,
+      GossipKeys: listOf(TEXT),
+      IntroductionToken: described('Admits a client with this name to the pool of the join token.'),
+      NodePool: TEXT,
+      StateSecret: TEXT,
+    },
   ),
 );
 

@@ -52,7 +52,20 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       ownClock: AgentClock,
       clock: Clock,
     },
-    ({ identity, nodes, admission, allocations, reports, volumes, state, leadership, rpc, connections, ownClock, clock }) =>
+    ({
+      identity,
+      nodes,
+      admission,
+      allocations,
+      reports,
+      volumes,
+      state,
+      leadership,
+      rpc,
+      connections,
+      ownClock,
+      clock,
+    }) =>
       new ClusterEndpoints({
         ownClock,
         serverId: identity.serverId ?? '',

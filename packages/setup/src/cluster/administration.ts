@@ -3,7 +3,7 @@ import type { Clock } from '@steppe/runtime';
 import { failure } from '../errors.js';
 import type { AgentApi } from './agent-api.js';
 import { fieldsOf, printable } from './agent-api.js';
-import { callPatiently } from './enrol.js';
+import { callPatiently } from './enroll.js';
 
 /** A server's API, with a management token. */
 export interface Administration {

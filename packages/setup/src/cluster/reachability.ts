@@ -4,12 +4,12 @@ import { tryConnection } from '../machine/ports.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
-import type { Enrolment } from './enrolment-reply.js';
+import type { Enrollment } from './enrollment-reply.js';
 
 /** Tries the ports that an agent needs on the servers. Some servers may be down, so only a port that all lack is a problem. */
 export async function unreachablePorts(
   role: AgentRole,
-  { servers }: Enrolment,
+  { servers }: Enrollment,
   warn: (line: string) => void,
 ): Promise<readonly Problem[]> {
   const kinds = role === 'server' ? (['rpc', 'gossip'] as const) : (['rpc'] as const);

@@ -61,18 +61,24 @@ ${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
   # The cluster key, which encrypts gossip.
   encrypt = ${quote(gossipKey)}
 
+  # A new node needs the introduction that \`steppe join\` fetches, so a stolen certificate cannot add one.
+  client_introduction {
+    enforcement = "strict"
+  }
+
   state {
 ${state.join('\n')}  }
 }
 `;
 }
 
-function clientBlock({ servers, device }: Settings): string {
+function clientBlock({ servers, device, nodePool }: Settings): string {
+  const pool = `\n  # From the join token. Another pool needs a new introduction.\n  node_pool = ${quote(nodePool)}\n`;
   const network = `\n  # Tasks get their ports on this interface.\n  network_interface = ${quote(device)}\n`;
   return `client {
   enabled = true
   servers = ${quote(servers)}
-${device === '' ? '' : network}
+${nodePool === 'default' ? '' : pool}${device === '' ? '' : network}
   options {
     # This driver would run jobs as the agent's user, without isolation.
     "driver.denylist" = "node"

@@ -21,6 +21,8 @@ export const DEFAULT_SETTINGS = {
   ipAddresses: [] as readonly string[],
   /** The other servers: their gossip addresses for a server, and their RPC addresses for a client. */
   servers: [] as readonly string[],
+  /** Of a client; its join token decides. */
+  nodePool: 'default',
   gossipKey: '',
   certificateTtl: '2160h',
   /** A cluster that was configured by hand may lack these two. */

@@ -2,10 +2,12 @@ import { createKey } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
 import { privateAddress } from '@steppe/values';
 import { readFileSync } from 'node:fs';
-import { enrol } from '../cluster/enrol.js';
-import type { Enrolment } from '../cluster/enrolment-reply.js';
+import { printable } from '../cluster/agent-api.js';
+import { enroll } from '../cluster/enroll.js';
+import type { Enrollment } from '../cluster/enrollment-reply.js';
 import { unreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
+import type { Problem } from '../errors.js';
 import { problemsOf, refusal, refuseIfAny } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -52,20 +54,21 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
   ];
   if (invalidSettings(wanted).length > 0) throw refusal(...problems);
   const key = createKey();
-  const enrolment = await enrol(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host.clock).catch(
+  const enrollment = await enroll(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host.clock).catch(
     (error: unknown) => {
       throw refusal(...problems, ...problemsOf(error));
     },
   );
-  refuseIfAny([...problems, ...(await unreachablePorts(layout.role, enrolment, host.warn))]);
+  refuseIfAny([...problems, ...(await unreachablePorts(layout.role, enrollment, host.warn))]);
 
-  const { certificate, ca, region, hasAcls, ofServer } = enrolment;
+  const { certificate, ca, region, hasAcls, nodePool, ofServer } = enrollment;
   const settings: Settings = {
     ...survey.settings,
     region,
     hasAcls,
-    datacenter: flags.datacenter ?? enrolment.datacenter,
-    servers: serversOf(layout, enrolment),
+    nodePool,
+    datacenter: flags.datacenter ?? enrollment.datacenter,
+    servers: serversOf(layout, enrollment),
     ...(ofServer && {
       gossipKey: ofServer.gossipKeys[0] ?? '',
       certificateTtl: ofServer.certificateTtl.replace(/(?<=h)0m0s$/, ''),
@@ -86,7 +89,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
   };
   const installation = createInstallation({ layout, settings, certificate }, { ca, key, ...secrets });
   completeInstallation(installation, host);
-  if (enrolment.introductionToken !== undefined) writeIntroductionToken(layout, enrolment.introductionToken);
+  if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   await startAgent(installation, { ...survey, hasNewCertificate: false }, host);
   return installation;
 }
@@ -96,17 +99,18 @@ async function repeatedRun(earlier: Installation, request: Request, host: SetupH
   const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
   refuseIfAny([...otherCluster(layout, [request.token.pin]), ...survey.problems]);
   const hasNewCertificate = needsCertificate(earlier, host);
-  const enrolment = await enrolAgain(earlier, { ...request, isNeeded: hasNewCertificate }, host);
+  const enrollment = await enrollAgain(earlier, { ...request, isNeeded: hasNewCertificate }, host);
+  refuseIfAny(otherPool(earlier, enrollment));
 
   host.print(`This machine has already joined, as the ${layout.role} ${settings.name}.`);
   completeInstallation(earlier, host);
-  if (enrolment?.introductionToken !== undefined) writeIntroductionToken(layout, enrolment.introductionToken);
-  if (enrolment !== undefined && hasNewCertificate) {
-    if (layout.role === 'client') writeTrustedCas(layout, enrolment.ca);
-    writeCertificate(layout, enrolment.certificate);
+  if (enrollment?.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
+  if (enrollment !== undefined && hasNewCertificate) {
+    if (layout.role === 'client') writeTrustedCas(layout, enrollment.ca);
+    writeCertificate(layout, enrollment.certificate);
     host.print('Replaced the expired certificate.');
   }
-  const known = enrolment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrolment);
+  const known = enrollment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrollment);
   const added = known.filter((server) => !settings.servers.includes(server));
   if (added.length > 0)
     host.warn(`Add ${added.join(', ')} to "servers" in ${layout.config}, for the agent's next start.`);
@@ -115,14 +119,14 @@ async function repeatedRun(earlier: Installation, request: Request, host: SetupH
 }
 
 /** An agent with a valid certificate can start without this, for example after its token has expired. */
-async function enrolAgain(
+async function enrollAgain(
   { layout, settings }: Installation,
   { server, token, isNeeded }: Request & { readonly isNeeded: boolean },
   host: SetupHost,
-): Promise<Enrolment | undefined> {
+): Promise<Enrollment | undefined> {
   if (!isNeeded && layout.role === 'server') return undefined;
   const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
-  return enrol(server, applicant, host.clock).catch((error: unknown) => {
+  return enroll(server, applicant, host.clock).catch((error: unknown) => {
     if (isNeeded) throw error;
     for (const { cause } of problemsOf(error))
       host.warn(`Continuing with the certificate that this machine has. ${cause}`);
@@ -130,5 +134,15 @@ async function enrolAgain(
   });
 }
 
-const serversOf = ({ role }: Layout, { servers }: Enrolment): readonly string[] =>
+function otherPool({ layout, settings }: Installation, enrollment: Enrollment | undefined): readonly Problem[] {
+  if (enrollment?.introductionToken === undefined || enrollment.nodePool === settings.nodePool) return [];
+  return [
+    {
+      cause: `The token is for the node pool ${enrollment.nodePool}, and this machine has ${printable(settings.nodePool)}.`,
+      remedy: `Set node_pool in ${layout.config} and stop the agent, or create a token with another -node-pool.`,
+    },
+  ];
+}
+
+const serversOf = ({ role }: Layout, { servers }: Enrollment): readonly string[] =>
   servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));

@@ -135,7 +135,7 @@ function configuredSettings(layout: Layout, { interfaces }: SetupHost): Partial<
     bind: config.addresses.http.split(/\s/)[0] ?? '',
     httpPort: ports.http,
     ...(layout.role === 'client'
-      ? { servers: config.client.servers }
+      ? { servers: config.client.servers, nodePool: config.client.nodePool || 'default' }
       : {
           rpcPort: ports.rpc,
           serfPort: ports.serf,

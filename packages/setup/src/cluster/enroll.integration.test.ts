@@ -7,7 +7,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, newKeys } from '../steps/founding-keys.js';
-import { enrol } from './enrol.js';
+import { enroll } from './enroll.js';
 
 const clock = new SystemClock();
 const [pinned, other] = await Promise.all([newKeys(clock.now()), newKeys(clock.now())]);
@@ -32,7 +32,7 @@ test.each([
   try {
     const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
     const token = { role: 'server', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
-    await expect(enrol(endpoint, { token, key, name: 'alder', hosts: [] }, clock)).rejects.toThrow(error);
+    await expect(enroll(endpoint, { token, key, name: 'alder', hosts: [] }, clock)).rejects.toThrow(error);
     expect(paths).toEqual(['/v1/join/ca']);
   } finally {
     server.close();

@@ -6,13 +6,15 @@ import { parseEndpoint } from '../plan/endpoint.js';
 import { isCertificateTtl } from '../plan/settings.js';
 
 /** What a server gives to a joining machine. All of it is safe to write into a configuration. */
-export interface Enrolment {
+export interface Enrollment {
   readonly certificate: string;
   readonly ca: string;
   readonly datacenter: string;
   readonly hasAcls: boolean;
   readonly servers: readonly { readonly rpc: Endpoint; readonly gossip: Endpoint }[];
   readonly introductionToken: string | undefined;
+  /** The pool that the introduction is for. */
+  readonly nodePool: string;
   readonly ofServer?: {
     /** The primary one is first. */
     readonly gossipKeys: readonly string[];
@@ -53,7 +55,7 @@ function endpoint(server: unknown, field: string): Endpoint {
 }
 
 /** @throws an `Error` that names the invalid field, but not its value */
-export function decodeEnrolment(fields: Fields, { role, region, key }: Expected): Enrolment {
+export function decodeEnrollment(fields: Fields, { role, region, key }: Expected): Enrollment {
   text(fields, 'Role', (value) => value === role);
   text(fields, 'Region', (value) => value === region);
   const ca = certificatesIn(text(fields, 'CA')).join('');
@@ -76,11 +78,12 @@ export function decodeEnrolment(fields: Fields, { role, region, key }: Expected)
     hasAcls: fields['ACLEnabled'],
     servers,
     introductionToken: hasToken ? text(fields, 'IntroductionToken', (value) => /^[\w.-]+$/.test(value)) : undefined,
+    nodePool: hasToken ? text(fields, 'NodePool', (value) => /^[\w-]{1,128}$/.test(value)) : 'default',
     ...(role === 'server' && { ofServer: serverSecrets(fields, ca) }),
   };
 }
 
-function serverSecrets(fields: Fields, ca: string): NonNullable<Enrolment['ofServer']> {
+function serverSecrets(fields: Fields, ca: string): NonNullable<Enrollment['ofServer']> {
   const caKey = text(fields, 'CAKey');
   openCa({ certificate: ca, key: caKey });
   return {

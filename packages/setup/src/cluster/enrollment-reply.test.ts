@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createKey } from '@steppe/certificates';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, newKeys, randomKey } from '../steps/founding-keys.js';
-import { decodeEnrolment } from './enrolment-reply.js';
+import { decodeEnrollment } from './enrollment-reply.js';
 
 const expected = { role: 'server', region: 'global', key: createKey() } as const;
 const { ca, caKey } = await newKeys(0);
@@ -23,7 +23,7 @@ const reply = {
 };
 
 test('a reply is decoded', () => {
-  expect(decodeEnrolment(reply, expected).servers[0]?.rpc).toEqual({ host: 'fd00::1', port: 4647 });
+  expect(decodeEnrollment(reply, expected).servers[0]?.rpc).toEqual({ host: 'fd00::1', port: 4647 });
 });
 
 test.each([
@@ -36,5 +36,5 @@ test.each([
   ['Certificate', await issue('server', createKey())],
   ['Certificate', await issue('client', expected.key)],
 ])('an invalid %s is refused', (field, value) => {
-  expect(() => decodeEnrolment({ ...reply, [field]: value }, expected)).toThrow(`invalid ${field}`);
+  expect(() => decodeEnrollment({ ...reply, [field]: value }, expected)).toThrow(`invalid ${field}`);
 });

@@ -11,8 +11,8 @@ import { formatEndpoint } from '../plan/endpoint.js';
 import { isRegion } from '../plan/settings.js';
 import type { AgentApi, AgentReply } from './agent-api.js';
 import { callAgent, fieldsOf, printable } from './agent-api.js';
-import type { Enrolment } from './enrolment-reply.js';
-import { decodeEnrolment } from './enrolment-reply.js';
+import type { Enrollment } from './enrollment-reply.js';
+import { decodeEnrollment } from './enrollment-reply.js';
 
 interface Applicant {
   readonly token: JoinTokenParts;
@@ -28,11 +28,11 @@ const RETRY_MS = 500;
 const ADDRESS_REMEDY = 'Name a running server and the port of its API, by default 4646, which the firewall must allow.';
 
 /** Exchanges a join token for a certificate. The token only goes to a server of the CA that it pins. @throws SETUP_REFUSED */
-export async function enrol(
+export async function enroll(
   server: Endpoint,
   { token, name, key, hosts }: Applicant,
   clock: Clock,
-): Promise<Enrolment & { readonly region: string }> {
+): Promise<Enrollment & { readonly region: string }> {
   const { ca, region } = await pinnedAuthority(server, token.pin, clock);
   const api = { ...server, trust: { ca, name: `server.${region}.nomad` } };
   const { role } = token;
@@ -51,7 +51,7 @@ export async function enrol(
     });
   }
   try {
-    return { ...decodeEnrolment(fieldsOf(reply), { role, region, key }), region };
+    return { ...decodeEnrollment(fieldsOf(reply), { role, region, key }), region };
   } catch (error) {
     throw refusal({ cause: `Cannot join: ${errorMessage(error)}.`, remedy: 'Use the version of Steppe that it runs.' });
   }
