@@ -23,7 +23,7 @@ export interface GroupedFinding extends Pick<Finding, 'severity' | 'cause' | 're
   readonly subjects: readonly string[];
 }
 
-export interface GroupedGap {
+interface GroupedGap {
   readonly id: string;
   /** Empty if the check saw nothing for this reason. */
   readonly subjects: readonly string[];

@@ -22,7 +22,7 @@ export function requireTwoCharacters(id: string): void {
 }
 
 /** Finds the only object with an ID or prefix. @returns the object, or a message for the user */
-export async function findById<T extends Identified>(
+async function findById<T extends Identified>(
   id: string,
   { list, one, many, none, table }: Kind<T>,
 ): Promise<T | string> {

@@ -35,7 +35,7 @@ export interface AgentSettings {
   readonly state: StateSettings | undefined;
 }
 
-export interface StateSettings {
+interface StateSettings {
   readonly isEncrypted: boolean;
   /** Durations, such as `1h0m0s`. */
   readonly backupInterval: string;
