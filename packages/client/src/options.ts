@@ -79,8 +79,8 @@ export interface FingerprintOptions {
 export interface ClientRuntimeOptions {
   readonly node: NodeDescription;
   /**
-   * Returns the initial servers, `host` or `host:port` (default port 4647). Called after the start while no server is
-   * known, because ports may not be known earlier.
+   * Returns the initial servers, `host` or `host:port` (default port 4647). Called whenever they are needed,
+   * because ports may not be known before the start.
    */
   readonly seeds: () => readonly string[];
   /** Development agent: is ready at once and retries every second. Default false. */

@@ -14,7 +14,7 @@ const DEFAULT_HTTP_PORT = 4646;
 
 interface ServerSourceDeps {
   readonly config: () => AgentConfig;
-  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
+  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'rememberedServers' | 'servers'>;
   readonly rpc: Pick<RpcClient, 'call'>;
 }
 
@@ -59,7 +59,8 @@ export class ServerSource implements CertificateSource {
     const { client, region, ports, tls } = this.#deps.config();
     const { renewByHttps } = await import('./https-renewal.js');
     const options = { ca: await readPem('tls.ca_file', tls.caFile), region, signal, timeoutMs: CALL_TIMEOUT_MS };
-    const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin];
+    const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
+    const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin, ...remembered];
     const hosts = [...new Set(servers.map(hostOf).filter(isHost))];
     return [...new Set([ports.http || DEFAULT_HTTP_PORT, DEFAULT_HTTP_PORT])].flatMap((port) =>
       hosts.map((host): Attempt => [`${host} port ${port}`, () => renewByHttps({ host, port }, renewal, options)]),

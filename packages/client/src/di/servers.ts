@@ -27,7 +27,7 @@ export function bindServers(bind: Bind): void {
   provide(bind(ServerCaller), { ...COMMON, servers: ServerList }, createCaller);
   provide(
     bind(ServerDiscovery),
-    { ...COMMON, servers: ServerList, link: ServerLink, resolve: HostResolver },
+    { ...COMMON, servers: ServerList, link: ServerLink, resolve: HostResolver, storage: NodeStorage },
     createDiscovery,
   );
   provide(bind(ServerRebalancer), { ...COMMON, servers: ServerList, link: ServerLink }, createRebalancer);

@@ -8,6 +8,7 @@ import type { SignedIdentity } from '../identity/signed-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
+import type { ServerDiscovery } from '../servers/server-discovery.js';
 import { isNodeNotFound, isNoLeader, isNotAdmitted, isPermanentlyRejected } from '../servers/server-failure.js';
 import type { ServerLink } from '../servers/server-link.js';
 import type { HeartbeatDelays } from './heartbeat-delays.js';
@@ -23,6 +24,8 @@ export interface HeartbeatLoopDeps {
   readonly prepare: () => Promise<void>;
   /** Why the node must not get allocations; `undefined` if it may. */
   readonly whyNotReady?: () => string | undefined;
+  /** Is told which servers work, and finds others when none does. */
+  readonly discovery?: Pick<ServerDiscovery, 'observe' | 'search'>;
   /** Called with every valid reply. */
   readonly onReply: (reply: HeartbeatReply, contact: ContactKind) => void;
   readonly clock: Clock;
@@ -143,8 +146,15 @@ export class HeartbeatLoop {
         this.#keepAccepted(registration, error),
       );
     } catch (error) {
-      return signal.aborted ? 0 : this.#failed(error);
+      if (signal.aborted) return 0;
+      // In the background, so that it does not delay the next try of the known servers.
+      void this.#searchServers(signal);
+      return this.#failed(error);
     }
+  }
+
+  async #searchServers(signal: AbortSignal): Promise<void> {
+    if ((await this.#deps.discovery?.search({ signal })) === true) this.wake();
   }
 
   async #register(registration: NodeRegistration, signal: AbortSignal): Promise<number> {
@@ -199,7 +209,7 @@ export class HeartbeatLoop {
     { isHeartbeat, signal }: { readonly isHeartbeat: boolean; readonly signal: AbortSignal },
   ): Promise<HeartbeatReply> {
     const { caller, clock, onReply } = this.#deps;
-    const reply = await caller.call(async (server) => checkHeartbeatReply(server, await perform(server)), { signal });
+    const reply = await caller.call((server) => this.#ask(server, perform), { signal });
     this.#failures = 0;
     // If the heartbeat was late by less than that, only the node's status shows that the servers have missed it.
     const isMissed = this.#status === 'ready' && reply.status === 'initializing';
@@ -209,6 +219,20 @@ export class HeartbeatLoop {
     this.#contact = { atMs: clock.monotonic(), heartbeatTtlMs: reply.heartbeatTtlMs };
     onReply(reply, { isHeartbeat, isReconnect });
     return reply;
+  }
+
+  async #ask(server: string, perform: (server: string) => Promise<HeartbeatReply>): Promise<HeartbeatReply> {
+    const { discovery } = this.#deps;
+    try {
+      const reply = checkHeartbeatReply(server, await perform(server));
+      discovery?.observe(server, { isWorking: true });
+      return reply;
+    } catch (error) {
+      // A server that refuses this node does its job.
+      const isWorking = isNodeNotFound(error) || isNotAdmitted(error) || isPermanentlyRejected(error);
+      discovery?.observe(server, { isWorking });
+      throw error;
+    }
   }
 
   #failed(error: unknown): number {

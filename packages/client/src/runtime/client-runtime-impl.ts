@@ -204,6 +204,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#parts.servers.all();
   }
 
+  rememberedServers(): Promise<readonly string[]> {
+    return this.#parts.session.rememberedServers();
+  }
+
   async setServers(addresses: readonly string[]): Promise<void> {
     const { session, shutdown } = this.#parts;
     await session.setServers(addresses, { signal: shutdown.signal });

@@ -32,6 +32,8 @@ export interface ClientRuntime {
   onDidContact?(listener: () => void): () => void;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */
   servers(): readonly string[];
+  /** The last list that the servers gave, even to an earlier agent with the same configured servers. Works before the start. */
+  rememberedServers?(): Promise<readonly string[]>;
   /**
    * Pings the given servers (`host` or `host:port`, port 4647 by default) and uses those that answer, until a heartbeat
    * returns the region's own list.

@@ -128,16 +128,23 @@ export class NodeSession {
   }
 
   /** Reads what an earlier agent has stored. Call it before `run`. */
-  load(): Promise<void> {
-    return this.#signedIdentity.load();
+  async load(): Promise<void> {
+    await Promise.all([this.#signedIdentity.load(), this.#deps.discovery.remembered.settled()]);
+  }
+
+  /** See {@link ClientRuntime.rememberedServers}. */
+  rememberedServers(): Promise<readonly string[]> {
+    return this.#deps.discovery.remembered.list();
   }
 
   /** Runs until the signal aborts and `stop` is called. */
   run(registration: NodeRegistration, lifetime: Lifetime): Promise<unknown> {
-    const { localNode, rebalancer } = this.#deps;
+    const { discovery, localNode, rebalancer } = this.#deps;
     const onChange = (): void => this.refresh();
     return Promise.all([
-      this.#heartbeats.run(registration, lifetime).then(() => this.#signedIdentity.flush()),
+      this.#heartbeats
+        .run(registration, lifetime)
+        .then(() => Promise.all([this.#signedIdentity.flush(), discovery.remembered.settled()])),
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
       localNode.watchFingerprints(onChange, lifetime),
       localNode.watchDrivers(onChange, lifetime),
@@ -213,6 +220,7 @@ export class NodeSession {
     if (contact.isReconnect) this.#allocWatch?.reset();
     rebalancer.observe({ nodeCount });
     if (servers.length > 0) discovery.replace(servers);
+    if (servers.length > 0 && region.mismatch === undefined) discovery.remembered.remember(servers);
     for (const listener of this.#contactListeners) listener();
   }
 }

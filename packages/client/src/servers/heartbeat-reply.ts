@@ -1,6 +1,6 @@
 import type { HeartbeatReply } from '@steppe/domain';
 import type { RegionStamp } from '@steppe/domain/internal';
-import { parseServerAddress } from './server-address.js';
+import { isServerAddress } from './server-address.js';
 import { clientError } from '../errors.js';
 
 /** Longest delay that a timer supports. */
@@ -24,19 +24,9 @@ export function checkHeartbeatReply(server: string, reply: HeartbeatReply): Hear
   check('nodeCount', Number.isSafeInteger(nodeCount) && nodeCount >= 0);
   check('servers', Array.isArray(servers));
   check('region', region === undefined || isStamp(region));
-  return { ...reply, servers: servers.filter(isAddress) };
+  // One invalid address must not make the other servers unusable.
+  return { ...reply, servers: servers.filter(isServerAddress) };
 }
 
 const isStamp = ({ id, epoch, index }: RegionStamp): boolean =>
   typeof id === 'string' && typeof epoch === 'string' && Number.isSafeInteger(index);
-
-function isAddress(server: unknown): boolean {
-  if (typeof server !== 'string') return false;
-  try {
-    parseServerAddress(server);
-    return true;
-  } catch {
-    // One invalid address must not make the other servers unusable.
-    return false;
-  }
-}

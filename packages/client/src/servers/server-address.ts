@@ -33,6 +33,16 @@ export function parseServerAddress(text: string): ServerAddress {
   return { host, port: number };
 }
 
+export function isServerAddress(value: unknown): value is string {
+  if (typeof value !== 'string') return false;
+  try {
+    parseServerAddress(value);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** `host:port`, IPv6 in brackets. */
 export function formatServerAddress({ host, port }: ServerAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;

@@ -1,7 +1,8 @@
 import { errorMessage } from '@steppe/domain';
-import type { Logger, Metrics } from '@steppe/runtime';
+import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { CLIENT_METRICS } from '../metrics.js';
 import { reachableServers } from './reachable-servers.js';
+import type { RememberedServers } from './remembered-servers.js';
 import type { HostResolver } from './server-address.js';
 import { resolveServerAddress } from './server-address.js';
 import type { ServerLink } from './server-link.js';
@@ -16,52 +17,127 @@ export interface ServerDiscoveryDeps {
   readonly servers: ServerList;
   readonly link: ServerLink;
   readonly resolve: HostResolver;
+  readonly remembered: RememberedServers;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-/** Fills the server list: from the configuration, from an operator, and from heartbeat replies. */
+interface Lifetime {
+  readonly signal: AbortSignal;
+}
+
+/** Minimum time between two searches for other servers. */
+const SEARCH_INTERVAL_MS = 5_000;
+
+/** Fills the server list: from the configuration, from an operator, from heartbeat replies, and from the last run. */
 export class ServerDiscovery {
   readonly #options: ServerDiscoveryOptions;
   readonly #deps: ServerDiscoveryDeps;
+  /** The servers that have failed since one last worked. */
+  readonly #failed = new Set<string>();
+  /** The addresses that have been logged as unusable since they last resolved. */
+  readonly #unusable = new Set<string>();
+  /** On the monotonic clock. */
+  #nextSearchMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ServerDiscoveryOptions, deps: ServerDiscoveryDeps) {
     this.#options = options;
     this.#deps = deps;
   }
 
+  get remembered(): RememberedServers {
+    return this.#deps.remembered;
+  }
+
   /** Uses the configured servers, without pinging them, while no others are known. */
   async seed(): Promise<void> {
-    const { logger, resolve, servers } = this.#deps;
+    const { servers } = this.#deps;
     if (servers.size > 0) return;
-    const seeds = await Promise.all(
-      this.#options.seeds().map(async (address) => {
-        try {
-          return [await resolveServerAddress(address, resolve)];
-        } catch (error) {
-          logger.warn('ignoring unusable server address', { address, error: errorMessage(error) });
-          return [];
-        }
-      }),
-    );
+    const seeds = await this.#resolve(this.#options.seeds());
     // Servers may have been set while the names were being resolved.
-    if (servers.size === 0) this.replace(seeds.flat());
+    if (servers.size === 0) this.replace(seeds);
   }
 
   /** Uses those of the addresses that answer a ping. @returns whether the list changed */
-  async replaceWithReachable(
-    addresses: readonly string[],
-    options: { readonly signal: AbortSignal },
-  ): Promise<boolean> {
-    return this.replace(await reachableServers(addresses, this.#deps, options));
+  async replaceWithReachable(addresses: readonly string[], lifetime: Lifetime): Promise<boolean> {
+    return this.replace(await reachableServers(addresses, this.#deps, lifetime));
   }
 
   /** @returns whether the list changed */
   replace(addresses: readonly string[]): boolean {
+    this.#failed.clear();
+    if (!this.#deps.servers.replace(addresses)) return false;
+    this.#reportChange();
+    return true;
+  }
+
+  /** Records the outcome of a registration or heartbeat. */
+  observe(server: string, { isWorking }: { readonly isWorking: boolean }): void {
+    if (isWorking) this.#failed.clear();
+    else this.#failed.add(server);
+  }
+
+  /**
+   * If all known servers have failed, adds the configured and remembered ones that answer a ping. The known ones stay,
+   * because they may return. Never rejects.
+   * @returns whether the list changed
+   */
+  async search(lifetime: Lifetime): Promise<boolean> {
+    const { clock, logger, servers } = this.#deps;
+    if (!this.#haveAllFailed() || clock.monotonic() < this.#nextSearchMs) return false;
+    this.#nextSearchMs = Number.POSITIVE_INFINITY;
+    try {
+      const found = await this.#otherServers(lifetime);
+      // A server may have recovered meanwhile, or an operator may have set others.
+      if (found.length === 0 || !this.#haveAllFailed()) return false;
+      servers.prepend(found);
+      this.#reportChange();
+      return true;
+    } catch (error) {
+      logger.debug('found no other servers', { error: errorMessage(error) });
+      return false;
+    } finally {
+      this.#nextSearchMs = clock.monotonic() + SEARCH_INTERVAL_MS;
+    }
+  }
+
+  #haveAllFailed(): boolean {
+    return this.#deps.servers.all().every((server) => this.#failed.has(server));
+  }
+
+  /** @returns the first one to answer, which tells the rest; waiting for all would take as long as a timeout */
+  async #otherServers(lifetime: Lifetime): Promise<readonly string[]> {
+    const { link, remembered, servers } = this.#deps;
+    const candidates = new Set(await this.#resolve([...this.#options.seeds(), ...(await remembered.list())]));
+    const others = [...candidates].filter((server) => !servers.all().includes(server));
+    if (others.length === 0) return [];
+    lifetime.signal.throwIfAborted();
+    return [await Promise.any(others.map((server) => link.ping(server, lifetime).then(() => server)))];
+  }
+
+  async #resolve(addresses: readonly string[]): Promise<readonly string[]> {
+    const { logger, resolve } = this.#deps;
+    const resolved = await Promise.all(
+      addresses.map(async (address) => {
+        try {
+          const server = await resolveServerAddress(address, resolve);
+          this.#unusable.delete(address);
+          return [server];
+        } catch (error) {
+          const level = this.#unusable.has(address) ? 'debug' : 'warn';
+          this.#unusable.add(address);
+          logger[level]('ignoring unusable server address', { address, error: errorMessage(error) });
+          return [];
+        }
+      }),
+    );
+    return resolved.flat();
+  }
+
+  #reportChange(): void {
     const { logger, metrics, servers } = this.#deps;
-    if (!servers.replace(addresses)) return false;
     metrics.setGauge(CLIENT_METRICS.knownServers, servers.size);
     logger.info('server list changed', { servers: servers.all().join(',') });
-    return true;
   }
 }

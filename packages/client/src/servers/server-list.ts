@@ -54,6 +54,12 @@ export class ServerList {
     return true;
   }
 
+  /** Adds servers, and calls them before the others. */
+  prepend(servers: readonly string[]): void {
+    this.#preferred = [...new Set([...servers, ...this.#preferred])];
+    this.#reorder([...new Set([...servers, ...this.#servers])]);
+  }
+
   /** Called when a server failed: if it is the first of several, it moves to the end. */
   failed(server: string): void {
     const [first, ...others] = this.#servers;

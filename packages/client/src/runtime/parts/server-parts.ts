@@ -1,4 +1,5 @@
 import type { ClientRuntimeOptions } from '../../options.js';
+import { RememberedServers } from '../../servers/remembered-servers.js';
 import { ServerCaller } from '../../servers/server-caller.js';
 import type { ServerDiscoveryDeps } from '../../servers/server-discovery.js';
 import { ServerDiscovery } from '../../servers/server-discovery.js';
@@ -21,8 +22,16 @@ export const createServerList = (parts: Parts<'random'>): ServerList => new Serv
 export const createCaller = (parts: Configured & Parts<'servers' | 'clock' | 'random'>): ServerCaller =>
   new ServerCaller({ holdTimeoutMs: parts.options.rpcHoldTimeoutMs ?? DEFAULT_RPC_HOLD_TIMEOUT_MS }, parts);
 
-export const createDiscovery = (parts: Configured & ServerDiscoveryDeps): ServerDiscovery =>
-  new ServerDiscovery(parts.options, parts);
+export function createDiscovery(
+  parts: Configured & Partial<Parts<'storage'>> & Omit<ServerDiscoveryDeps, 'remembered'>,
+): ServerDiscovery {
+  const { options, storage } = parts;
+  const remembered = new RememberedServers(
+    { file: storage?.statePath('servers.json'), seeds: () => options.seeds() },
+    parts,
+  );
+  return new ServerDiscovery(options, { ...parts, remembered });
+}
 
 export const createRebalancer = (parts: ServerRebalancerDeps): ServerRebalancer => new ServerRebalancer(parts);
 

@@ -1,0 +1,101 @@
+import { errorMessage } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import { readRecordFile, writeRecordFile } from '../host/record-file.js';
+import { isServerAddress } from './server-address.js';
+
+export interface RememberedServersOptions {
+  /** `undefined` if the node keeps nothing across a restart. */
+  readonly file: string | undefined;
+  /** Returns the configured servers. */
+  readonly seeds: () => readonly string[];
+}
+
+interface SavedList {
+  /** The configured servers at the time of saving. */
+  readonly configured: readonly string[];
+  readonly servers: readonly string[];
+}
+
+const FORMAT = 1;
+const MAX_SERVERS = 64;
+
+/** The last list that the servers gave. It survives a restart, but not a change of the configured servers. */
+export class RememberedServers {
+  readonly #options: RememberedServersOptions;
+  readonly #logger: Logger;
+  #saved: SavedList | undefined;
+  #isWriteFailing = false;
+  /** The last access to the file, of which there is one at a time. Never rejects. */
+  #access: Promise<void> | undefined;
+
+  constructor(options: RememberedServersOptions, { logger }: { readonly logger: Logger }) {
+    this.#options = options;
+    this.#logger = logger;
+  }
+
+  /** Resolves when the file has been read, and all changes so far have been written. Never rejects. */
+  settled(): Promise<void> {
+    this.#access ??= this.#read();
+    return this.#access;
+  }
+
+  async list(): Promise<readonly string[]> {
+    await this.settled();
+    if (this.#saved === undefined) return [];
+    if (isSame(this.#saved.configured, canonical(this.#options.seeds()))) return this.#saved.servers;
+    this.remember([]);
+    return [];
+  }
+
+  /** Saves the list in the background, if it has changed. */
+  remember(servers: readonly string[]): void {
+    const next = { configured: canonical(this.#options.seeds()), servers: canonical(servers).slice(0, MAX_SERVERS) };
+    this.#access = this.settled().then(() => this.#write(next));
+  }
+
+  async #read(): Promise<void> {
+    const { file } = this.#options;
+    if (file === undefined) return;
+    try {
+      this.#saved = decode(await readRecordFile(file));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+      this.#logger.warn('ignoring the saved server list', { file, error: errorMessage(error) });
+    }
+  }
+
+  async #write(next: SavedList): Promise<void> {
+    const { file } = this.#options;
+    const saved = this.#saved;
+    const isSaved = saved && isSame(saved.configured, next.configured) && isSame(saved.servers, next.servers);
+    if (isSaved === true && !this.#isWriteFailing) return;
+    this.#saved = next;
+    if (file === undefined) return;
+    try {
+      await writeRecordFile(file, JSON.stringify({ format: FORMAT, ...next }));
+      this.#isWriteFailing = false;
+    } catch (error) {
+      // Every heartbeat tries again.
+      if (!this.#isWriteFailing)
+        this.#logger.warn('failed to save the server list', { file, error: errorMessage(error) });
+      this.#isWriteFailing = true;
+    }
+  }
+}
+
+const canonical = (addresses: readonly string[]): readonly string[] => [...new Set(addresses)].toSorted();
+
+const isSame = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length === b.length && a.every((address, index) => address === b[index]);
+
+function decode(stored: unknown): SavedList {
+  const { format, configured, servers } = Object(stored) as Readonly<Record<string, unknown>>;
+  if (format !== FORMAT) throw new Error('its format is unknown');
+  if (!Array.isArray(configured) || !configured.every((address) => typeof address === 'string')) {
+    throw new Error('its configured servers are not a list of strings');
+  }
+  if (!Array.isArray(servers) || servers.length > MAX_SERVERS || !servers.every(isServerAddress)) {
+    throw new Error(`its servers are not a list of at most ${MAX_SERVERS} addresses`);
+  }
+  return { configured, servers };
+}

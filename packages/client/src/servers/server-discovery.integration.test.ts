@@ -1,0 +1,119 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { noMetrics } from '@steppe/runtime';
+import { RecordingLogger, SimClock, removeDirectory } from '@steppe/testing';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
+import { FakeServerLink } from '../testing/fake-server-link.js';
+import { FixedRandom } from '../testing/fixed-random.js';
+
+const NODE = {
+  datacenter: 'dc1',
+  name: 'n1',
+  nodeClass: '',
+  nodePool: 'default',
+  meta: {},
+  reserved: { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: '' },
+  minDynamicPort: 20_000,
+  maxDynamicPort: 32_000,
+  httpAddress: '10.0.0.9:4646',
+  tlsEnabled: false,
+};
+const [A, B, C] = ['10.0.0.1:4647', '10.0.0.2:4647', '10.0.0.3:4647'] as const;
+
+let stateFolder: string;
+const running: ClientRuntimeImpl[] = [];
+const stop = () => Promise.all(running.splice(0).map((client) => client.stop()));
+beforeEach(() => {
+  stateFolder = mkdtempSync(join(tmpdir(), 'steppe-discovery-'));
+});
+afterEach(async () => {
+  await stop();
+  await removeDirectory(stateFolder);
+});
+
+async function start(seeds: readonly string[], alive: readonly string[], hosts = new Map<string, string>()) {
+  const clock = new SimClock();
+  const logger = new RecordingLogger();
+  const link = new FakeServerLink({ clock });
+  const setAlive = (servers: readonly string[]): void => {
+    link.reply = { ...link.reply, servers };
+    link.onCall = ({ server }) => {
+      if (!servers.includes(server)) throw new Error('connection refused');
+    };
+  };
+  setAlive(alive);
+  const resolve = async (host: string): Promise<string> => {
+    if (host.endsWith('.example') && !hosts.has(host)) throw new Error('no such host');
+    return hosts.get(host) ?? host;
+  };
+  const client = new ClientRuntimeImpl(
+    { node: NODE, seeds: () => seeds, stateFolder },
+    { link, fingerprinters: [], resolve, clock, logger, random: new FixedRandom(0.5), metrics: noMetrics },
+  );
+  running.push(client);
+  await client.start({ signal: new AbortController().signal });
+  /** Lets ten minutes pass, and waits for the disk on the way. */
+  const wait = async (): Promise<void> => {
+    for (let step = 0; step < 10; step += 1) {
+      await clock.advance(60_000);
+      await client.rememberedServers();
+    }
+  };
+  await wait();
+  return { client, link, logger, setAlive, wait };
+}
+
+describe('a restarted client', () => {
+  test('finds the other servers after its configured one is lost', async () => {
+    await start([A], [A, B, C]);
+    await stop();
+    const { client } = await start([A], [C]);
+    expect(client.pendingRegistration()).toBeUndefined();
+    expect(client.servers()).toEqual([C]);
+  });
+
+  test('finds them when the configured name no longer resolves', async () => {
+    await start(['a.example'], [A, B], new Map([['a.example', '10.0.0.1']]));
+    await stop();
+    expect((await start(['a.example'], [B])).client.servers()).toEqual([B]);
+  });
+
+  test('calls only the configured servers after they have been changed', async () => {
+    await start([A], [A, B]);
+    await stop();
+    const { link } = await start([C], [A, B]);
+    expect(new Set(link.calls.map(({ server }) => server))).toEqual(new Set([C]));
+  });
+});
+
+describe('a running client', () => {
+  test('resolves its configured names again when all servers fail, and is quiet until then', async () => {
+    const hosts = new Map([['a.example', '10.0.0.1']]);
+    const { client, logger, setAlive, wait } = await start(['a.example'], [A, B], hosts);
+    const before = logger.messages().length;
+    hosts.clear();
+    setAlive([C]);
+    await wait();
+    const news = logger.messages().slice(before);
+    expect(news.filter((message) => message === 'server list changed')).toEqual([]);
+    expect(logger.messages('warn').filter((message) => message.includes('unusable'))).toHaveLength(1);
+    hosts.set('a.example', '10.0.0.3');
+    await wait();
+    expect(client.servers()).toEqual([C]);
+  });
+
+  test('keeps to the servers of an operator while one of them works', async () => {
+    const { client, link, setAlive, wait } = await start([A], [A]);
+    setAlive([B, C]);
+    await client.setServers([B, C]);
+    const [lost] = client.servers();
+    link.onCall = ({ server }) => {
+      if (server === lost) throw new Error('connection refused');
+    };
+    const before = link.calls.length;
+    await wait();
+    expect(link.calls.slice(before).map(({ server }) => server)).not.toContain(A);
+  });
+});
