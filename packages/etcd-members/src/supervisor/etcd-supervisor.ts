@@ -48,6 +48,8 @@ export class EtcdSupervisor {
       clock: deps.clock,
       onPeerRequest: (question) => this.#askAgent(question),
       onWarning: (message, fields) => this.#notify('trouble', { message, fields } satisfies SupervisorWarning),
+      onDebug: (message, fields) =>
+        this.#notify('trouble', { message, fields, isDebug: true } satisfies SupervisorWarning),
     });
     deps.clock.setTicker(CHECK_MS, () => {
       // The data directory has been deleted.
@@ -123,6 +125,8 @@ export class EtcdSupervisor {
 export interface SupervisorWarning {
   readonly message: string;
   readonly fields: LogFields;
+  /** Whether it is harmless, and logged at debug level. */
+  readonly isDebug?: boolean;
 }
 
 /** A request from the local agent to the agent of another server. */

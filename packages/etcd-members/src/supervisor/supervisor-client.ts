@@ -132,8 +132,8 @@ export class SupervisorClient {
     if (name === 'line') logEtcdLine(body as string, logger);
     else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
     else {
-      const { message, fields } = body as SupervisorWarning;
-      logger.warn(message, fields);
+      const { message, fields, isDebug = false } = body as SupervisorWarning;
+      logger[isDebug ? 'debug' : 'warn'](message, fields);
     }
     return undefined;
   }

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
-import { SystemClock } from '@steppe/runtime';
+import { Deferred, SystemClock } from '@steppe/runtime';
 import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createConnection, createServer } from 'node:net';
 import { connect } from 'node:tls';
 import { clusterTls } from '../certificates/cluster-certificate.js';
 import { refusedCertificate, TUNNEL_PROTOCOL } from './tunnel-tls.js';
@@ -62,6 +62,31 @@ test('the cluster key opens the tunnel, and no part of its client key does', asy
     const halves = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => new Secret(half.toString('base64')));
     for (const key of [clientKey, ...halves]) expect(await greet(port, key)).toBe('');
   } finally {
+    tunnels.close();
+  }
+});
+
+test.each([
+  ['nothing', 'debug', ''],
+  ['the start of a handshake', 'warn', '\u0016\u0003\u0001'],
+  ['another protocol', 'warn', 'GET / HTTP/1.1\r\n\r\n'],
+])('a connection that sends %s and closes is logged at level %s', async (_, level, data) => {
+  const logged = new Deferred<string>();
+  const tunnels = new Tunnels({
+    clock: new SystemClock(),
+    onPeerRequest: async () => null,
+    onWarning: () => logged.resolve('warn'),
+    onDebug: () => logged.resolve('debug'),
+  });
+  const port = await freePort();
+  const tls = clusterTls([CLUSTER_KEY]);
+  await tunnels.update({ self: 'a', region: 'global', host: '127.0.0.1', port, tls, cluster: '', servers: {} });
+  const socket = createConnection({ host: '127.0.0.1', port }).on('error', () => undefined);
+  try {
+    socket.end(data);
+    expect(await logged.promise).toBe(level);
+  } finally {
+    socket.destroy();
     tunnels.close();
   }
 });

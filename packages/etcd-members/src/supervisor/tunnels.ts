@@ -19,6 +19,7 @@ export interface TunnelsDeps {
   /** Handles a request from another server's agent. */
   onPeerRequest(question: PeerRequest): Promise<unknown>;
   onWarning(message: string, fields: LogFields): void;
+  onDebug?(message: string, fields: LogFields): void;
 }
 
 type Channel = 'peer' | 'client' | 'questions';
@@ -121,9 +122,7 @@ export class Tunnels {
       },
       (socket) => void this.#accept(socket),
     );
-    listener.on('tlsClientError', (error, { remoteAddress = '' }) =>
-      this.#deps.onWarning('rejected a connection from another server', { error: error.message, from: remoteAddress }),
-    );
+    listener.on('tlsClientError', (error, socket) => this.#handshakeFailed(error, socket));
     await listening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
       throw new Error(
@@ -131,6 +130,14 @@ export class Tunnels {
       );
     });
     this.#listener = listener;
+  }
+
+  #handshakeFailed(error: Error, socket: TLSSocket): void {
+    const fields = { error: error.message, from: socket.remoteAddress ?? '' };
+    // Only the underlying socket counts the bytes of a handshake. A port check sends none.
+    const { _parent: raw } = socket as { readonly _parent?: Socket | null };
+    if (raw?.bytesRead === 0) this.#deps.onDebug?.('connection closed without data', fields);
+    else this.#deps.onWarning('rejected a connection from another server', fields);
   }
 
   /** Routes an incoming tunnel to the local member or agent. */

@@ -145,8 +145,13 @@ export class StreamPort {
       });
       if (!replied) stream.end();
     });
-    stream.onData = (chunk) => reader.push(chunk);
+    let hasData = false;
+    stream.onData = (chunk) => {
+      hasData = true;
+      reader.push(chunk);
+    };
     stream.onClose = () => {
+      if (!hasData) logger.debug('connection closed without data', { from: stream.remote.host });
       timer.cancel();
       this.#inbound -= 1;
       this.#cancels.delete(destroy);
