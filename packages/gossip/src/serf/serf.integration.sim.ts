@@ -312,6 +312,21 @@ describe('restart', () => {
     expect(cluster.history('n0', 'n3')).toEqual(['member-join', 'member-failed', 'member-join']);
   });
 
+  test('a member that restarts while it is cut off finds the pool that has forgotten it', async () => {
+    await pool(3, { snapshotStore });
+    cluster.network.partition([simHost(0)], [simHost(1), simHost(2)]);
+    await cluster.until(() => ['n1', 'n2'].every((name) => cluster.status('n0', name) === 'failed'), 120_000);
+    await cluster.kill('n0');
+    await cluster.until(() => cluster.seenAs('n0', 'failed'), 120_000);
+    await cluster.settled(cluster.serf('n1').forceLeave('n0', { prune: true }));
+    await cluster.until(() => cluster.seenAs('n0', undefined));
+    await cluster.boot('n0', simHost(0));
+    await cluster.clock.advance(120_000);
+    cluster.network.heal();
+    await cluster.until(() => cluster.allSee(3, 'alive'), 120_000);
+    expect(cluster.serf('n0').members()).toHaveLength(3);
+  });
+
   test('a member that left deliberately starts alone', async () => {
     await pool(3, { snapshotStore });
     await cluster.settled(cluster.serf('n2').leave());

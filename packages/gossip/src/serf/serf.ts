@@ -308,7 +308,15 @@ export class Serf {
         () => true,
         () => false,
       );
-    await rejoin(others, { random, join, logger }, this.#stopping.signal);
+    await rejoin(others, { random, join, logger, nextRound: () => this.#isAloneLater() }, this.#stopping.signal);
+  }
+
+  /** Waits for the reconnect interval. @returns whether this member then still runs, and knows no live one */
+  async #isAloneLater(): Promise<boolean> {
+    const { signal } = this.#stopping;
+    await sleep(this.#deps.clock, this.#parts.timing.reconnectIntervalMs, { signal }).catch(() => undefined);
+    if (signal.aborted || this.#state !== 'running') return false;
+    return this.members().filter(({ status }) => status === 'alive').length <= 1;
   }
 
   async #exchange(address: GossipAddress): Promise<void> {

@@ -33,6 +33,16 @@ describe('rejoin', () => {
     expect((await run(() => false)).logger.messages('warn')).toEqual(['no member of the snapshot responded']);
   });
 
+  test('repeats the round until a member answers, with one warning', async () => {
+    const logger = new RecordingLogger();
+    let rounds = 1;
+    const nextRound = async (): Promise<boolean> => ++rounds < 10;
+    const deps = { random: new SeededRandom(1), join: async () => rounds === 3, logger, nextRound };
+    await rejoin(previous, deps, new AbortController().signal);
+    expect(rounds).toBe(3);
+    expect(logger.messages()).toEqual(['no member of the snapshot responded', 'rejoined the pool of the snapshot']);
+  });
+
   test('stops silently when aborted', async () => {
     const controller = new AbortController();
     const { asked, logger } = await run(

@@ -34,7 +34,7 @@ export interface SnapshotFileDeps {
 }
 
 /**
- * Records the live members and the clocks across restarts, in the text format of serf agents. Callers only report
+ * Records the members and the clocks across restarts, in the text format of serf agents. Callers only report
  * events. They are written twice a second, and errors are logged and retried.
  */
 export class SnapshotFile {

@@ -3,7 +3,7 @@ import type { LamportTime } from '../wire/serf-message.js';
 
 /** The content of a snapshot. */
 export interface SnapshotState {
-  /** Members last known to be alive, by name, with the most recently written one last. */
+  /** Members that have neither left nor been reaped, by name, with the most recently written one last. */
   readonly alive: ReadonlyMap<string, GossipAddress>;
   readonly clock: LamportTime;
   readonly eventClock: LamportTime;

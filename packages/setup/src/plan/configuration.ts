@@ -58,6 +58,9 @@ function serverBlock(settings: Settings, layout: Layout, isFounding: boolean): s
   return `server {
   enabled = true
 ${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
+  # After leaving, a restart finds the servers that this one knew last.
+  rejoin_after_leave = true
+
   # The cluster key, which encrypts gossip.
   encrypt = ${quote(gossipKey)}
 

@@ -110,10 +110,13 @@ async function repeatedRun(earlier: Installation, request: Request, host: SetupH
     writeCertificate(layout, enrollment.certificate);
     host.print('Replaced the expired certificate.');
   }
-  const known = enrollment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrollment);
-  const added = known.filter((server) => !settings.servers.includes(server));
-  if (added.length > 0)
-    host.warn(`Add ${added.join(', ')} to "servers" in ${layout.config}, for the agent's next start.`);
+  const current = enrollment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrollment);
+  // The agent learns the other servers from any one, but cannot find a region that has been rebuilt elsewhere.
+  if (current.length > 0 && !current.some((server) => settings.servers.includes(server))) {
+    host.warn(
+      `If the agent finds no server, set "servers" in ${layout.config} to ${current.join(', ')}, and restart it.`,
+    );
+  }
   await startAgent(earlier, { ...survey, hasNewCertificate }, host);
   return earlier;
 }
