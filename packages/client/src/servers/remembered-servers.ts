@@ -49,8 +49,8 @@ export class RememberedServers {
 
   /** Saves the list in the background, if it has changed. */
   remember(servers: readonly string[]): void {
-    const next = { configured: canonical(this.#options.seeds()), servers: canonical(servers).slice(0, MAX_SERVERS) };
-    this.#access = this.settled().then(() => this.#write(next));
+    const list = { configured: canonical(this.#options.seeds()), servers: canonical(servers).slice(0, MAX_SERVERS) };
+    this.#access = this.settled().then(() => this.#write(list));
   }
 
   async #read(): Promise<void> {
@@ -64,15 +64,15 @@ export class RememberedServers {
     }
   }
 
-  async #write(next: SavedList): Promise<void> {
+  async #write(list: SavedList): Promise<void> {
     const { file } = this.#options;
     const saved = this.#saved;
-    const isSaved = saved && isSame(saved.configured, next.configured) && isSame(saved.servers, next.servers);
+    const isSaved = saved && isSame(saved.configured, list.configured) && isSame(saved.servers, list.servers);
     if (isSaved === true && !this.#isWriteFailing) return;
-    this.#saved = next;
+    this.#saved = list;
     if (file === undefined) return;
     try {
-      await writeRecordFile(file, JSON.stringify({ format: FORMAT, ...next }));
+      await writeRecordFile(file, JSON.stringify({ format: FORMAT, ...list }));
       this.#isWriteFailing = false;
     } catch (error) {
       // Every heartbeat tries again.

@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await stop();
-  await removeDirectory(stateFolder);
+  removeDirectory(stateFolder);
 });
 
 async function start(seeds: readonly string[], alive: readonly string[], hosts = new Map<string, string>()) {
