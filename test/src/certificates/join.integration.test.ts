@@ -82,6 +82,8 @@ test('a server gets its names and the secrets of the region', async () => {
     CA: agents.ca.certificate,
     CertificateTTL: '20h0m0s',
     GossipKeys: [GOSSIP_KEY],
+    IntroductionEnforcement: 'warn',
+    SingleServer: true,
     StateSecret: STATE_SECRET,
     Servers: [{ RPCAddress: `${server.host}:4647`, GossipAddress: `${server.host}:4648` }],
   });
@@ -178,7 +180,10 @@ test('joining is logged and audited, and no secret is kept', async () => {
 test('without ACLs, nobody can obtain the key of the CA', async () => {
   const open = await agents.issuer();
   expect((await open.call('/v1/join-tokens', { body: { Role: 'server' } })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
-  expect((await open.call('/v1/join-tokens', { body: { Role: 'client' } })).status).toBe(200);
+  const { ID = '', Token } = (await open.call('/v1/join-tokens', { body: { Role: 'client' } })).json();
+  await open.state().transact((tx) => tx.put(JOIN_TOKENS, { ...tx.get(JOIN_TOKENS, ID)!, role: 'server' }));
+  const body = { Token, Role: 'server', Name: 'new', CSR };
+  expect((await open.call('/v1/join/enroll', { body })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
 }, 60_000);
 
 // Last, because it moves the server's clock.

@@ -95,6 +95,25 @@ skipUnless(
     await run('test -f ~ann/.config/steppe/server.hcl -a -f ~ann/.local/share/steppe/server/agent.pid');
   });
 
+  test('as root, refuses a directory that another user controls', async () => {
+    await run('install -d -o ann /var/lib/ann/theirs; install -d -m 1777 open');
+    expect(await refused('steppe init -dir=/var/lib/ann/theirs/new')).toMatch(/Another user \(\d+\) owns \/var\/lib\/ann\/theirs/);
+    expect(await refused('steppe init -dir=open')).toContain('Every user can write to');
+  });
+
+  test('lets nobody else bootstrap ACLs, and no server join a single one', async () => {
+    const init = 'env HOME=/root/single steppe init -dir=single -single -address=127.0.0.3';
+    await run(`${init} -no-start; (setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)`);
+    await run(
+      `until steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
+      'reserved for',
+    );
+    await run(init, 'To add a client');
+    const join = '$(HOME=/root/single steppe join-token create -role=server 2>/dev/null | cut -d" " -f3-)';
+    expect(await refused(`steppe join -dir=another -name=b -address=127.0.0.4 ${join}`)).toContain('only one server');
+    await run('test ! -e another');
+  });
+
   test('shows why an agent has not started', async () => {
     const init = 'steppe init -dir=broken -address=127.0.0.1';
     await run(`${init} -no-start; rm broken/server-keys/state-secret`);

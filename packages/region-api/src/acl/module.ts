@@ -46,7 +46,8 @@ export const aclModule = new ContainerModule(({ bind }) => {
     ({ config, ...deps }) => {
       const directory = serverDir(config);
       const resetFile = directory === undefined ? undefined : join(directory, 'acl-bootstrap-reset');
-      return new AclBootstrap({ resetFile }, deps);
+      const digestFile = directory === undefined ? undefined : join(config.dataDir, 'acl-bootstrap-digest');
+      return new AclBootstrap({ resetFile, digestFile }, deps);
     },
   );
   provide(

@@ -100,6 +100,8 @@ export class Enrollment {
     if (status === 'expired') return joinError('JOIN_TOKEN_EXPIRED', inSeconds(token.expiresAtMs), role);
     if (token.role !== role) return joinError('JOIN_TOKEN_WRONG_ROLE', token.role, role);
     if (role === 'client') return undefined;
+    // Without ACLs, anybody could have restored a snapshot with a token of their own.
+    if (!this.#deps.config().acl.enabled) return joinError('JOIN_TOKEN_NEEDS_ACLS');
     const namesake = this.servers().find(({ member, region }) => member.name === `${name}.${region}`)?.member;
     return namesake === undefined || includesAddress(hosts, namesake.address)
       ? undefined

@@ -83,11 +83,11 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 
   async enroll(request: ApiRequest): Promise<Reply> {
-    const { enrollment, config } = this.#deps;
+    const { enrollment, endpoints, config } = this.#deps;
     const from = tlsCaller(request);
     const asked = decodeEnrollment(await readFields(request));
     const { certificate, ca, secrets, introduction } = await enrollment.enroll(asked, from);
-    const { acl, region, datacenter, tls } = config();
+    const { acl, region, datacenter, server, tls } = config();
     const reply = {
       ACLEnabled: acl.enabled,
       CA: ca,
@@ -101,6 +101,8 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
         CAKey: secrets.caKey.reveal(),
         CertificateTTL: formatGoDuration(msToNanoseconds(tls.certificateTtlMs)),
         GossipKeys: secrets.gossipKeys.map((key) => key.reveal()),
+        IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',
+        SingleServer: endpoints.isSingleServer,
         StateSecret: secrets.stateSecret.reveal(),
       }),
     };

@@ -5,6 +5,8 @@ import type { ServerMember } from '@steppe/gossip';
 import { errorFactory } from '@steppe/http';
 
 interface JoinEndpointsDeps {
+  /** Whether the state is stored on this server only, so that no other server can join. */
+  readonly isSingleServer: boolean;
   readonly own: () => Promise<JoinEndpoint>;
   /** The other alive servers of the region. */
   readonly peers: () => readonly ServerMember[];
@@ -17,6 +19,10 @@ export class JoinEndpoints {
 
   constructor(deps: JoinEndpointsDeps) {
     this.#deps = deps;
+  }
+
+  get isSingleServer(): boolean {
+    return this.#deps.isSingleServer;
   }
 
   /** Prefers this server. @throws ISSUER_MISSING with the reason of each server */

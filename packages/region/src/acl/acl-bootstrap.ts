@@ -1,10 +1,10 @@
 import { bootstrapToken, newAclId, parseResetIndex } from '@steppe/acl';
-import { decodeAsciiText } from '@steppe/domain';
+import { decodeAsciiText, isSameDigest, secretDigest, SteppeError } from '@steppe/domain';
 import type { AclToken, Secret } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { Indexed, StateStore } from '@steppe/state';
 import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS } from '@steppe/state';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';
 import { isSecretTaken } from './acl-tokens.js';
@@ -12,6 +12,8 @@ import { isSecretTaken } from './acl-tokens.js';
 export interface AclBootstrapOptions {
   /** `acl-bootstrap-reset` in the server's data directory; `undefined` if the server keeps no data. */
   readonly resetFile: string | undefined;
+  /** If this file exists, the first bootstrap needs the secret whose SHA-256 digest it has. */
+  readonly digestFile?: string | undefined;
 }
 
 export interface AclBootstrapDeps {
@@ -22,6 +24,7 @@ export interface AclBootstrapDeps {
 
 /** Far longer than any index in a reset file. */
 const MAX_RESET_FILE_BYTES = 4_096;
+const RESERVED = 'ACL bootstrap is reserved for "steppe init": repeat that command on the server';
 
 /**
  * Creates the first management token. Creates another one if a reset file proves access to the leader's file system.
@@ -39,9 +42,12 @@ export class AclBootstrap {
   async run(secret: Secret | undefined): Promise<Indexed<AclToken>> {
     const { state, clock, logger } = this.#deps;
     const resetIndex = this.#resetIndex();
+    const isExpected = this.#isExpected(secret);
     const { index, value: accessorId } = await state.transact((tx) => {
+      const doneAtIndex = tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex;
+      if (doneAtIndex === undefined && !isExpected) throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, RESERVED);
       const token = bootstrapToken(
-        { doneAtIndex: tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex, resetIndex, secret },
+        { doneAtIndex, resetIndex, secret },
         { nowNs: nowNs(clock), newId: newAclId, isSecretTaken: (wanted) => isSecretTaken(tx, wanted) },
       );
       tx.put(ACL_TOKENS, token);
@@ -52,6 +58,12 @@ export class AclBootstrap {
     const value = state.snapshot().get(ACL_TOKENS, accessorId);
     if (value === undefined) throw regionError('ACL_TOKENS_UNKNOWN', accessorId);
     return { index, value };
+  }
+
+  #isExpected(secret: Secret | undefined): boolean {
+    const { digestFile } = this.#options;
+    if (digestFile === undefined || !existsSync(digestFile)) return true;
+    return secret !== undefined && isSameDigest(readFileSync(digestFile, 'utf8').trim(), secretDigest(secret));
   }
 
   #resetIndex(): number {

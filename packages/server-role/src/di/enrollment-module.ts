@@ -1,11 +1,13 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { CertificateIssuer, NodeRenewCertificate, StatusJoinEndpoint } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
 import { Enrollment, JoinEndpoints } from '@steppe/region-api/internal';
 import { rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
+import { isEmbedded } from '../state/member-settings.js';
 
 const ASK_TIMEOUT_MS = 3_000;
 
@@ -13,9 +15,10 @@ const ASK_TIMEOUT_MS = 3_000;
 export const enrollmentModule = new ContainerModule(({ bind }) => {
   provide(
     bind(JoinEndpoints),
-    { identity: AgentIdentity, issuer: CertificateIssuer, peers: ServerPeers, rpc: RpcClient },
-    ({ identity, issuer, peers, rpc }) =>
+    { config: AgentConfig, identity: AgentIdentity, issuer: CertificateIssuer, peers: ServerPeers, rpc: RpcClient },
+    ({ config, identity, issuer, peers, rpc }) =>
       new JoinEndpoints({
+        isSingleServer: isEmbedded(config),
         own: () => issuer.joinEndpoint(),
         peers: () => peers.alive(identity.region),
         ask: (address) => rpc.call(address, StatusJoinEndpoint, null, { timeoutMs: ASK_TIMEOUT_MS }),

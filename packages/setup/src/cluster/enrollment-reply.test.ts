@@ -20,6 +20,7 @@ const reply = {
   GossipKeys: [randomKey()],
   StateSecret: '',
   CertificateTTL: '1h0m0s',
+  IntroductionEnforcement: 'warn',
 };
 
 test('a reply is decoded', () => {
@@ -32,6 +33,7 @@ test.each([
   ['Servers', []],
   ['GossipKeys', ['"']],
   ['CertificateTTL', '1h"'],
+  ['IntroductionEnforcement', 'strict"'],
   ['IntroductionToken', 'a\nb'],
   ['Certificate', await issue('server', createKey())],
   ['Certificate', await issue('client', expected.key)],

@@ -22,6 +22,10 @@ export interface Enrollment {
     readonly stateSecret: string;
     readonly caKey: string;
     readonly certificateTtl: string;
+    /** `client_introduction.enforcement`, which must be the same on all servers. */
+    readonly enforcement: string;
+    /** Whether the region keeps its state on one server, so that no other can join. */
+    readonly isSingleServer: boolean;
   };
 }
 
@@ -93,5 +97,7 @@ function serverSecrets(fields: Fields, ca: string): NonNullable<Enrollment['ofSe
     stateSecret: text(fields, 'StateSecret'),
     caKey,
     certificateTtl: text(fields, 'CertificateTTL', isCertificateTtl),
+    enforcement: text(fields, 'IntroductionEnforcement', (value) => ['none', 'warn', 'strict'].includes(value)),
+    isSingleServer: fields['SingleServer'] === true,
   };
 }

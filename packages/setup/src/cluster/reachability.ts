@@ -23,7 +23,7 @@ export async function unreachablePorts(
   ]);
   if (closedEtcd.length > 0 && closedEtcd.length === servers.length) {
     warn(
-      `Cannot connect to ${closedEtcd.join(', ')}. Unless the servers have another etcd port or an external etcd, this one cannot join: check the firewall, and that the region was not set up with -single.`,
+      `Cannot connect to ${closedEtcd.join(', ')}. Unless the servers have another etcd port or an external etcd, this one cannot join: check the firewall.`,
     );
   }
   return closedPorts.flatMap((places, index) => {

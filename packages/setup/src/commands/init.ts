@@ -1,10 +1,12 @@
 import { shellWord } from '@steppe/command-line';
+import { rmSync } from 'node:fs';
 import type { Administration } from '../cluster/administration.js';
 import { bootstrapAcls, createJoinToken } from '../cluster/administration.js';
 import { saveConnection } from '../connection/save-connection.js';
-import { failure } from '../errors.js';
+import { failure, refuseIfAny } from '../errors.js';
 import { move, readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
+import { untrustedDirectory } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
@@ -20,6 +22,7 @@ const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 /** `steppe init`. @throws SETUP_REFUSED, SETUP_FAILED */
 export async function initCluster(flags: InitFlags, host: SetupHost): Promise<void> {
   const layout = layoutOf('server', flags.dir, host);
+  refuseIfAny(untrustedDirectory(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
     const installation = await foundRegion(layout, flags, host);
     const pending = readIfPresent(layout.pendingToken);
@@ -28,7 +31,7 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
         host.warn('The client agent is set up only when the server runs: pass -client then too.');
       if (pending === undefined) return;
       host.print(
-        'ACLs are not bootstrapped yet: once the agent runs, whoever reaches it can do that, until you repeat this command.',
+        'Repeat this command when the agent runs: it then bootstraps ACLs.',
       );
       return;
     }
@@ -41,11 +44,13 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
     if (pending === undefined) {
-      host.print('\nTo add a machine, run `steppe join-token create -role=server` or `-role=client`.');
+      const roles = installation.settings.isSingle ? '-role=client`' : '-role=server` or `-role=client`';
+      host.print(`\nTo add a machine, run \`steppe join-token create ${roles}.`);
     } else {
       const commands = await joinCommands(installation, administration, flags);
       // Last, so that an interrupted run is finished with the same output.
       move(layout.pendingToken, layout.token);
+      rmSync(layout.bootstrapDigest, { force: true });
       host.print(`${commands}\n${backupAdvice(installation)}`);
     }
     host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));

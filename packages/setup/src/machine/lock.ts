@@ -24,7 +24,8 @@ export async function withLock(directory: string, clock: Clock, action: () => Pr
   try {
     for (let attempt = 1; ; attempt += 1) {
       ensureDirectory(directory, 0o755);
-      writeFileSync(join(directory, own), '');
+      release();
+      writeFileSync(join(directory, own), '', { flag: 'wx' });
       const other = otherClaimant(directory, own);
       if (other === undefined) return await action();
       release();

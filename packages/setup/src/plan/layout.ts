@@ -31,6 +31,8 @@ export interface Layout extends Readonly<Record<keyof typeof KEY_FILES, string>>
   /** Client agents update theirs when they renew the certificate. */
   readonly trustedCas: string;
   readonly introductionToken: string;
+  /** Keeps strangers from bootstrapping ACLs between the server's start and `init`. */
+  readonly bootstrapDigest: string;
   readonly log: string;
   readonly pid: string;
 }
@@ -66,6 +68,7 @@ export function layoutOf(role: AgentRole, dir: string | undefined, user: User): 
     certificate: join(dataDir, 'agent-cert.pem'),
     trustedCas: role === 'server' ? join(keysDir, KEY_FILES.ca) : join(dataDir, 'agent-ca.pem'),
     introductionToken: join(dataDir, 'client', 'intro_token.jwt'),
+    bootstrapDigest: join(dataDir, 'acl-bootstrap-digest'),
     log: join(dataDir, 'agent.log'),
     pid: join(dataDir, 'agent.pid'),
   };

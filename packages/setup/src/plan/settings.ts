@@ -25,6 +25,7 @@ export const DEFAULT_SETTINGS = {
   nodePool: 'default',
   gossipKey: '',
   certificateTtl: '2160h',
+  enforcement: 'strict',
   /** A cluster that was configured by hand may lack these two. */
   hasAcls: true,
   hasStateSecret: true,

@@ -1,10 +1,11 @@
 import { createKey } from '@steppe/certificates';
 import { privateAddress } from '@steppe/values';
+import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { problemsOf, refusal, refuseIfAny } from '../errors.js';
-import { isPresent, replaceFile } from '../machine/files.js';
+import { createFile, isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { CLOCK_REMEDY, implausibleClock } from '../plan/clock.js';
 import { withoutFounding } from '../plan/configuration.js';
@@ -18,7 +19,7 @@ import {
   createInstallation,
   needsCertificate,
   readInstallation,
-  writeCertificate,
+  reissueCertificate,
 } from './installation.js';
 import { localClientProblems } from './local-client.js';
 import { otherRoleProblems, pinsOf, startOver } from './membership.js';
@@ -52,15 +53,8 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
   const hasNewCertificate = earlier !== undefined && needsCertificate(earlier, host);
   if (earlier !== undefined) host.print(`This machine is already set up, as the server ${earlier.settings.name}.`);
   completeInstallation(installation, host);
-  if (hasNewCertificate) {
-    const read = (file: string): string => readFileSync(file, 'utf8');
-    const agent = { role: layout.role, settings: installation.settings, key: read(layout.key) };
-    writeCertificate(
-      layout,
-      await issueLocally(agent, { certificate: read(layout.ca), key: read(layout.caKey) }, host.clock.now()),
-    );
-    host.print('Replaced the expired certificate.');
-  }
+  if (hasNewCertificate) await reissueCertificate(installation, host);
+  reserveBootstrap(layout);
   await startAgent(installation, { ...survey, hasNewCertificate }, host);
   if (survey.wantsStart && isPresent(layout.pendingToken)) forbidFounding(layout);
   return installation;
@@ -102,6 +96,12 @@ function backupOf(
   } catch (error) {
     return { problems: problemsOf(error) };
   }
+}
+
+function reserveBootstrap({ pendingToken, bootstrapDigest }: Layout): void {
+  const token = readIfPresent(pendingToken)?.trim().toLowerCase();
+  if (token === undefined || isPresent(bootstrapDigest)) return;
+  createFile(bootstrapDigest, `${createHash('sha256').update(token).digest('hex')}\n`, 0o644);
 }
 
 function forbidFounding({ config }: Layout): void {

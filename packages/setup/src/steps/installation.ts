@@ -1,4 +1,4 @@
-import { certificatesIn } from '@steppe/certificates/internal';
+import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import { diskFiles, loadAgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
@@ -21,6 +21,7 @@ import type { Layout } from '../plan/layout.js';
 import { KEY_FILES } from '../plan/layout.js';
 import type { Settings } from '../plan/settings.js';
 import { DEFAULT_SETTINGS, localAddress } from '../plan/settings.js';
+import { issueLocally } from './founding-keys.js';
 
 /** An agent whose keys exist. Its other files can be written from this at any time. */
 export interface Installation {
@@ -67,9 +68,22 @@ export function writeCertificate(layout: Layout, certificate: string): void {
   replaceFile(layout.certificate, certificate, 0o644, statSync(layout.dataDir));
 }
 
+/** A server has the key of the CA, so it needs neither a token nor a quorum. */
+export async function reissueCertificate({ layout, settings }: Installation, host: SetupHost): Promise<void> {
+  const read = (file: string): string => readFileSync(file, 'utf8');
+  const agent = { role: layout.role, settings, key: read(layout.key) };
+  const authority = { certificate: read(layout.ca), key: read(layout.caKey) };
+  writeCertificate(layout, await issueLocally(agent, authority, host.clock.now()));
+  host.print('Replaced the expired certificate.');
+}
+
 export function writeTrustedCas(layout: Layout, bundle: string): void {
   replaceFile(layout.trustedCas, bundle, 0o644, statSync(layout.dataDir));
 }
+
+/** Whether a CA has signed the agent's certificate. */
+export const isSignedBy = ({ layout, certificate }: Installation, ca: string): boolean =>
+  issuerIn(ca, readIfPresent(layout.certificate) ?? certificate) !== undefined;
 
 export const trustedCas = (layout: Layout): string =>
   readIfPresent(layout.trustedCas) ?? readFileSync(layout.ca, 'utf8');

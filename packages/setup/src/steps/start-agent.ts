@@ -36,7 +36,8 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   if (runner === 'other' && facts.hasNewCertificate)
     host.warn('Send SIGHUP to the agent, so that it reads its new certificate.');
   if (!facts.wantsStart) {
-    const command = [...host.agent, `-config=${layout.config}`].map(shellWord).join(' ');
+    const words = [...host.agent, `-config=${layout.config}`];
+    const command = runner === 'systemd' ? `systemctl enable --now ${unitOf(layout)}` : words.map(shellWord).join(' ');
     if (facts.running === undefined)
       host.print(`The agent was not started. Repeat this command without -no-start, or run:\n  ${command}`);
     return;

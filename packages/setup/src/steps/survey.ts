@@ -8,6 +8,7 @@ import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { backgroundPid, etcdSupervisors } from '../machine/background.js';
 import { isPresent, isWritable } from '../machine/files.js';
+import { untrustedDirectory } from '../machine/ownership.js';
 import { listenError } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { hasUnit, isUnitActive, systemdProblems } from '../machine/systemd.js';
@@ -49,6 +50,7 @@ export async function surveyMachine({ layout, flags, earlier, wanted }: Subject,
       ? changedFlags(flags, settings, layout.config)
       : [...invalidSettings(settings), ...foreignFiles(layout)]),
     ...unwritableDirectories(layout),
+    ...(running === undefined && !wantsSystemd ? untrustedDirectory(layout.dataDir, host) : []),
     ...(running === undefined ? await portProblems(layout, settings) : []),
     ...(etcd.problem === undefined ? [] : [etcd.problem]),
     ...(wantsSystemd ? systemdProblems(layout, { isRepeat, programs }, host) : []),
