@@ -84,6 +84,10 @@ skipUnless(
     await run('steppe init -systemd -client', 'Stopped the agent in the background.', 'The client alder is ready.');
     await run('stat -c %U /proc/$(cat /run/steppe.pid)', 'steppe');
     await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
+    await run(
+      'steppe doctor -config=/etc/steppe -timeout=3m -skip=machine.disk,agents.disk',
+      'OK: 0 critical, 0 warning',
+    );
   });
 
   test('uses the directories of another user, and keeps their connection to another cluster', async () => {
@@ -97,7 +101,9 @@ skipUnless(
 
   test('as root, refuses a directory that another user controls', async () => {
     await run('install -d -o ann /var/lib/ann/theirs; install -d -m 1777 open');
-    expect(await refused('steppe init -dir=/var/lib/ann/theirs/new')).toMatch(/Another user \(\d+\) owns \/var\/lib\/ann\/theirs/);
+    expect(await refused('steppe init -dir=/var/lib/ann/theirs/new')).toMatch(
+      /Another user \(\d+\) owns \/var\/lib\/ann\/theirs/,
+    );
     expect(await refused('steppe init -dir=open')).toContain('Every user can write to');
   });
 

@@ -54,15 +54,21 @@ export class RegistrationCheck implements HealthCheck {
   readonly name = 'registration';
   readonly role = 'client';
   readonly #devMode: boolean;
-  readonly #client: Pick<ClientRuntime, 'pendingRegistration'>;
+  readonly #client: Pick<ClientRuntime, 'pendingRegistration' | 'isRefused'>;
 
-  constructor({ devMode }: { readonly devMode: boolean }, client: Pick<ClientRuntime, 'pendingRegistration'>) {
+  constructor(
+    { devMode }: { readonly devMode: boolean },
+    client: Pick<ClientRuntime, 'pendingRegistration' | 'isRefused'>,
+  ) {
     this.#devMode = devMode;
     this.#client = client;
   }
 
   check(): HealthResult {
     const pending = this.#client.pendingRegistration?.();
+    if (pending === undefined && this.#client.isRefused?.() === true) {
+      return { ok: false, message: 'the servers no longer admit this node, which needs a new introduction' };
+    }
     // A development agent registers with itself, within moments of its start.
     if (pending === undefined || (this.#devMode && pending.failure === undefined)) return HEALTHY;
     return { ok: false, message: `the node is not registered: ${pending.failure ?? 'no server has answered yet'}` };

@@ -854,12 +854,14 @@ export interface Enrollment {
   CertificateTTL?: string;
   Datacenter: string;
   GossipKeys?: readonly string[];
+  IntroductionEnforcement?: string;
   /** Admits a client with this name to the pool of the join token. */
   IntroductionToken?: string;
   NodePool?: string;
   Region: string;
   Role: 'server' | 'client';
   Servers: readonly EnrollmentServer[];
+  SingleServer?: boolean;
   StateSecret?: string;
 }
 

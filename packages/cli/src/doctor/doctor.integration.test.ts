@@ -208,6 +208,16 @@ test('a lost quorum is one finding that names the failed servers', async () => {
   expect(agent.seen().join()).not.toContain('autopilot');
 });
 
+test('a leader without a majority of running servers is critical, and a nameless voter is named by its ID', async () => {
+  const Servers = [{ ID: 'id-of-c', Name: '(unknown)', Healthy: false, SerfStatus: 'none' }];
+  const { code, Findings } = await examine({
+    'GET /v1/operator/autopilot/health': { FailureTolerance: 0, Voters: SERVERS, Servers },
+    ...members(member('a.global'), member('b.global', 'failed')),
+  });
+  expect([code, Findings[0]?.Cause]).toEqual([2, expect.stringContaining('Only 1 of its 3 servers run')]);
+  expect(Findings.map(({ Remedy }) => Remedy).join()).toContain('remove-peer -peer-id=id-of-c');
+});
+
 describe('what was not seen has not passed', () => {
   const guarded = Object.keys(HEALTHY).filter((route) => !/agent\/health|status\/leader/.test(route));
   const denied: Script = Object.fromEntries(guarded.map((route) => [route, DENIED]));

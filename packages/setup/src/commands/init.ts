@@ -30,9 +30,7 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
       if (flags.client === true)
         host.warn('The client agent is set up only when the server runs: pass -client then too.');
       if (pending === undefined) return;
-      host.print(
-        'Repeat this command when the agent runs: it then bootstraps ACLs.',
-      );
+      host.print('Repeat this command when the agent runs: it then bootstraps ACLs.');
       return;
     }
     const token = (pending ?? readIfPresent(layout.token) ?? '').trim();

@@ -18,7 +18,12 @@ export function untrustedDirectory(directory: string, { uid, environment }: Setu
     const isOpen = (mode & WRITABLE_BY_ALL) !== 0 && !isShielded;
     if (owners.includes(owner) && !isOpen) continue;
     const reason = isOpen ? 'Every user can write to' : `Another user (${owner}) owns`;
-    return [{ cause: `${reason} ${path}.`, remedy: 'Choose a directory of root with -dir, or run this command as an ordinary user.' }];
+    return [
+      {
+        cause: `${reason} ${path}.`,
+        remedy: 'Choose a directory of root with -dir, or run this command as an ordinary user.',
+      },
+    ];
   }
   return [];
 }

@@ -64,9 +64,9 @@ ${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
   # The cluster key, which encrypts gossip.
   encrypt = ${quote(gossipKey)}
 
-  # A new node needs the introduction that \`steppe join\` fetches, so a stolen certificate cannot add one.
+  # With "strict", a new node needs the introduction that \`steppe join\` fetches: a stolen certificate cannot add one.
   client_introduction {
-    enforcement = "strict"
+    enforcement = ${quote(settings.enforcement)}
   }
 
   state {

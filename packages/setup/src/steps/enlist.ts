@@ -20,8 +20,10 @@ import type { Installation } from './installation.js';
 import {
   completeInstallation,
   createInstallation,
+  isSignedBy,
   needsCertificate,
   readInstallation,
+  reissueCertificate,
   writeCertificate,
   writeIntroductionToken,
   writeTrustedCas,
@@ -36,6 +38,11 @@ interface Request {
   readonly server: Endpoint;
   readonly token: JoinTokenParts;
 }
+
+const SINGLE_SERVER: Problem = {
+  cause: 'The region can have only one server, because that stores the state without etcd.',
+  remedy: 'Install etcd there, set engine = "etcd" in the state block of its configuration, and restart it.',
+};
 
 /** Sets up an agent with a join token, or finishes that, and starts it. The caller holds the lock. */
 export async function enlist(request: Request, host: SetupHost): Promise<Installation> {
@@ -59,6 +66,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
       throw refusal(...problems, ...problemsOf(error));
     },
   );
+  if (enrollment.ofServer?.isSingleServer === true) throw refusal(...problems, SINGLE_SERVER);
   refuseIfAny([...problems, ...(await unreachablePorts(layout.role, enrollment, host.warn))]);
 
   const { certificate, ca, region, hasAcls, nodePool, ofServer } = enrollment;
@@ -72,6 +80,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
     ...(ofServer && {
       gossipKey: ofServer.gossipKeys[0] ?? '',
       certificateTtl: ofServer.certificateTtl.replace(/(?<=h)0m0s$/, ''),
+      enforcement: ofServer.enforcement,
       hasStateSecret: ofServer.stateSecret !== '',
     }),
   };
@@ -98,43 +107,49 @@ async function repeatedRun(earlier: Installation, request: Request, host: SetupH
   const { layout, settings } = earlier;
   const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
   refuseIfAny([...otherCluster(layout, [request.token.pin]), ...survey.problems]);
-  const hasNewCertificate = needsCertificate(earlier, host);
-  const enrollment = await enrollAgain(earlier, { ...request, isNeeded: hasNewCertificate }, host);
+  const enrollment = layout.role === 'client' ? await enrollAgain(earlier, request, host) : undefined;
   refuseIfAny(otherPool(earlier, enrollment));
 
   host.print(`This machine has already joined, as the ${layout.role} ${settings.name}.`);
   completeInstallation(earlier, host);
-  if (enrollment?.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
-  if (enrollment !== undefined && hasNewCertificate) {
-    if (layout.role === 'client') writeTrustedCas(layout, enrollment.ca);
-    writeCertificate(layout, enrollment.certificate);
-    host.print('Replaced the expired certificate.');
-  }
-  const current = enrollment === undefined || layout.role === 'server' ? [] : serversOf(layout, enrollment);
-  // The agent learns the other servers from any one, but cannot find a region that has been rebuilt elsewhere.
-  if (current.length > 0 && !current.some((server) => settings.servers.includes(server))) {
-    host.warn(
-      `If the agent finds no server, set "servers" in ${layout.config} to ${current.join(', ')}, and restart it.`,
-    );
-  }
-  await startAgent(earlier, { ...survey, hasNewCertificate }, host);
+  const needsReissue = layout.role === 'server' && needsCertificate(earlier, host);
+  if (needsReissue) await reissueCertificate(earlier, host);
+  const wasReplaced = enrollment !== undefined && refreshClient(earlier, enrollment, host);
+  await startAgent(earlier, { ...survey, hasNewCertificate: needsReissue || wasReplaced }, host);
   return earlier;
 }
 
-/** An agent with a valid certificate can start without this, for example after its token has expired. */
-async function enrollAgain(
+/** A client can start without this, for example after its token has expired, and renews its certificate itself. */
+function enrollAgain(
   { layout, settings }: Installation,
-  { server, token, isNeeded }: Request & { readonly isNeeded: boolean },
+  { server, token }: Request,
   host: SetupHost,
 ): Promise<Enrollment | undefined> {
-  if (!isNeeded && layout.role === 'server') return undefined;
   const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
   return enroll(server, applicant, host.clock).catch((error: unknown) => {
-    if (isNeeded) throw error;
     for (const { cause } of problemsOf(error))
       host.warn(`Continuing with the certificate that this machine has. ${cause}`);
     return undefined;
   });
+}
+
+/** @returns whether it has replaced the certificate */
+function refreshClient(client: Installation, enrollment: Enrollment, host: SetupHost): boolean {
+  const { layout, settings } = client;
+  if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
+  const current = serversOf(layout, enrollment);
+  // The agent learns the other servers from any one, but cannot find a region that has been rebuilt elsewhere.
+  if (!current.some((server) => settings.servers.includes(server))) {
+    host.warn(
+      `If the agent finds no server, set "servers" in ${layout.config} to ${current.join(', ')}, and restart it.`,
+    );
+  }
+  const isExpired = needsCertificate(client, host);
+  if (!isExpired && isSignedBy(client, enrollment.ca)) return false;
+  writeTrustedCas(layout, enrollment.ca);
+  writeCertificate(layout, enrollment.certificate);
+  host.print(`Replaced the ${isExpired ? 'expired certificate' : 'certificate of the previous CA'}.`);
+  return true;
 }
 
 function otherPool({ layout, settings }: Installation, enrollment: Enrollment | undefined): readonly Problem[] {

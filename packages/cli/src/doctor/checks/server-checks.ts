@@ -10,6 +10,8 @@ import { diagnosticsOf, eachServer, given, isServer, settingsOf } from './check.
 import { healthFinding } from './health-findings.js';
 
 const REGION = 'the region';
+/** Of a voter that gossip has not seen since the leader started. */
+const UNKNOWN_NAME = '(unknown)';
 const RECOVER = 'If they are gone for good, run `steppe operator raft recover DATA_DIR` on a surviving server.';
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const MATCH_TLS =
@@ -103,7 +105,27 @@ function outageOf(
   };
 }
 
-function serverFindings({ region: { servers, autopilot, agents } }: Facts): readonly Outcome[] {
+/** The etcd member of a stopped server keeps voting for a while, so the region may still have a leader. */
+function comingOutage(
+  { leader, servers, autopilot }: Facts['region'],
+  stopped: ReadonlySet<string>,
+): readonly Finding[] {
+  const all = (valueOf(servers) ?? []).filter(({ Status }) => Status !== 'left');
+  const count = Math.max(all.length, valueOf(autopilot)?.Voters?.length ?? 0);
+  const running = all.filter((server) => isAlive(server) && !stopped.has(server.Name)).length;
+  if (!valueOf(leader)?.address || !needQuorum(all) || 2 * running > count) return [];
+  return [
+    {
+      severity: 'critical',
+      subject: REGION,
+      cause: `Only ${running} of its ${count} servers run. It loses the quorum when the etcd members of the others stop, within 5 minutes`,
+      remedy: 'Start the other servers now.',
+    },
+  ];
+}
+
+function serverFindings({ region }: Facts): readonly Outcome[] {
+  const { servers, autopilot, agents } = region;
   const tolerance = valueOf(autopilot)?.FailureTolerance;
   const consequence = tolerance === 0 ? ', and the region cannot survive another failure' : '';
   const failed = (valueOf(servers) ?? []).filter(({ Status }) => Status === 'failed').map(({ Name }) => Name);
@@ -120,22 +142,25 @@ function serverFindings({ region: { servers, autopilot, agents } }: Facts): read
   const silent = agents.filter(
     (agent) => isServer(agent) && 'missing' in agent.settings && agent.settings.missing.includes('connection refused'),
   );
-  const isReported = (name: string): boolean =>
-    failed.includes(name) || silent.some(({ subject }) => subject === `server ${name}`);
+  const refusing = silent.map(({ subject }) => subject.replace(/^server /, ''));
+  const stopped = new Set([...failed, ...refusing]);
+  const remove =
+    'Start it again; `steppe operator raft list-peers` has its address. If it is gone for good, run `steppe operator raft remove-peer -peer-id=SERVER`.';
   return [
-    ...silent.map(({ subject }) => finding(subject.replace(/^server /, ''), 'It refuses connections', restart)),
+    ...comingOutage(region, stopped),
+    ...refusing.map((name) => finding(name, 'It refuses connections', restart)),
     ...given(servers, () => failed.map((name) => finding(name, 'It has failed', restart))),
     ...given(autopilot, ({ Servers }) =>
       (Servers ?? [])
-        .filter(({ Healthy, Name }) => !Healthy && !isReported(Name))
-        .map(({ Name, SerfStatus }) =>
+        .filter(({ Healthy, Name }) => !Healthy && !stopped.has(Name))
+        .map(({ ID, Name, SerfStatus }) =>
           SerfStatus === 'alive'
             ? finding(
                 Name,
                 'It does not keep up with the leader',
                 'Unless it has just started, check its load, disk and network. `steppe operator autopilot health` shows how far it lags.',
               )
-            : finding(Name, 'It is not running', restart),
+            : finding(Name === UNKNOWN_NAME ? ID : Name, 'It is not running', Name === UNKNOWN_NAME ? remove : restart),
         ),
     ),
   ];

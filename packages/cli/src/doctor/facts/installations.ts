@@ -1,9 +1,9 @@
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import type { CliIo } from '../../shared/cli-io.js';
 import type { Fact } from './fact.js';
 
@@ -18,25 +18,36 @@ export interface Installation {
 const SYSTEM_DIRECTORY = '/etc/steppe';
 const FILE_NAMES = ['server.hcl', 'worker.hcl'];
 
-/** @param given - paths that together configure one agent; without any, each file in a default place is one */
+/** @param given - paths that together configure one agent, unless they are those of `init` and `join`; default: their places */
 export function findInstallations(
   given: readonly string[],
   environment: CliIo['environment'],
 ): readonly Installation[] {
+  const files = given.flatMap((path) =>
+    isSetUp(path) ? FILE_NAMES.map((name) => join(path, name)).filter(existsSync) : path,
+  );
+  if (files.length > 0 && files.every((file) => hasKeys(dirname(file), basename(file)))) {
+    return files.map((file) => load([file], environment));
+  }
   if (given.length > 0) return [load(given, environment)];
   const { XDG_CONFIG_HOME = '', HOME = '' } = environment;
   const base = isAbsolute(XDG_CONFIG_HOME) ? XDG_CONFIG_HOME : join(HOME, '.config');
   const directories = [SYSTEM_DIRECTORY, ...(isAbsolute(base) ? [join(base, 'steppe')] : [])];
   return directories.flatMap((directory) => {
-    const files = FILE_NAMES.map((name) => join(directory, name));
-    const presence = files.map(presenceOf);
+    const candidates = FILE_NAMES.map((name) => join(directory, name));
+    const presence = candidates.map(presenceOf);
     // Nothing shows which of the files a closed directory has.
     if (presence.includes('forbidden')) {
       return { paths: [directory], loaded: { missing: `${directory}: permission denied` }, isForbidden: true };
     }
-    return files.filter((_, i) => presence[i] === 'present').map((file) => load([file], environment));
+    return candidates.filter((_, i) => presence[i] === 'present').map((file) => load([file], environment));
   });
 }
+
+/** `init` and `join` put `server-keys` beside `server.hcl`, and each of their files is a whole agent. */
+const hasKeys = (directory: string, name: string): boolean =>
+  FILE_NAMES.includes(name) && existsSync(join(directory, name.replace('.hcl', '-keys')));
+const isSetUp = (directory: string): boolean => FILE_NAMES.some((name) => hasKeys(directory, name));
 
 /** Such as `server` in `server.global.nomad`. */
 export const roleOf = ({ server }: AgentConfig): 'server' | 'client' => (server.enabled ? 'server' : 'client');
