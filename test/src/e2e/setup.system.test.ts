@@ -84,6 +84,10 @@ skipUnless(
     await run('steppe init -systemd -client', 'Stopped the agent in the background.', 'The client alder is ready.');
     await run('stat -c %U /proc/$(cat /run/steppe.pid)', 'steppe');
     await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
+    await run(
+      'steppe doctor -config=/etc/steppe -timeout=3m -skip=machine.disk,agents.disk',
+      'OK: 0 critical, 0 warning',
+    );
   });
 
   test('uses the directories of another user, and keeps their connection to another cluster', async () => {
@@ -93,6 +97,27 @@ skipUnless(
     expect(output).toContain('connection.json is for another cluster');
     expect(output).toContain('export NOMAD_ADDR=https://127.0.0.2:4646');
     await run('test -f ~ann/.config/steppe/server.hcl -a -f ~ann/.local/share/steppe/server/agent.pid');
+  });
+
+  test('as root, refuses a directory that another user controls', async () => {
+    await run('install -d -o ann /var/lib/ann/theirs; install -d -m 1777 open');
+    expect(await refused('steppe init -dir=/var/lib/ann/theirs/new')).toMatch(
+      /Another user \(\d+\) owns \/var\/lib\/ann\/theirs/,
+    );
+    expect(await refused('steppe init -dir=open')).toContain('Every user can write to');
+  });
+
+  test('lets nobody else bootstrap ACLs, and no server join a single one', async () => {
+    const init = 'env HOME=/root/single steppe init -dir=single -single -address=127.0.0.3';
+    await run(`${init} -no-start; (setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)`);
+    await run(
+      `until steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
+      'reserved for',
+    );
+    await run(init, 'To add a client');
+    const join = '$(HOME=/root/single steppe join-token create -role=server 2>/dev/null | cut -d" " -f3-)';
+    expect(await refused(`steppe join -dir=another -name=b -address=127.0.0.4 ${join}`)).toContain('only one server');
+    await run('test ! -e another');
   });
 
   test('shows why an agent has not started', async () => {
