@@ -1,4 +1,4 @@
-import type { Constraint, HostVolume, Job, Node, TaskGroup } from '@steppe/domain';
+import type { Constraint, HostVolume, Job, Node, TaskGroup, VolumeRequest } from '@steppe/domain';
 import { volumeName } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { constraintText } from '../feasibility/feasibility.js';
@@ -8,6 +8,7 @@ import type { VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
 import { hasDriver } from '../rules/built-in-rules.js';
+import { firstUnmet, offeredBy } from './limits.js';
 import { causeOf, counted, lackOf, listed, quoted, suggestion } from './wording.js';
 
 /** The allocation that could not be placed. */
@@ -54,14 +55,14 @@ function constraintCause(constraint: Constraint, nodes: readonly Node[]): Placem
 }
 
 function driverCauses({ tasks }: TaskGroup, nodes: readonly Node[]): readonly PlacementCause[] {
-  return [...new Set(tasks.map(({ driver }) => driver))].flatMap((name) => {
+  const names = new Set(tasks.map(({ driver }) => driver));
+  return firstUnmet(names, nodes, (name, node) => !hasDriver(node, name)).map((name) => {
     const infoOf = ({ drivers }: Node) => (Object.hasOwn(drivers, name) ? drivers[name] : undefined);
     const without = nodes.filter((node) => !hasDriver(node, name));
-    if (without.length === 0) return [];
     const driver = `Driver ${quoted(name)}`;
     const where = counted(without.length, 'node');
     const message = `${driver} is not available on ${where}`;
-    const offered = without.flatMap((node) => Object.keys(node.drivers).filter((each) => hasDriver(node, each)));
+    const offered = offeredBy(without, (node) => Object.keys(node.drivers).filter((each) => hasDriver(node, each)));
     const instead = offered.length === 0 ? '' : `; available there: ${listed(offered)}`;
     const reporter =
       without.find((node) => infoOf(node)?.detected) ?? without.find((node) => infoOf(node) !== undefined);
@@ -86,20 +87,21 @@ function volumeCauses(
   const isVisible = ({ created }: HostVolume): boolean => created === undefined || created.namespace === job.namespace;
   const namesOn = ({ hostVolumes = {} }: Node): readonly string[] =>
     Object.entries(hostVolumes).flatMap(([name, volume]) => (isVisible(volume) ? [name] : []));
-  return Object.entries(group.volumes).flatMap(([label, request]) => {
+  const isRefused = (request: VolumeRequest, node: Node): boolean =>
+    volumeProblem(node, { ...unplaced, group: { ...group, volumes: { request } } }, context) !== undefined;
+  return firstUnmet(Object.values(group.volumes), nodes, isRefused).flatMap((request) => {
     const name = volumeName(request, unplaced);
-    const alone = { ...unplaced, group: { ...group, volumes: { [label]: request } } };
-    const refusing = nodes.filter((node) => volumeProblem(node, alone, context) !== undefined);
-    const byState = grouped(refusing, (node) => {
-      const volume = namesOn(node).includes(name) ? node.hostVolumes?.[name] : undefined;
-      if (volume === undefined) return MISSING;
+    const refusing = nodes.filter((node) => isRefused(request, node));
+    const byState = grouped(refusing, ({ hostVolumes = {} }) => {
+      const volume = Object.hasOwn(hostVolumes, name) ? hostVolumes[name] : undefined;
+      if (volume === undefined || !isVisible(volume)) return MISSING;
       if (volume.readOnly && !request.readOnly) return 'is read-only, but requested for writing,';
       if (request.sticky && volume.created === undefined) return 'is not dynamic, which sticky needs,';
       return 'is in use, is not ready, or lacks the requested access mode';
     });
     return [...byState].map(([state, some]) => {
       const message = `Host volume ${quoted(name)} ${state} on ${counted(some.length, 'node')}`;
-      return lackOf('volume', some.length, message, name, state === MISSING ? some.flatMap(namesOn) : []);
+      return lackOf('volume', some.length, message, name, state === MISSING ? offeredBy(some, namesOn) : []);
     });
   });
 }
@@ -108,16 +110,16 @@ const MISSING = 'does not exist';
 
 function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly Node[]): PlacementCause | undefined {
   const where = counted(nodes.length, 'node');
-  const interfaces = (): NonNullable<Node['resources']['interfaces']> =>
-    nodes.flatMap(({ resources }) => resources.interfaces ?? []);
   if (reason === 'missing network') {
     const mode = networks[0]?.mode || 'host';
-    const modes = interfaces().map((each) => each.mode);
+    const modes = offeredBy(nodes, ({ resources: { interfaces = [] } }) => interfaces.map((each) => each.mode));
     return lackOf('network', nodes.length, `Network mode ${quoted(mode)} is not available on ${where}`, mode, modes);
   }
   const [, name, port] = /^missing host network "(.*)" for port "(.*)"$/.exec(reason) ?? [];
   if (name === undefined || port === undefined) return undefined;
-  const names = interfaces().flatMap(({ addresses }) => addresses.map(({ alias }) => alias));
+  const names = offeredBy(nodes, ({ resources: { interfaces = [] } }) =>
+    interfaces.flatMap(({ addresses }) => addresses.map(({ alias }) => alias)),
+  );
   const message = `Host network ${quoted(name)} of port ${quoted(port)} does not exist on ${where}`;
   return lackOf('network', nodes.length, message, name, names);
 }

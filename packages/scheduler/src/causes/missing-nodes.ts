@@ -1,9 +1,12 @@
 import type { Job, Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
-import { datacenterMatcher, isInPool, isReady } from '../placement/candidate-nodes.js';
+import { datacenterMatcher, isInPool, isReady, matchingCost } from '../placement/candidate-nodes.js';
 import { causeOf, counted, listed, quoted, suggestion } from './wording.js';
 
-/** Why no node is a candidate for a job; `undefined` if one is. */
+/** Jobs choose the patterns and nodes the datacenters, and matching does not yield. */
+const MAX_MATCHING_COST = 1_000_000;
+
+/** Why no node is a candidate for a job; `undefined` if one is, or if it costs too much to find out. */
 export function missingNodes(nodes: Iterable<Node>, job: Job): PlacementCause | undefined {
   const all = [...nodes];
   if (all.length === 0) return causeOf('nodes', 0, 'No client node has joined the region');
@@ -13,6 +16,7 @@ export function missingNodes(nodes: Iterable<Node>, job: Job): PlacementCause | 
     const pools = listed(all.map(({ nodePool }) => nodePool));
     return causeOf('pool', all.length, message, `${message}; pools with nodes: ${pools}`);
   }
+  if (matchingCost(inPool, job) > MAX_MATCHING_COST) return undefined;
   const own = inPool.filter(datacenterMatcher(job));
   if (own.length > 0) return own.some(isReady) ? undefined : unavailable(own, 'No node is available');
   const datacenters = inPool.map(({ datacenter }) => datacenter);
@@ -23,8 +27,9 @@ export function missingNodes(nodes: Iterable<Node>, job: Job): PlacementCause | 
 
 /** The nodes in a job's pool and datacenters that take no allocations; `undefined` if there are none. */
 export function unavailableNodes(nodes: Iterable<Node>, job: Job): PlacementCause | undefined {
-  const isInDatacenter = datacenterMatcher(job);
-  const unready = [...nodes].filter((node) => !isReady(node) && isInPool(node, job) && isInDatacenter(node));
+  const inPool = [...nodes].filter((node) => !isReady(node) && isInPool(node, job));
+  if (matchingCost(inPool, job) > MAX_MATCHING_COST) return undefined;
+  const unready = inPool.filter(datacenterMatcher(job));
   return unready.length === 0 ? undefined : unavailable(unready, 'Not considered');
 }
 

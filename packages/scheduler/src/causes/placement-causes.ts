@@ -4,6 +4,7 @@ import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
 import type { Unplaced } from './filter-causes.js';
 import { filterCauses, filterKey } from './filter-causes.js';
+import { MAX_CAUSES } from './limits.js';
 import { missingNodes, unavailableNodes } from './missing-nodes.js';
 import type { FullNode } from './shortages.js';
 import { shortageCauses } from './shortages.js';
@@ -14,7 +15,6 @@ export interface FilteredNode {
   readonly reason: string;
 }
 
-const MAX_CAUSES = 6;
 /** Causes are stored in evaluations, so only this many groups of a job get them. */
 export const MAX_EXPLAINED_GROUPS = 20;
 
@@ -26,18 +26,13 @@ export function placementCauses(
 ): readonly PlacementCause[] {
   const { job } = unplaced;
   const nodesCause = full.length + filtered.length === 0 ? missingNodes : unavailableNodes;
-  const filters = [...grouped(filtered, ({ reason }) => filterKey(reason))]
-    .toSorted(([, a], [, b]) => b.length - a.length)
-    .slice(0, MAX_CAUSES)
-    .flatMap(([reason, some]) =>
-      filterCauses(
-        reason,
-        some.map(({ node }) => node),
-        unplaced,
-        context,
-      ),
-    );
-  return [...shortageCauses(full, job.namespace), ...filters, nodesCause(context.state.nodes(), job) ?? []]
-    .flat()
-    .slice(0, MAX_CAUSES);
+  const causes = [...shortageCauses(full, job.namespace)];
+  const byReason = [...grouped(filtered, ({ reason }) => filterKey(reason))];
+  for (const [reason, some] of byReason.toSorted(([, a], [, b]) => b.length - a.length)) {
+    if (causes.length >= MAX_CAUSES) break;
+    const nodes = some.map(({ node }) => node);
+    causes.push(...filterCauses(reason, nodes, unplaced, context));
+  }
+  const last = causes.length < MAX_CAUSES ? nodesCause(context.state.nodes(), job) : undefined;
+  return last === undefined ? causes.slice(0, MAX_CAUSES) : [...causes, last];
 }

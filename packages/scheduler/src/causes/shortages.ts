@@ -44,6 +44,8 @@ const RESOURCES: readonly Resource[] = [
 
 /** Number of ports whose holders are named. */
 const MAX_PORTS = 3;
+/** Number of nodes on which the holder of a port is looked for. */
+const MAX_SEARCHED_NODES = 100;
 const COLLISION = /^network: reserved port collision (.*)=(\d+)$/s;
 
 /** Explains why feasible nodes are exhausted. Unlike the metrics, it names every resource that a node is short of. */
@@ -95,9 +97,9 @@ function portCause(dimension: string, full: readonly FullNode[], namespace: stri
   if (port === undefined) return undefined;
   const holds = ({ allocatedResources }: Allocation): boolean =>
     allocatedResources !== undefined && allPortsOf(allocatedResources).some(({ value }) => value === Number(port));
-  const holders = full.flatMap(({ node, proposed }) =>
-    proposed.allocations.filter(holds).map((holder) => ({ node, holder })),
-  );
+  const holders = full
+    .slice(0, MAX_SEARCHED_NODES)
+    .flatMap(({ node, proposed }) => proposed.allocations.filter(holds).map((holder) => ({ node, holder })));
   const found = holders.find(({ holder }) => holder.namespace === namespace) ?? holders[0];
   const lead = `Port ${port} (${quoted(label)}) is taken on ${counted(full.length, 'feasible node')}`;
   if (found === undefined) {

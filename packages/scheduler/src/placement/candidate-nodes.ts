@@ -50,20 +50,50 @@ export function isNodeOf(node: Node, job: Job): boolean {
   return isInPool(node, job) && datacenterMatcher(job)(node);
 }
 
-/** Returns a test of whether a node is in one of the job's datacenters. */
-export function datacenterMatcher({ datacenters }: Job): (node: Node) => boolean {
-  const patterns = datacenters.map(wildcard);
-  return ({ datacenter }) => patterns.some((matches) => matches(datacenter));
+interface Patterns {
+  readonly names: ReadonlySet<string>;
+  readonly wildcards: readonly ((text: string) => boolean)[];
+}
+
+const parsed = new WeakMap<Job['datacenters'], Patterns>();
+
+function patternsOf({ datacenters }: Job): Patterns {
+  let patterns = parsed.get(datacenters);
+  if (patterns === undefined) {
+    const names = new Set(datacenters);
+    patterns = { names, wildcards: [...names].filter((name) => name.includes('*')).map(wildcard) };
+    parsed.set(datacenters, patterns);
+  }
+  return patterns;
+}
+
+/** Returns a test of whether a node is in one of the job's datacenters. It matches each datacenter once. */
+export function datacenterMatcher(job: Job): (node: Node) => boolean {
+  const { names, wildcards } = patternsOf(job);
+  const known = new Map<string, boolean>();
+  return ({ datacenter }) => {
+    let isIn = known.get(datacenter);
+    if (isIn === undefined) {
+      isIn = names.has(datacenter) || wildcards.some((matches) => matches(datacenter));
+      known.set(datacenter, isIn);
+    }
+    return isIn;
+  };
+}
+
+/** About how many characters a {@link datacenterMatcher} reads for these nodes, at worst. */
+export function matchingCost(nodes: readonly Node[], job: Job): number {
+  const datacenters = [...new Set(nodes.map(({ datacenter }) => datacenter))];
+  return patternsOf(job).wildcards.length * datacenters.reduce((sum, { length }) => sum + length, 0);
 }
 
 export const isInPool = (node: Node, { nodePool }: Job): boolean =>
   nodePool === 'all' || nodePool === '' || node.nodePool === nodePool;
 
-/** Returns a matcher for a pattern in which `*` matches any string. */
+/** Returns a matcher for a pattern with at least one `*`, which matches any string. */
 function wildcard(pattern: string): (text: string) => boolean {
   if (pattern === '*') return () => true;
-  if (!pattern.includes('*')) return (text) => text === pattern;
-  const [first = '', ...rest] = pattern.split('*');
+  const [first = '', ...rest] = pattern.split(/\*+/);
   const last = rest.pop() ?? '';
   return (text) => {
     if (text.length < first.length + last.length || !text.startsWith(first) || !text.endsWith(last)) return false;
