@@ -97,6 +97,22 @@ test('explains allocations that are lost or unhealthy, but not those that were o
   expect(causeOf([STARTED], { ...UNHEALTHY, desiredStatus: 'stop' })).toBeUndefined();
 });
 
+test('does not blame a check that has passed since the deadline', () => {
+  const events = [STARTED, event('Alloc Unhealthy', 'Late', CHECK), event('Check Passing', '', CHECK)];
+  expect(causeOf(events, UNHEALTHY)).toMatchObject({ kind: 'unhealthy', reason: 'Late' });
+});
+
+test('a value that went missing while its task ran hides no other cause', () => {
+  const missing = event('Template', 'Missing: kv.block(a)');
+  const main = stateOf([STARTED, missing]);
+  expect(causeOf(main.events)?.kind).toBe('missing');
+  expect(causeOf(main.events, UNHEALTHY)?.kind).toBe('unhealthy');
+  expect(causeOf([STARTED, event('Check Failing', '', CHECK), missing])?.kind).toBe('check');
+  expect(causeOf([STARTED, exit(1), RESTARTING, STARTED, missing])?.kind).toBe('exit');
+  expect(causeOf([STARTED, exit(1), RESTARTING, missing])?.kind).toBe('missing');
+  expect(causeOf([], { taskStates: { main, side: stateOf([STARTED, exit(1), RESTARTING]) } })?.task).toBe('side');
+});
+
 test('bounds the reason', () => {
   expect(causeOf([event('Driver Failure', 'x'.repeat(100_000))])?.reason).toHaveLength(503);
 });

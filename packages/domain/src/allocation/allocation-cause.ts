@@ -1,6 +1,6 @@
 import type { Allocation } from './allocation.js';
 import type { FailingCheck } from './check-events.js';
-import { checkOf, failingCheckText, openCheckEvents } from './check-events.js';
+import { CHECK_PASSING, checkOf, failingCheckText, openCheckEvents } from './check-events.js';
 import type { TaskEvent, TaskState } from './task-state.js';
 
 export type CauseKind =
@@ -42,6 +42,7 @@ export type CauseSource = Pick<
 /** A restarted task has recovered once it has run for this long, or has become healthy. */
 export const RECOVERY_MS = 60_000;
 const MAX_REASON_LENGTH = 500;
+const TIME_LIMIT = 'max_run_duration';
 
 type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
 
@@ -56,23 +57,31 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
   // A failed task takes its siblings down, so it comes first.
   const tasks = Object.entries(taskStates).toSorted(([, a], [, b]) => Number(b.failed) - Number(a.failed));
   const isUnhealthy = deploymentStatus?.healthy === false;
-  const searches: readonly ((state: TaskState) => Finding | undefined)[] = [
-    (state) => runFinding(state, allocation, nowMs),
-    ({ events }) => checkFinding(openCheckEvents(events, allocation.jobVersion).at(-1)),
-    ({ events }) => (isUnhealthy ? healthFinding(events) : undefined),
-  ];
-  for (const search of searches) {
+  const ofTask = (search: (state: TaskState) => Finding | undefined): AllocationCause | undefined => {
     for (const [task, state] of tasks) {
       const found = search(state);
       if (found === undefined) continue;
       const reason = bounded(found.kind === 'oom' ? oomText(allocation, task) : found.reason);
       return { ...found, task, reason, logsHelp: state.startedAtMs > 0 && AFTER_START.has(found.kind) };
     }
-  }
+    return undefined;
+  };
+  const cause =
+    ofTask((state) => runFinding(state, allocation, nowMs)) ??
+    ofTask(({ events }) => checkFinding(openCheckEvents(events, allocation.jobVersion).at(-1))) ??
+    (isUnhealthy ? ofTask(({ events }) => healthFinding(events)) : undefined);
+  if (cause !== undefined) return cause;
   if (clientStatus === 'failed') return ofAllocation('setup', clientDescription || 'The allocation has failed');
+  if (clientDescription.includes(TIME_LIMIT)) return ofAllocation('timeout', clientDescription);
   // Allocations that are stopped before their health is decided are unhealthy too.
-  return isUnhealthy && desiredStatus === 'run' ? ofAllocation('unhealthy', 'Marked as unhealthy') : undefined;
+  if (isUnhealthy && desiredStatus === 'run') return ofAllocation('unhealthy', 'Marked as unhealthy');
+  return ofTask(staleFinding);
 }
+
+/** Whether `max_run_duration` has ended an allocation. Its client status is `complete` all the same. */
+export const hasTimedOut = ({ clientDescription, taskStates }: CauseSource): boolean =>
+  clientDescription.includes(TIME_LIMIT) ||
+  Object.values(taskStates).some(({ events }) => events.some((event) => kindByText(event) === 'timeout'));
 
 const ofAllocation = (kind: CauseKind, reason: string): AllocationCause => ({
   kind,
@@ -119,12 +128,29 @@ function runFinding(state: TaskState, allocation: CauseSource, nowMs: number): F
       hasStartedSince = true;
     } else if (event.type === 'Terminated') {
       if (!wasRequested(events.slice(0, at))) return exitFinding(event, events[at + 1]);
-    } else {
+    } else if (!isStale(state, event, at)) {
       const found = eventFinding(event, events[at + 1]);
       if (found !== undefined) return hasStartedSince && !AFTER_START.has(found.kind) ? undefined : found;
     }
   }
   return undefined;
+}
+
+/** Whether a value went missing while its task ran. The task keeps its files, and no event says that the value is back. */
+function isStale({ state, events }: TaskState, event: TaskEvent, at: number): boolean {
+  if (kindByText(event) !== 'missing') return false;
+  const before = events.slice(0, at).findLast(({ type }) => ['Started', 'Terminated', 'Restarting'].includes(type));
+  // Old events are dropped.
+  return before === undefined ? state === 'running' : before.type === 'Started';
+}
+
+function staleFinding(state: TaskState): Finding | undefined {
+  const { events } = state;
+  const at = events.findLastIndex((event) => event.type === 'Started' || kindByText(event) === 'missing');
+  const event = events[at];
+  return event && state.state !== 'dead' && isStale(state, event, at)
+    ? { kind: 'missing', reason: event.displayMessage }
+    : undefined;
 }
 
 function hasRecovered(state: TaskState, { deploymentStatus }: CauseSource, nowMs: number): boolean {
@@ -169,7 +195,7 @@ function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | unde
   if (type === 'Restart Signaled') return text.startsWith('healthcheck: ') ? 'check' : undefined;
   if (type !== 'Killing') return undefined;
   if (text.startsWith('Template ')) return 'template';
-  return text.includes('max_run_duration') ? 'timeout' : undefined;
+  return text.includes(TIME_LIMIT) ? 'timeout' : undefined;
 }
 
 function checkFinding(event: TaskEvent | undefined): Finding | undefined {
@@ -183,5 +209,11 @@ function healthFinding(events: readonly TaskEvent[]): Finding | undefined {
   if (event === undefined) return undefined;
   const isBusy = before?.type === 'Driver' || before?.type === 'Downloading Artifacts';
   const reason = `${event.displayMessage}${isBusy ? ` (last event: ${before.displayMessage})` : ''}`;
-  return checkFinding(event) ?? { kind: 'unhealthy', reason };
+  const { name, service } = checkOf(event) ?? {};
+  const hasPassed = events
+    .slice(at)
+    .some(
+      (later) => later.type === CHECK_PASSING && checkOf(later)?.name === name && checkOf(later)?.service === service,
+    );
+  return (hasPassed ? undefined : checkFinding(event)) ?? { kind: 'unhealthy', reason };
 }

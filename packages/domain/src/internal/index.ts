@@ -29,7 +29,7 @@ export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
 export { decodeStored } from '../wire/stored-value.js';
 export type { StoredOptions } from '../wire/stored-value.js';
 export { DRIVER_SETTINGS } from '../job/driver-settings.js';
-export { allocationCause, RECOVERY_MS } from '../allocation/allocation-cause.js';
+export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';
 export type { AllocationCause, CauseKind, CauseSource } from '../allocation/allocation-cause.js';
 export {
   CHECK_FAILING,

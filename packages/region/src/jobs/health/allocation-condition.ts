@@ -3,7 +3,7 @@ import { allocationCause, RECOVERY_MS } from '@steppe/domain/internal';
 
 /** How an allocation that should run is doing. */
 export interface Condition {
-  /** `shaky`: it runs, but has just restarted. `waiting`: for something that only a user can supply. */
+  /** `shaky`: it runs, but has just restarted or has failed its deployment. `waiting`: for something that only a user can supply. */
   readonly state: 'up' | 'shaky' | 'starting' | 'waiting' | 'down';
   /** Empty if nothing is wrong. */
   readonly reason: string;
@@ -21,21 +21,26 @@ const SETTLE_MS = 5 * 60_000;
 const START_MS = 15 * 60_000;
 
 const UP: Condition = { state: 'up', reason: '' };
+const LATE: Condition = { state: 'shaky', reason: 'An allocation runs, but was not healthy during its deployment' };
 
 /** @param isJudged - whether a deployment has yet to decide on its health, so that its checks may still fail */
 export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boolean): Condition {
   const loop = restartLoop(allocation, nowMs);
   if (loop !== undefined) return loop;
-  const cause = allocationCause(allocation, nowMs);
-  if (cause === undefined) return quietCondition(allocation, nowMs);
+  // The verdict of a deployment stays, but says nothing about the present once the tasks have started.
+  const isLate = allocation.deploymentStatus?.healthy === false && hasStarted(allocation);
+  const cause = allocationCause(isLate ? { ...allocation, deploymentStatus: undefined } : allocation, nowMs);
+  const quiet = (): Condition => {
+    const condition = quietCondition(allocation, nowMs);
+    return condition === UP && isLate && allocation.deploymentId !== '' ? LATE : condition;
+  };
+  if (cause === undefined) return quiet();
   const { kind, task, reason } = cause;
   const state = allocation.taskStates[task];
   const isRunning = state?.state === 'running';
   if (kind === 'missing') {
     // A running task keeps its files, and no event says that the value is back.
-    return isRunning
-      ? quietCondition(allocation, nowMs)
-      : { state: 'waiting', reason, task, sinceMs: allocation.createTimeMs };
+    return isRunning ? quiet() : { state: 'waiting', reason, task, sinceMs: allocation.createTimeMs };
   }
   const recoveredMs = isRunning ? state.startedAtMs + RECOVERY_MS : 0;
   const found = {
@@ -47,6 +52,13 @@ export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boo
   if (kind === 'check' && isJudged) return { ...found, state: 'starting' };
   return { ...found, state: isRunning && (kind === 'exit' || kind === 'oom') ? 'shaky' : 'down' };
 }
+
+/** Whether an allocation runs, and with it every task that its deployment has found fault with. */
+const hasStarted = ({ clientStatus, taskStates }: Allocation): boolean =>
+  clientStatus === 'running' &&
+  Object.values(taskStates).every(
+    ({ state, events }) => state !== 'pending' || events.every(({ type }) => type !== 'Alloc Unhealthy'),
+  );
 
 /** The condition of an allocation whose own tasks show no problem. */
 function quietCondition(

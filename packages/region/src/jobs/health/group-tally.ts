@@ -1,5 +1,6 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isServerTerminal } from '@steppe/domain';
+import { hasTimedOut } from '@steppe/domain/internal';
 import type { Condition } from './allocation-condition.js';
 import { conditionOf } from './allocation-condition.js';
 
@@ -43,7 +44,7 @@ export class GroupTally {
     return Object.values(this.counts).reduce((sum, count) => sum + count);
   }
 
-  /** Failed allocations of the current version that nothing has replaced. */
+  /** Failed or timed-out allocations of the current version that nothing has replaced. */
   get openFailures(): readonly Allocation[] {
     return this.#failed.filter((each) => (this.#slots.get(slotOf(each)) ?? each) === each);
   }
@@ -61,11 +62,17 @@ export class GroupTally {
       const isWanted = !isOnEveryNode(this.#job) || (clientStatus === 'failed' && !isServerTerminal(allocation));
       if (isCurrent && isWanted && nextAllocation === '') this.#failed.push(allocation);
     } else if (clientStatus === 'complete') {
-      if ((type === 'batch' || type === 'sysbatch') && isCurrent && !isServerTerminal(allocation)) this.complete += 1;
+      if ((type === 'batch' || type === 'sysbatch') && isCurrent && !isServerTerminal(allocation))
+        this.#addEnded(allocation);
     } else if (!isServerTerminal(allocation)) {
       if (clientStatus === 'unknown') this.unknown = newer(allocation, this.unknown);
       else this.#addLive(allocation, isCurrent);
     }
+  }
+
+  #addEnded(allocation: Allocation): void {
+    if (!hasTimedOut(allocation)) this.complete += 1;
+    else if (allocation.nextAllocation === '') this.#failed.push(allocation);
   }
 
   #addLive(allocation: Allocation, isCurrent: boolean): void {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Allocation, Deployment, Evaluation, Job, TaskEvent } from '@steppe/domain';
 import { ALLOC_METRIC_WIRE, DEPLOYMENT_WIRE, JOB_WIRE, TASK_EVENT_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import { checkDetails } from '@steppe/domain/internal';
 import { runSync } from '@steppe/runtime/internal';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../../testing/job-rows-of.js';
@@ -59,7 +60,28 @@ const restarted = (minutesAgo: readonly number[], signal?: string): Partial<Allo
       ]),
   );
 
+const CHECK = checkDetails({ name: 'up', service: 'web', result: 'HTTP 503' }, 0);
+const STARTED = event('Started', NOW - 9 * MINUTE);
+const FAILING = event('Check Failing', NOW, '', CHECK);
+const LATE = event('Alloc Unhealthy', NOW, 'Services not healthy by deadline: web', CHECK);
+const unhealthy = (...events: readonly TaskEvent[]): Partial<Allocation> => ({
+  jobVersion: 0,
+  deploymentId: 'failed',
+  deploymentStatus: { healthy: false, timestampMs: NOW, canary: false, modifyIndex: 0 },
+  ...withEvents('running', [STARTED, ...events]),
+});
+const EXCEEDED = 'allocation exceeded max_run_duration';
+
 const KINDS = {
+  neverPassing: unhealthy(FAILING, LATE),
+  slow: unhealthy(FAILING, LATE, event('Check Passing', NOW, '', CHECK)),
+  slowWithoutNotice: unhealthy(LATE),
+  failingAndMissing: {
+    jobVersion: 0,
+    ...withEvents('running', [STARTED, FAILING, event('Template', NOW, 'Missing: nomad.var.block(db)')]),
+  },
+  timedOut: { clientStatus: 'complete', ...withEvents('dead', [STARTED, event('Killing', NOW, EXCEEDED)]) },
+  timedOutEarly: { clientStatus: 'complete', clientDescription: EXCEEDED },
   up: {},
   looping: restarted([3, 2]),
   recovered: restarted([7, 6]),
@@ -147,6 +169,16 @@ test.each<[string, string, readonly Kind[], Partial<JobFacts>?]>([
   ['healthy', 'running', ['up', 'up'], { deployments: [deployment('failed')] }],
   ['degraded', 'Version 0 was reverted', ['up', 'up'], { deployments: [REVERTED, deployment('successful')] }],
   ['degraded', 'failed to deploy. Task "main"', ['old', 'old', 'failed'], { deployments: [deployment('failed')] }],
+  ['failing', 'is not passing', ['neverPassing', 'neverPassing'], { deployments: [deployment('failed')] }],
+  [
+    'degraded',
+    'Version 1 failed to deploy. Group "front": An allocation runs, but was not healthy during its deployment',
+    ['slow', 'slowWithoutNotice'],
+    { deployments: [deployment('failed')] },
+  ],
+  ['failing', 'is not passing', ['failingAndMissing', 'failingAndMissing']],
+  ['failing', EXCEEDED, ['complete', 'timedOut'], { job: ENDED_BATCH }],
+  ['failing', EXCEEDED, ['timedOutEarly'], { job: jobOf({ type: 'sysbatch', status: 'dead' }) }],
   ['stopped', 'count of 0', [], { job: jobOf({}, 0) }],
   ['blocked', 'No nodes', [], { job: jobOf({ type: 'system' }), missingNodes: () => 'No nodes' }],
   ['degraded', 'Exit Code: 3', ['up', 'failed'], { job: jobOf({ type: 'system' }) }],
@@ -165,6 +197,7 @@ test('a parent has the problems of its last run, and is otherwise healthy', () =
   const after = (...kinds: readonly Kind[]) =>
     parentHealth(jobOf(), { id: 'child', health: assess({ job: ENDED_BATCH, allocations: rows(...kinds) }).health });
   expect(after('failed', 'failed')).toMatchObject({ status: 'failing', childId: 'child' });
+  expect(after('timedOut', 'timedOut').status).toBe('failing');
   expect(after('complete', 'complete').status).toBe('healthy');
 });
 
