@@ -349,3 +349,9 @@ describe('this machine', () => {
     });
   });
 });
+
+test('leaves out launched jobs, for which their parent stands', async () => {
+  const child = { ...job('failing', 'web/periodic-1'), ParentID: 'web' };
+  expect(await examine(jobs(child))).toMatchObject({ code: 0, Findings: [] });
+  expect((await examine(jobs(job('failing'), child))).Findings).toHaveLength(1);
+});

@@ -80,12 +80,15 @@ export class RegionReader {
       const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
       const jobs = await json(body);
       if (!Array.isArray(jobs)) throw new Error('the response is not a list');
-      const value = jobs.map((job) => ({
-        namespace: textAt(job, 'Namespace'),
-        id: textAt(job, 'ID'),
-        status: textAt(job, 'Status'),
-        reason: textAt(job, 'Reason'),
-      }));
+      // A parent has the health of its last run, and earlier runs no longer matter.
+      const value = jobs
+        .filter((job) => textAt(job, 'ParentID') === '')
+        .map((job) => ({
+          namespace: textAt(job, 'Namespace'),
+          id: textAt(job, 'ID'),
+          status: textAt(job, 'Status'),
+          reason: textAt(job, 'Reason'),
+        }));
       return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
     });
   }
