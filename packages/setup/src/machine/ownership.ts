@@ -10,13 +10,13 @@ const STICKY = 0o1000;
 export function untrustedDirectory(directory: string, { uid, environment }: SetupHost): readonly Problem[] {
   if (uid !== 0) return [];
   // In a user namespace, the root directory may belong to somebody else.
-  const owners = [0, statSync('/').uid, Number(environment['SUDO_UID'])];
+  const owners = new Set([0, statSync('/').uid, Number(environment['SUDO_UID'])]);
   for (const [depth, path] of ancestry(directory).entries()) {
     const { uid: owner, mode } = statSync(path);
     // The sticky bit protects an entry that exists, or that root creates, but lets others add their own.
     const isShielded = (mode & STICKY) !== 0 && (depth > 0 || !existsSync(directory));
     const isOpen = (mode & WRITABLE_BY_ALL) !== 0 && !isShielded;
-    if (owners.includes(owner) && !isOpen) continue;
+    if (owners.has(owner) && !isOpen) continue;
     const reason = isOpen ? 'Every user can write to' : `Another user (${owner}) owns`;
     return [
       {
