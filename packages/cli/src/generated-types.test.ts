@@ -8,6 +8,7 @@ const CAST_TARGETS: ReadonlySet<string> = new Set([
   'Buffer',
   'EncodingDetail',
   'Error',
+  'Exchange',
   'GuardMessage',
   'GuardReport',
   'JobDocument',
