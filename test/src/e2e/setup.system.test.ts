@@ -109,7 +109,9 @@ skipUnless(
 
   test('lets nobody else bootstrap ACLs, and no server join a single one', async () => {
     const init = 'env HOME=/root/single steppe init -dir=single -single -address=127.0.0.3';
-    await run(`${init} -no-start; (setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)`);
+    // These machines have the bundle without LMDB.
+    await run(`${init} -no-start; sed -i 's/state {/& engine = "memory"/' single/server.hcl`);
+    await run('(setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)');
     await run(
       `until steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
       'reserved for',
