@@ -169,6 +169,9 @@ test('every operation that changes something requires a permission', () => {
       // These check the caller themselves, because every caller has some rights there.
       '/v1/acl/token/onetime',
       '/v1/acl/token/onetime/exchange',
+      // The body has the credential: a join token, or the secret of a node.
+      '/v1/join/enroll',
+      '/v1/join/renew',
       // These change nothing: their object is missing or not supported.
       '/v1/acl/policy/',
       '/v1/acl/role/',

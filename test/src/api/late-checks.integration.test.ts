@@ -131,12 +131,23 @@ describe('a blocking query answers with the rights of that moment', () => {
     expect((await revokedWhileWaiting('/v1/job/missing', 'policy')).status).toBe(403);
   });
 
+  test.each(['/v1/jobs/health', '/v1/job/hidden/health'])('%s is denied to a deleted token', async (path) => {
+    const made = await agent.put('/v1/acl/token', { Type: 'management' }, 'root');
+    const { AccessorID = '', SecretID = '' } = made.json() as Record<string, string>;
+    const { headers } = await agent.request(path, { token: SecretID });
+    const waiting = agent.request(`${path}?index=${Number(headers.get('x-nomad-index')) + 1_000}`, { token: SecretID });
+    await agent.request(path, { token: SecretID });
+    await agent.state.transact((tx) => tx.delete(ACL_TOKENS, AccessorID));
+    expect((await waiting).status).toBe(403);
+  });
+
   test('every guarded route that blocks denies a deleted token', async () => {
     const blocking = agent.agent.routes.filter(
       ({ describes, methods }) => describes?.blocks === true && methods.includes('GET'),
     );
     const answered: string[] = [];
-    for (const { path } of blocking) {
+    // The health of jobs waits for its cache instead of the state, and has a test of its own.
+    for (const { path } of blocking.filter((route) => !route.path.endsWith('/health'))) {
       const url = path.replace(':accessor', secretOf('accessor of reader')).replace(/:\w+\+?/g, uuidOf(1));
       const { status } = await revokedWhileWaiting(`${url}?type=csi`, 'token', 'management');
       if (status !== 403) answered.push(`${path}: ${status}`);
