@@ -113,7 +113,7 @@ skipUnless(
     await run(`${init} -no-start; sed -i 's/state {/& engine = "memory"/' single/server.hcl`);
     await run('(setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)');
     await run(
-      `until steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
+      `until { steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 || true; } | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
       'reserved for',
     );
     await run(init, 'To add a client');

@@ -21,7 +21,10 @@ export function brokenLimits(
     // Only what all of these states forbid is a violation.
     ...(planned.map((state) => tooManyUpdates(state, job, group, result)).find(({ length }) => length === 0) ??
       tooManyUpdates(planned[0], job, group, result)),
-    ...tooManyAllocations(after, job, group),
+    ...(planned
+      .flatMap((state) => state.job(namespace, id)?.taskGroups.filter(({ name }) => name === group.name) ?? [])
+      .map((version) => tooManyAllocations(after, job, version))
+      .find(({ length }) => length === 0) ?? tooManyAllocations(after, job, group)),
   ]);
 }
 

@@ -76,7 +76,12 @@ test('a failing check restarts each run after its grace period, however long the
         },
       };
       const checkRestart = { limit: 1, graceMs: GRACE_MS, ignoreWarnings: false };
-      const check = { state: 'critical', task, check: { name: 'up', intervalMs: 1_000, checkRestart } } as WatchedCheck;
+      const check = {
+        state: 'critical',
+        task,
+        check: { name: 'up', intervalMs: 1_000, checkRestart },
+        result: { service: 'web' },
+      } as WatchedCheck;
       const checks: AllocationHook = {
         name: 'checks',
         attach: (allocation) => {
