@@ -84,8 +84,7 @@ skipUnless(
     await run('steppe init -systemd -client', 'Stopped the agent in the background.', 'The client alder is ready.');
     await run('stat -c %U /proc/$(cat /run/steppe.pid)', 'steppe');
     await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
-    await run(
-      'steppe doctor -config=/etc/steppe -timeout=3m -skip=machine.disk,agents.disk',
+    expect(await run('steppe doctor -config=/etc/steppe -timeout=3m -skip=machine.disk,agents.disk')).toContain(
       'OK: 0 critical, 0 warning',
     );
   });
@@ -112,11 +111,12 @@ skipUnless(
     // These machines have the bundle without LMDB.
     await run(`${init} -no-start; sed -i 's/state {/& engine = "memory"/' single/server.hcl`);
     await run('(setsid steppe agent -config=single/server.hcl >single.log 2>&1 &)');
-    await run(
-      `until { steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 || true; } | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
-      'reserved for',
-    );
-    await run(init, 'To add a client');
+    expect(
+      await run(
+        `until { steppe acl bootstrap -address=https://127.0.0.3:4646 -ca-cert=single/server-keys/ca.pem 2>&1 || true; } | grep 'reserved for\\|Secret ID'; do sleep 0.2; done`,
+      ),
+    ).toContain('reserved for');
+    expect(await run(init)).toContain('To add a client');
     const join = '$(HOME=/root/single steppe join-token create -role=server 2>/dev/null | cut -d" " -f3-)';
     expect(await refused(`steppe join -dir=another -name=b -address=127.0.0.4 ${join}`)).toContain('only one server');
     await run('test ! -e another');
