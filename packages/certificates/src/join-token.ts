@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { AgentRole } from './agent-names.js';
 import { certificateError } from './errors.js';
 
-/** What the text of a join token consists of. All but the role are lower-case hex. */
+/** The parts of a join token. All but the role are lower-case hex. */
 export interface JoinTokenParts {
   /** Tells the joining machine what to prepare. Servers go by the role that they have stored. */
   readonly role: AgentRole;

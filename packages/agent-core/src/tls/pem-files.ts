@@ -9,7 +9,7 @@ export interface NamedFile {
   readonly path: string;
 }
 
-/** What a file yields. There can be both a value and a problem if the file is only partly usable. */
+/** The parsed content of a file. There can be both a value and a problem if the file is only partly usable. */
 export interface FileContent<Value> {
   readonly value: Value;
   /** Names the setting and the path. */

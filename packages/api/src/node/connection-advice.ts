@@ -22,7 +22,7 @@ const ADDRESS = '-address or NOMAD_ADDR';
 const CLIENT_CERT = '-client-cert and -client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY';
 const MAX_NAMES = 20;
 
-/** What to change after a request got no response; `undefined` if that is not known, or the error says it. */
+/** Advice after a request got no response; `undefined` if that is not known, or the error says it. */
 export function connectionAdvice(error: unknown, connection: FailedConnection, nowMs: number): string | undefined {
   const { code = '', message, cert } = error as NetworkError;
   const { target, peer } = connection;

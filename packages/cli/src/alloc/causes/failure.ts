@@ -4,7 +4,7 @@ import type { AllocationCause, CauseSource } from '@steppe/domain/internal';
 import { allocationCause } from '@steppe/domain/internal';
 import { timeMs } from '../../format/time.js';
 
-/** What allocations and the entries of their lists have in common. */
+/** The fields that allocations share with their list entries. */
 export type ListedAlloc = Pick<
   AllocationListStub,
   'ID' | 'Namespace' | 'JobID' | 'TaskGroup' | 'ClientStatus' | 'DesiredStatus'

@@ -9,7 +9,7 @@ const DENIED = /permission denied|\b403\b/i;
 /** The reason that follows the requests if they have failed. */
 const READ_FAILURE = /(?:\)|more) \(.*$/;
 
-/** What would resolve a cause, a line for each step. @param namespace - of the job */
+/** The remedies for a cause, a line for each step. @param namespace - of the job */
 export function remedies({ kind, reason }: AllocationCause, namespace: string): readonly string[] {
   if (kind === 'oom') return ['Raise memory or memory_max in the resources of the task.'];
   if (kind === 'template') {
