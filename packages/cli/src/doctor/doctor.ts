@@ -20,7 +20,7 @@ const FLAGS = {
     value: 'path',
     usage: 'configuration file or directory of the agent on this machine; default those of steppe init and join',
   },
-  skip: { kind: 'strings', value: 'ids', usage: 'checks or groups to skip, such as security.acl,jobs' },
+  skip: { kind: 'strings', value: 'check', usage: 'checks or groups to skip, such as security.acl,jobs' },
   'all-nodes': {
     kind: 'bool',
     usage: `ask every node for its clock, disks, certificates and health, not only ${NODE_SAMPLE}`,

@@ -73,11 +73,11 @@ test.each([
   expect(logReads()).toBe(2);
 });
 
-test('a healthy job prints and requests nothing more, even if it has failed before', async () => {
+test('a healthy job has no failures and costs no reads of logs, even if it has failed before', async () => {
   const replaced = withEvents(CRASH, 1, { Name: 'web.app[0]', ClientStatus: 'failed' });
-  const { run, requests } = await start([withEvents([eventOf('Started')]), replaced]);
+  const { run, seen } = await start([withEvents([eventOf('Started')]), replaced]);
   expect((await run('job status', ['web'])).out).not.toContain('Failures');
-  expect(requests).toHaveLength(6);
+  expect(seen().filter((request) => /\/v1\/(?:client|allocation)\//.test(request))).toEqual([]);
 });
 
 test.each([

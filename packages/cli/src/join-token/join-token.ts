@@ -20,7 +20,7 @@ export const joinTokenCreate = defineCommand({
     ttl: { kind: 'string', value: 'duration', usage: 'time until it expires; default 24h for clients, 1h for servers' },
     'node-pool': {
       kind: 'string',
-      value: 'pool',
+      value: 'node pool',
       usage: 'node pool that the clients join, instead of the default pool',
     },
     description: { kind: 'string', usage: 'what the token is for' },

@@ -494,6 +494,7 @@ describe('status', () => {
     'GET /v1/deployments': ({ query }) => ({
       body: [deploymentOf()].filter(({ ID }) => ID.startsWith(query['prefix'] ?? '')),
     }),
+    [`GET /v1/deployment/allocations/${deploymentOf().ID}`]: [],
     'GET /v1/nodes': ({ query }) => ({ body: [NODE_STUB].filter(({ ID }) => ID.startsWith(query['prefix'] ?? '')) }),
     [`GET /v1/node/${NODE_ID}`]: { ...NODE_STUB, Meta: null, Drivers: null, Events: null },
     [`GET /v1/node/${NODE_ID}/allocations`]: [],
