@@ -14,7 +14,8 @@ export async function bundleConsole(target) {
     // Agents let browsers keep these files for ever.
     entryNames: '[name]-[hash]',
     chunkNames: 'part-[hash]',
-    loader: { '.svg': 'copy' },
+    assetNames: '[name]-[hash]',
+    loader: { '.svg': 'copy', '.woff2': 'file' },
     bundle: true,
     splitting: true,
     minify: true,

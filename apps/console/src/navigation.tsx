@@ -1,4 +1,21 @@
 import type { ConsoleEntry } from '@steppe/api';
+import type { LucideIcon } from 'lucide-preact';
+import {
+  Activity,
+  Boxes,
+  Braces,
+  Cpu,
+  ExternalLink,
+  FolderTree,
+  Grid2x2,
+  HardDrive,
+  KeyRound,
+  LayoutDashboard,
+  ListChecks,
+  Puzzle,
+  Server,
+  Waypoints,
+} from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { lazy } from 'preact/compat';
 import { Jobs } from './pages/jobs.js';
@@ -8,6 +25,7 @@ import { Overview } from './pages/overview.js';
 export interface Section {
   readonly group: string;
   readonly title: string;
+  readonly icon: LucideIcon;
   /** A path of the console; without a page, the URL of another site. */
   readonly href: string;
   readonly page?: ComponentType;
@@ -32,10 +50,11 @@ const Extension = later(async () => (await import('./pages/extension.js')).Exten
 
 /** The paths are those of Nomad's web interface, so that its links work here. */
 export const BUILT_IN: readonly Section[] = [
-  { group: 'Cluster', title: 'Overview', href: '/', page: Overview },
+  { group: 'Cluster', title: 'Overview', icon: LayoutDashboard, href: '/', page: Overview },
   {
     group: 'Cluster',
     title: 'Nodes',
+    icon: Cpu,
     href: '/clients',
     page: later(async () => (await import('./pages/nodes.js')).Nodes),
     more: {
@@ -44,25 +63,29 @@ export const BUILT_IN: readonly Section[] = [
   },
   {
     group: 'Cluster',
-    title: 'Capacity',
+    title: 'Topology',
+    icon: Grid2x2,
     href: '/topology',
     page: later(async () => (await import('./pages/topology.js')).Topology),
   },
   {
     group: 'Cluster',
     title: 'Servers',
+    icon: Server,
     href: '/servers',
     page: later(async () => (await import('./pages/servers.js')).Servers),
   },
   {
     group: 'Cluster',
     title: 'Agent',
+    icon: Activity,
     href: '/agent',
     page: later(async () => (await import('./pages/agent.js')).Agent),
   },
   {
     group: 'Work',
     title: 'Jobs',
+    icon: Boxes,
     href: '/jobs',
     page: Jobs,
     more: {
@@ -74,6 +97,7 @@ export const BUILT_IN: readonly Section[] = [
   {
     group: 'Work',
     title: 'Services',
+    icon: Waypoints,
     href: '/services',
     page: later(async () => (await import('./pages/services.js')).Services),
     more: {
@@ -83,6 +107,7 @@ export const BUILT_IN: readonly Section[] = [
   {
     group: 'Work',
     title: 'Evaluations',
+    icon: ListChecks,
     href: '/evaluations',
     page: later(async () => (await import('./pages/evaluations.js')).Evaluations),
     more: {
@@ -92,6 +117,7 @@ export const BUILT_IN: readonly Section[] = [
   {
     group: 'Data',
     title: 'Variables',
+    icon: Braces,
     href: '/variables',
     page: Variables,
     more: {
@@ -103,6 +129,7 @@ export const BUILT_IN: readonly Section[] = [
   {
     group: 'Data',
     title: 'Volumes',
+    icon: HardDrive,
     href: '/storage',
     page: Volumes,
     more: {
@@ -114,12 +141,14 @@ export const BUILT_IN: readonly Section[] = [
   {
     group: 'Users',
     title: 'Namespaces',
+    icon: FolderTree,
     href: '/namespaces',
     page: later(async () => (await import('./pages/namespaces.js')).Namespaces),
   },
   {
     group: 'Users',
     title: 'Access',
+    icon: KeyRound,
     href: '/access',
     page: later(async () => (await import('./pages/access.js')).Access),
   },
@@ -129,7 +158,7 @@ export const BUILT_IN: readonly Section[] = [
 export const sectionOf = ({ Name, Title, Group, URL }: ConsoleEntry): Section => ({
   group: Group,
   title: Title,
-  ...(URL === '' ? { href: `/extensions/${Name}`, page: Extension } : { href: URL }),
+  ...(URL === '' ? { href: `/extensions/${Name}`, page: Extension, icon: Puzzle } : { href: URL, icon: ExternalLink }),
 });
 
 /** All pages by their address. Contributed ones share a route, so that a deep link need not wait for their list. */

@@ -8,7 +8,7 @@ import { DataTable } from '../parts/data-table.js';
 import { EVALUATION_COLUMNS } from '../parts/evaluation-columns.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 
 const PAGE_SIZE = 50;

@@ -10,7 +10,7 @@ import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { PlacementProblems } from '../parts/placement-problem.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 import { currentFailures } from './job/current-failures.js';
 import { DeploymentPart } from './job/deployment-part.js';

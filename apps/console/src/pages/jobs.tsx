@@ -10,7 +10,7 @@ import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 
 const PAGE_SIZE = 100;

@@ -9,7 +9,7 @@ import { JobDifference } from '../parts/job-difference.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { PlacementProblems } from '../parts/placement-problem.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import type { JobFile } from '../data/job-source.js';
 import { VALUES_ERROR_PREFIX, jobFileOf, jobIn } from '../data/job-source.js';
 import { keepDraft, readDraft, replaceDraft } from './new-job/draft.js';
@@ -186,7 +186,7 @@ export function NewJob() {
             Plan
           </button>
           {planned === undefined || planned.file !== file ? null : (
-            <button class="careful" disabled={isBusy} onClick={() => void submit(planned)}>
+            <button class="destructive" disabled={isBusy} onClick={() => void submit(planned)}>
               Submit
             </button>
           )}

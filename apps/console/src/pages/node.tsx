@@ -9,7 +9,8 @@ import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
-import { formatBytes, Trend } from '../parts/trend.js';
+import { formatBytes } from '../data/units.js';
+import { Trend } from '../parts/trend.js';
 import { SchedulingControls } from './node/scheduling-controls.js';
 
 /** What runs comes before what has ended, and newer allocations before older ones. */

@@ -7,7 +7,7 @@ import { lastProblem } from '../parts/last-problem.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { RecentEvents } from '../parts/recent-events.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 
 const RECENT = 10;

@@ -9,7 +9,7 @@ import { DataTable } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 import { keyOf } from './job/job-key.js';
 

@@ -5,12 +5,12 @@ import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Choice } from '../parts/choice.js';
 import { DataTable } from '../parts/data-table.js';
-import { severityOf } from '../parts/label.js';
+import { toneOf } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { Squares } from '../parts/squares.js';
-import { formatBytes } from '../parts/trend.js';
+import { formatBytes } from '../data/units.js';
 
 const PAGE_SIZE = 25;
 const BYTES_PER_MB = 1_048_576;
@@ -47,7 +47,7 @@ function Bar({
         {shares.map(({ allocation: { ID, Name, ClientStatus }, amount }) => {
           end += amount;
           return (
-            <rect key={ID} class={severityOf(ClientStatus)} x={end - amount} width={amount} height={1}>
+            <rect key={ID} class={`tone-${toneOf(ClientStatus)}`} x={end - amount} width={amount} height={1}>
               <title>{`${Name}: ${format(amount)}`}</title>
             </rect>
           );
@@ -82,7 +82,7 @@ export function Topology() {
   const on = (node: NodeListStub): readonly AllocationListStub[] =>
     (allocations.value ?? []).filter(({ NodeID }) => NodeID === node.ID);
   return (
-    <Page title="Capacity">
+    <Page title="Topology">
       <form class="filters" onSubmit={(event) => event.preventDefault()}>
         <label>
           Node{' '}

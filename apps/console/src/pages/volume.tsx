@@ -8,9 +8,9 @@ import { DataTable } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
-import { jobLink } from '../parts/search-box.js';
+import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
-import { formatBytes } from '../parts/trend.js';
+import { formatBytes } from '../data/units.js';
 import { keyOf } from './job/job-key.js';
 import { volumeLink, volumePath } from './volumes/volume-address.js';
 

@@ -12,7 +12,7 @@ import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { Squares } from '../parts/squares.js';
-import { formatBytes } from '../parts/trend.js';
+import { formatBytes } from '../data/units.js';
 import { volumeLink } from './volumes/volume-address.js';
 
 const STATES = ['ready', 'pending', 'unavailable'];

@@ -1,8 +1,10 @@
+import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { Need } from '../data/use-allowed.js';
 import { useAllowed } from '../data/use-allowed.js';
 import { problemOf, refreshAll } from '../data/use-live.js';
+import { toast } from './toasts.js';
 
 interface ActionProps {
   readonly children: string;
@@ -10,27 +12,30 @@ interface ActionProps {
   readonly consequence?: ComponentChildren;
   /** @returns what has happened, for the user */
   readonly run: () => Promise<string | undefined>;
+  /** A page has at most one primary action. Destructive ones stop or delete something, and only they are red. */
+  readonly kind?: 'primary' | 'destructive' | undefined;
+  readonly icon?: LucideIcon;
   readonly isDisabled?: boolean;
   /** The request that it sends. Users whose token does not allow it do not see the button. */
   readonly needs?: Need;
 }
 
 /** A button that performs a write and reports the result. */
-export function Action({ children, consequence, run, isDisabled = false, needs }: ActionProps) {
+export function Action({ children, consequence, run, kind, icon: Icon, isDisabled = false, needs }: ActionProps) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [outcome, setOutcome] = useState<{ readonly text: string; readonly isProblem: boolean }>();
+  const [problem, setProblem] = useState<string>();
   const [isRunning, setRunning] = useState(false);
   const isOffered = useAllowed(needs);
   const start = async (): Promise<void> => {
     dialog.current?.close();
     setRunning(true);
-    setOutcome(undefined);
+    setProblem(undefined);
     try {
       const text = await run();
       refreshAll();
-      if (text !== undefined) setOutcome({ text, isProblem: false });
+      if (text !== undefined) toast(text);
     } catch (error) {
-      setOutcome({ text: problemOf(error), isProblem: true });
+      setProblem(problemOf(error));
     } finally {
       setRunning(false);
     }
@@ -39,27 +44,29 @@ export function Action({ children, consequence, run, isDisabled = false, needs }
   return (
     <span class="action">
       <button
-        class={consequence === undefined ? '' : 'careful'}
+        class={kind}
         disabled={isDisabled || isRunning}
         onClick={() => (consequence === undefined ? void start() : dialog.current?.showModal())}
       >
+        {Icon === undefined ? null : <Icon />}
         {children}
       </button>
-      {outcome === undefined ? null : (
-        <span class={outcome.isProblem ? 'problem' : 'done'} role={outcome.isProblem ? 'alert' : 'status'}>
-          {outcome.text}
+      {problem === undefined ? null : (
+        <span class="problem" role="alert">
+          {problem}
         </span>
       )}
       {consequence === undefined ? null : (
         <dialog ref={dialog} aria-label={children}>
+          <h2>{children}</h2>
           <p>{consequence}</p>
           <div class="actions">
-            <button class="careful" onClick={() => void start()}>
-              {children}
-            </button>
             {/* A second press of Enter does no harm. */}
-            <button autofocus onClick={() => dialog.current?.close()}>
+            <button type="button" autofocus onClick={() => dialog.current?.close()}>
               Cancel
+            </button>
+            <button type="button" class={kind ?? 'primary'} onClick={() => void start()}>
+              {children}
             </button>
           </div>
         </dialog>

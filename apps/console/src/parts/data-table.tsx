@@ -1,5 +1,7 @@
+import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { Empty } from './empty.js';
 
 export interface Column<T> {
   readonly name: string;
@@ -8,6 +10,10 @@ export interface Column<T> {
   readonly by?: (row: T) => string | number;
   /** Whether it contains numbers, which are aligned on the right. */
   readonly isNumber?: boolean;
+  /** Whether it contains sentences, which wrap. */
+  readonly isProse?: boolean;
+  /** Whether phones omit it. */
+  readonly isMinor?: boolean;
 }
 
 interface TableProps<T> {
@@ -18,6 +24,9 @@ interface TableProps<T> {
   readonly keyOf: (row: T) => string;
   /** Shown instead of an empty table. */
   readonly nothing: ComponentChildren;
+  /** More for an empty table: an icon, and how to get a first row. */
+  readonly icon?: LucideIcon;
+  readonly hint?: ComponentChildren;
 }
 
 /** Long tables render only the visible rows. All rows then have the same height, in pixels. */
@@ -26,10 +35,16 @@ const MAX_PLAIN = 200;
 const VISIBLE = 40;
 
 /** A table that sorts by a column when its header is clicked. */
-export function DataTable<T>({ caption, columns, rows, keyOf, nothing }: TableProps<T>) {
+export function DataTable<T>({ caption, columns, rows, keyOf, nothing, icon, hint }: TableProps<T>) {
   const [order, setOrder] = useState<{ readonly name: string; readonly isReversed: boolean }>();
   const [first, setFirst] = useState(0);
-  if (rows.length === 0) return <p class="quiet">{nothing}</p>;
+  if (rows.length === 0) {
+    return (
+      <Empty icon={icon} title={nothing}>
+        {hint}
+      </Empty>
+    );
+  }
   const by = columns.find(({ name }) => name === order?.name)?.by;
   const sorted =
     by === undefined ? rows : rows.toSorted((a, b) => compare(by(a), by(b)) * (order?.isReversed ? -1 : 1));
@@ -81,9 +96,9 @@ export function DataTable<T>({ caption, columns, rows, keyOf, nothing }: TablePr
           {space(from)}
           {shown.map((row, index) => (
             <tr key={keyOf(row)} aria-rowindex={from + index + 2}>
-              {columns.map(({ name, show, isNumber }) => (
-                <td key={name} class={isNumber ? 'number' : ''} data-name={name}>
-                  {show(row)}
+              {columns.map((column) => (
+                <td key={column.name} class={classOf(column)} data-name={column.name}>
+                  {column.show(row)}
                 </td>
               ))}
             </tr>
@@ -94,6 +109,9 @@ export function DataTable<T>({ caption, columns, rows, keyOf, nothing }: TablePr
     </div>
   );
 }
+
+const classOf = <T,>({ isNumber, isProse, isMinor }: Column<T>): string =>
+  [isNumber && 'number', isProse && 'prose', isMinor && 'minor'].filter(Boolean).join(' ');
 
 const compare = (a: string | number, b: string | number): number =>
   typeof a === 'number' && typeof b === 'number' ? a - b : String(a).localeCompare(String(b), 'en', { numeric: true });

@@ -8,7 +8,7 @@ import { useQuery } from '../data/use-query.js';
 import { Action } from './action.js';
 import { DataTable } from './data-table.js';
 import { Moment } from './moment.js';
-import { formatBytes } from './trend.js';
+import { formatBytes } from '../data/units.js';
 
 /** Files are shown up to this size. */
 const MAX_SHOWN = 256 * 1_024;

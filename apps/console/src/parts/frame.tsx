@@ -1,9 +1,12 @@
+import { Menu } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
+import { Logo } from './logo.js';
 import { RegionChoice } from './region-choice.js';
 import { SearchBox } from './search-box.js';
 import { Sections } from './sections.js';
+import { Toasts } from './toasts.js';
 import { useScrollPosition } from './use-scroll-position.js';
 import { User } from './user.js';
 
@@ -18,11 +21,13 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
       <a class="skip" href="#content">
         Skip to content
       </a>
-      <header>
+      <header class="sidebar">
         <Link href="/" class="brand">
+          <Logo />
           Steppe
         </Link>
         <button class="menu-button" aria-expanded={isOpen} aria-controls="menu" onClick={() => setOpen(!isOpen)}>
+          <Menu />
           Menu
         </button>
         <div id="menu" class={isOpen ? 'open' : ''}>
@@ -33,6 +38,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
         </div>
       </header>
       <main id="content">{children}</main>
+      <Toasts />
     </>
   );
 }

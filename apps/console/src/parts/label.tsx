@@ -1,35 +1,20 @@
-/** The severity of each status. */
-type Mood = 'good' | 'busy' | 'bad' | 'over' | 'unsure';
+/** The meaning of a colour. `success` says that nothing needs attention. */
+export type Tone = 'success' | 'info' | 'warning' | 'danger' | 'neutral';
 
-const SEVERITIES: Readonly<Record<string, Mood>> = {
-  alive: 'good',
-  complete: 'over',
-  dead: 'over',
-  disconnected: 'unsure',
-  down: 'bad',
-  eligible: 'good',
-  failed: 'bad',
-  failure: 'bad',
-  healthy: 'good',
-  ineligible: 'unsure',
-  initializing: 'busy',
-  leaving: 'unsure',
-  left: 'over',
-  lost: 'bad',
-  paused: 'unsure',
-  pending: 'busy',
-  ready: 'good',
-  running: 'good',
-  success: 'good',
-  successful: 'good',
-  unavailable: 'bad',
-  unhealthy: 'bad',
-  unknown: 'unsure',
+const STATUSES: Readonly<Record<Tone, readonly string[]>> = {
+  success: ['alive', 'eligible', 'healthy', 'ready', 'running', 'success', 'successful'],
+  info: ['deploying', 'initializing', 'pending'],
+  warning: ['blocked', 'degraded', 'disconnected', 'draining', 'ineligible', 'leaving', 'paused', 'unknown'],
+  danger: ['down', 'failed', 'failing', 'failure', 'lost', 'unavailable', 'unhealthy'],
+  neutral: ['canceled', 'cancelled', 'complete', 'dead', 'left', 'stopped'],
 };
+const TONES = new Map(
+  Object.entries(STATUSES).flatMap(([tone, statuses]) => statuses.map((status) => [status, tone as Tone])),
+);
 
-/** A status as text, with a colour. */
-export function Label({ status }: { readonly status: string }) {
-  return <span class={`label ${SEVERITIES[status] ?? 'unsure'}`}>{status}</span>;
+export const toneOf = (status: string): Tone => TONES.get(status) ?? 'warning';
+
+/** A status as text, with a colour. @param tone - for a status that means something else here */
+export function Label({ status, tone = toneOf(status) }: { readonly status: string; readonly tone?: Tone }) {
+  return <span class={`label tone-${tone}`}>{status}</span>;
 }
-
-export const severityOf = (status: string): Mood => SEVERITIES[status] ?? 'unsure';

@@ -5,7 +5,7 @@ import { Link } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { problemOf } from '../data/use-live.js';
 import { whileVisible } from '../data/while-visible.js';
-import { jobLink } from './search-box.js';
+import { jobLink } from '../data/job-link.js';
 
 const MAX_EVENTS = 12;
 const PAUSE_MS = 3_000;

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../data/client.js';
+import { jobLink } from '../data/job-link.js';
 import { problemOf } from '../data/use-live.js';
 
 interface Found {
@@ -23,10 +24,6 @@ const KINDS: Readonly<Record<string, (id: string, scope: readonly string[]) => F
   vars: (name, [namespace = 'default']) => ({ kind: 'Variable', name, href: `/variables/var/${name}@${namespace}` }),
 };
 const LEAST = 2;
-
-/** The address of a job, as in Nomad's web interface. */
-export const jobLink = ({ ID, Namespace }: { readonly ID: string; readonly Namespace: string }): string =>
-  `/jobs/${encodeURIComponent(ID)}@${encodeURIComponent(Namespace)}`;
 
 /** Contexts of the prefix search. */
 const BY_ID: Readonly<Record<string, (id: string) => Found>> = {

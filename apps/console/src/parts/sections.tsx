@@ -6,13 +6,21 @@ import { BUILT_IN, sectionOf } from '../navigation.js';
 const isHere = (path: string, section: string): boolean =>
   path === section || (section !== '/' && path.startsWith(`${section}/`));
 
-function SectionLink({ section: { title, href, page }, path }: { readonly section: Section; readonly path: string }) {
+function SectionLink({
+  section: { title, icon: Icon, href, page },
+  path,
+}: {
+  readonly section: Section;
+  readonly path: string;
+}) {
   return page === undefined ? (
     <a href={href} target="_blank" rel="noopener noreferrer">
+      <Icon />
       {title}
     </a>
   ) : (
     <Link href={href} aria-current={isHere(path, href) ? 'page' : undefined}>
+      <Icon />
       {title}
     </Link>
   );

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { Live } from '../data/use-live.js';
+import { Loading } from './loading.js';
 import { SignInLink } from './sign-in-link.js';
 
 const sentence = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
@@ -27,7 +28,7 @@ export function Shown<T>({
           {isMissing ? '' : ' Showing the last known state.'} {status === 403 ? <SignInLink /> : null}
         </p>
       )}
-      {isMissing ? problem === undefined ? <p class="quiet">Loading…</p> : null : children(value)}
+      {isMissing ? problem === undefined ? <Loading /> : null : children(value)}
     </>
   );
 }

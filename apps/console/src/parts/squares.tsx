@@ -1,6 +1,6 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import { severityOf } from './label.js';
+import { toneOf } from './label.js';
 
 type Allocation = Pick<AllocationListStub, 'ID' | 'Name' | 'ClientStatus' | 'NodeName'>;
 
@@ -12,7 +12,7 @@ export function Squares({ allocations }: { readonly allocations: readonly Alloca
         <Link
           key={ID}
           href={`/allocations/${ID}`}
-          class={`square ${severityOf(ClientStatus)}`}
+          class={`square tone-${toneOf(ClientStatus)}`}
           title={`${Name}: ${ClientStatus} on ${NodeName}`}
         >
           <span class="unseen">

@@ -6,7 +6,7 @@ import { Action } from '../../parts/action.js';
 import { DataTable } from '../../parts/data-table.js';
 import { Label } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
-import { jobLink } from '../../parts/search-box.js';
+import { jobLink } from '../../data/job-link.js';
 import { Shown } from '../../parts/shown.js';
 import { Dispatch } from './dispatch.js';
 import type { JobKey } from './job-key.js';

@@ -1,5 +1,5 @@
 import { Link } from 'wouter-preact';
-import { jobLink } from '../../parts/search-box.js';
+import { jobLink } from '../../data/job-link.js';
 import { readersOf } from './readers.js';
 import type { VariableKey } from './variable-address.js';
 
