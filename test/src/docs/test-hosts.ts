@@ -140,6 +140,7 @@ function sharedFiles(): string {
   };
   for (const [to, from] of Object.entries(copies))
     cpSync(join(root, from), join(shared, to), { recursive: true, dereference: true });
-  for (const path of ['.', 'server/main.mjs', 'worker/main.mjs']) chmodSync(join(shared, path), 0o755);
+  for (const path of ['.', 'server', 'worker', 'server/main.mjs', 'worker/main.mjs'])
+    chmodSync(join(shared, path), 0o755);
   return shared;
 }

@@ -61,6 +61,7 @@ skipUnless(
       /steppe join 10.0.0.11:4646 steppe1-server/,
     );
     await run('steppe acl token self');
+    expect(await run('cat /var/lib/steppe/agent.log')).not.toContain('Bootstrap mode');
     await run('setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe acl token self');
     await run(
       'stat -c "%U %a" ~ann/.config/steppe/connection.json /etc/steppe/server-keys/management.token',
@@ -78,6 +79,15 @@ skipUnless(
     expect(await refused('steppe init -region=north')).toContain('set up with -region=global, not north');
     expect(await refused('steppe init -dir=second')).toMatch(/4646 \(TCP\) is in use[^]*4648 \(UDP\) is in use/);
     expect(await run(state)).toBe(before);
+  });
+
+  test('installs no unit for a program that another user can replace', async () => {
+    const init = 'node /var/lib/theirs/server/main.mjs init -systemd -client';
+    await run('install -d -o ann /var/lib/theirs; cp -r /run/shared/server /var/lib/theirs');
+    expect(await refused(init)).toMatch(/another user \(\d+\) owns \/var\/lib\/theirs\./);
+    await run('chown root /var/lib/theirs; chmod g+w /var/lib/theirs');
+    expect(await refused(init)).toContain('users other than root can write to /var/lib/theirs.');
+    await run('rm -r /var/lib/theirs; test ! -e /etc/systemd/system/steppe.service');
   });
 
   test('hands the agent over to systemd, and adds a client', async () => {

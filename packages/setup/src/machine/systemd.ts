@@ -5,6 +5,7 @@ import { failure } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
 import { UNIT_MARK, UNITS, unitText, unusablePrograms } from '../plan/units.js';
 import { createFile, isPresent, isPublic, readIfPresent } from './files.js';
+import { exposureOf } from './ownership.js';
 import type { SetupHost } from './setup-host.js';
 
 const USER = 'steppe';
@@ -44,7 +45,9 @@ export function systemdProblems(
     ...missing
       .filter((unit) => !existsSync(shippedFile(unit, host)))
       .map((unit) => ({ cause: `${shippedFile(unit, host)} is missing.`, remedy: 'Install Steppe from its tarball.' })),
-    ...(missing.length > 0 ? unusablePrograms(layout.role, [node, program, ...programs], isPublic) : []),
+    ...(missing.length > 0
+      ? unusablePrograms(layout.role, [node, program, ...programs], { isPublic, exposureOf })
+      : []),
   ];
 }
 

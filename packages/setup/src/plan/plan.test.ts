@@ -71,10 +71,30 @@ test('a running agent is stopped only to start its unit', () => {
   expect(startPlan({ ...facts, wantsSystemd: true })).toEqual(['install units', 'stop background', 'start unit']);
 });
 
-test('units get the real command line, unless they cannot see it', () => {
+test('units get the real command line', () => {
   expect(unitText('ExecStop=/usr/local/bin/steppe-worker -stop-tasks', ['/node', '/main.mjs', 'agent'])).toContain(
     '\nExecStop=/node /main.mjs agent -stop-tasks',
   );
-  expect(unusablePrograms('server', ['/root/.nvm/node', '/opt/a b', '/usr/bin/etcd'], () => true)).toHaveLength(2);
-  expect(unusablePrograms('client', ['/root/.nvm/node'], () => false)).toEqual([]);
+});
+
+const SAFE = { isPublic: () => true, exposureOf: () => undefined };
+
+test.each([
+  ['/root/.nvm/node', undefined, 'home or temporary directory'],
+  ['/home/ann/.nvm/node', undefined, 'home or temporary directory'],
+  ['/var/tmp/node', undefined, 'home or temporary directory'],
+  ['/opt/a b', undefined, 'special characters'],
+  ['/opt/node/bin/node', { path: '/opt/node', owner: 1_001 }, 'another user (1001) owns /opt/node.'],
+  ['/opt/node/bin/node', { path: '/opt' }, 'users other than root can write to /opt.'],
+])('no unit runs %s with the exposure %j', (program, exposure, reason) => {
+  for (const role of ['server', 'client'] as const) {
+    expect(unusablePrograms(role, [program], { ...SAFE, exposureOf: () => exposure })[0]?.cause).toContain(reason);
+  }
+});
+
+test('only the unit of a server needs programs that every user can read', () => {
+  const closed = { ...SAFE, isPublic: () => false };
+  expect(unusablePrograms('server', ['/usr/bin/node'], SAFE)).toEqual([]);
+  expect(unusablePrograms('server', ['/usr/bin/node'], closed)[0]?.cause).toContain('may not read it');
+  expect(unusablePrograms('client', ['/usr/bin/node'], closed)).toEqual([]);
 });

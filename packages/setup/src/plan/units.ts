@@ -10,30 +10,47 @@ export const UNITS = {
 /** The first line of the units that these commands have installed. */
 export const UNIT_MARK = '# Installed by `steppe init` or `steppe join`, which keep your changes.\n';
 
-/** `ProtectHome` and `PrivateTmp` of the server's unit. */
-const HIDDEN_FROM_SERVER = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//;
-/** Emptied at boot. */
-const TEMPORARY = /^\/(?:run\/user|tmp)\//;
+/** The server's unit hides these with `ProtectHome` and `PrivateTmp`, and they may be empty or not mounted at boot. */
+const HOME_OR_TEMPORARY = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//;
+const INSTALL_REMEDY = 'Install it for all users under /usr, /usr/local or /opt, or leave out -systemd.';
+
+/** A file or directory that a user other than root can change. */
+export interface Exposure {
+  readonly path: string;
+  /** Absent if root owns it, and its mode lets others write. */
+  readonly owner?: number;
+}
+
+interface ProgramAccess {
+  /** Whether every user can read a file. */
+  readonly isPublic: (path: string) => boolean;
+  readonly exposureOf: (path: string) => Exposure | undefined;
+}
 
 /** A shipped unit with the command line that starts an agent on this machine. */
 export const unitText = (shipped: string, agent: readonly string[]): string =>
   UNIT_MARK + shipped.replaceAll(/^(Exec\w+=)\/usr\/local\/bin\/steppe(?: agent|-worker)/gm, `$1${agent.join(' ')}`);
 
-/** @param isPublic - whether every user can read a file */
+/** Whoever can replace a program gets root from a client's unit, and the key of the CA from a server's. */
 export function unusablePrograms(
   role: AgentRole,
   programs: readonly string[],
-  isPublic: (path: string) => boolean,
+  { isPublic, exposureOf }: ProgramAccess,
 ): readonly Problem[] {
-  const reasonOf = (path: string): string | undefined => {
-    if (!/^[\w@+./-]+$/.test(path)) return 'its path has special characters';
-    if (role === 'client') return TEMPORARY.test(path) ? 'it is in a temporary directory' : undefined;
-    if (HIDDEN_FROM_SERVER.test(path)) return 'the unit hides home and temporary directories';
-    return isPublic(path) ? undefined : 'the user steppe may not read it';
-  };
-  return programs.flatMap((path) => {
-    const reason = reasonOf(path);
-    const remedy = 'Install it for all users under /usr, /usr/local or /opt, or leave out -systemd.';
-    return reason === undefined ? [] : [{ cause: `The systemd unit cannot run ${path}: ${reason}.`, remedy }];
+  return programs.flatMap((program) => {
+    const problem = (reason: string, remedy = INSTALL_REMEDY): readonly Problem[] => [
+      { cause: `The systemd unit cannot run ${program}: ${reason}.`, remedy },
+    ];
+    if (!/^[\w@+./-]+$/.test(program)) return problem('its path has special characters');
+    if (HOME_OR_TEMPORARY.test(program)) return problem('it is in a home or temporary directory');
+    const exposure = exposureOf(program);
+    if (exposure !== undefined) {
+      const { path, owner } = exposure;
+      return problem(
+        owner === undefined ? `users other than root can write to ${path}` : `another user (${owner}) owns ${path}`,
+        'Install it as root, so that only root owns and can write to its files and the directories above them. Or leave out -systemd.',
+      );
+    }
+    return role === 'client' || isPublic(program) ? [] : problem('the user steppe may not read it');
   });
 }
