@@ -169,4 +169,17 @@ describe('warnings', () => {
   ])('%j', (text, warnings) => {
     expect(server(text).warnings).toEqual(warnings);
   });
+
+  test.each([
+    ['', false],
+    ['server_join { retry_join = ["10.0.0.1"] }', true],
+    ['server_join { start_join = ["10.0.0.1"] }', true],
+  ])('bootstrap mode on a server that issues certificates, with %j', (joining, isWarned) => {
+    const { warnings } = server(`server { bootstrap_expect = 1 ${joining} }
+      tls {
+        http = true rpc = true verify_server_hostname = true
+        ca_file = "/a" ca_key_file = "/b" cert_file = "/c" key_file = "/k"
+      }`);
+    expect(warnings.join().includes('Bootstrap mode')).toBe(isWarned);
+  });
 });

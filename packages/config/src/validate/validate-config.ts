@@ -141,7 +141,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   const warnings: string[] = [];
   if (!devMode && !(tls.http && tls.rpc))
     warnings.push('WARNING: mTLS is not configured - Nomad is not secure without mTLS!');
-  if (server.enabled && server.bootstrapExpect === 1 && !devMode) {
+  if (server.enabled && server.bootstrapExpect === 1 && !devMode && !isFounder(config)) {
     warnings.push('WARNING: Bootstrap mode enabled! Potentially unsafe operation.');
   }
   if (server.enabled && server.bootstrapExpect > 1 && server.bootstrapExpect % 2 === 0) {
@@ -155,6 +155,11 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }
+
+/** The first server of `steppe init`: it issues the certificates of the others, and has no region to join. */
+const isFounder = ({ tls, server }: AgentConfig): boolean =>
+  tls.caKeyFile !== '' &&
+  [server.retryJoin, server.startJoin, server.serverJoin.retryJoin, server.serverJoin.startJoin].flat().length === 0;
 
 function relativeDir({ dataDir, pluginDir, client }: AgentConfig): readonly [string, string] | undefined {
   const directories: readonly (readonly [key: string, name: string, path: string])[] = [
