@@ -24,6 +24,12 @@ test.each<[string, number, (count: number) => object]>([
   [`${GROUP} has more than 500 artifacts`, 500, (n) => withTask({ Artifacts: many(n, {}) })],
   [`${GROUP} has more than 1000 ports`, 1_000, (n) => withGroup({ Networks: [{ DynamicPorts: many(n, {}) }] })],
   ['Job has more than 1000 constraints, affinities and spreads', 1_000, (n) => ({ Constraints: many(n, {}) })],
+  ['Job.Datacenters has more than 1000 entries', 1_000, (n) => ({ Datacenters: many(n, 'eu') })],
+  [
+    'Job.Datacenters has more than 100 entries with a wildcard',
+    100,
+    (n) => ({ Datacenters: ['us', ...many(n, 'eu-*')] }),
+  ],
   ['Job.Meta has more than 1000 entries', 1_000, (n) => ({ Meta: entries(n) })],
   [`${GROUP}.Tasks[0].Env has more than 5000 entries`, 5_000, (n) => withTask({ Env: entries(n) })],
   [`${GROUP}.Tasks[0].Config.a has more than 5000 entries`, 5_000, (n) => withTask({ Config: { a: many(n, 1) } })],

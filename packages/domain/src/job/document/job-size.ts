@@ -41,6 +41,8 @@ const LENGTH_LIMITS: ReadonlyMap<string, number> = new Map([
   ['Meta', 1_000],
   ['Datacenters', 1_000],
 ]);
+/** Schedulers match each of them against the datacenter of every node. */
+const MAX_WILDCARD_DATACENTERS = 100;
 /** Each provider adds a constraint to every group. */
 const MAX_SECRET_PROVIDERS = 16;
 
@@ -143,6 +145,9 @@ class SizeCheck {
     const limit = of.kind === 'object' ? COUNT_LIMITS.get(place.field) : undefined;
     if (limit === undefined) this.#entries(items.length, place);
     else this.#count(limit, items.length);
+    if (place.field === 'Datacenters' && items.filter(hasWildcard).length > MAX_WILDCARD_DATACENTERS) {
+      throw new LimitExceeded(`${place.path} has more than ${MAX_WILDCARD_DATACENTERS} entries with a wildcard`);
+    }
     for (const [index, item] of items.entries()) {
       this.#value(of, item, { ...place, path: `${place.path}[${index}]`, depth: place.depth + 1 });
     }
@@ -179,6 +184,8 @@ class SizeCheck {
     if ((counts.get(limit) ?? 0) > perGroup) throw new LimitExceeded(`${path} has more than ${perGroup} ${what}`);
   }
 }
+
+const hasWildcard = (value: unknown): boolean => typeof value === 'string' && value.includes('*');
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
