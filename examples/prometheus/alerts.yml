@@ -93,6 +93,15 @@ groups:
         annotations:
           summary: Allocations of {{ $labels.namespace }}/{{ $labels.exported_job }} failed in the last 15 minutes.
 
+  - name: steppe-certificates
+    rules:
+      # Agents renew at half of tls.certificate_ttl. If that TTL is under 70 days, use a quarter of it as the threshold.
+      - alert: SteppeCertificateExpiring
+        expr: nomad_agent_tls_file_expiration_seconds < 30 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.subject }} in {{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.'
+
   # These need the blackbox exporter.
   - name: steppe-health
     rules:
@@ -103,15 +112,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is unhealthy. Its /v1/agent/health says why.'
 
-      - alert: SteppeCertificateExpiring
-        expr: probe_ssl_last_chain_expiry_timestamp_seconds{job="steppe-health"} - time() < 30 * 86400
-        labels: { severity: warning }
-        annotations:
-          summary: The certificate of {{ $labels.instance }}, or its CA, expires in {{ $value | humanizeDuration }}.
-
       - alert: SteppeProbesDown
         expr: max(up{job="steppe-health"}) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The blackbox exporter is down, so health and certificates are not watched.
+          summary: The blackbox exporter is down, so the health of agents is not watched.

@@ -33,7 +33,7 @@ scrape_configs:
     static_configs:
       - targets: &clients ['10.0.0.21:4646', '10.0.0.22:4646']
 
-  # Health, certificate expiry and etcd's quota, through a blackbox exporter that runs with blackbox.yml.
+  # The health of the agents, through a blackbox exporter that runs with blackbox.yml.
   - job_name: steppe-health
     metrics_path: /probe
     static_configs:
