@@ -37,7 +37,7 @@ export function readCertificates(file: NamedFile): FileContent<readonly X509Cert
       value.push(new X509Certificate(pem));
     } catch {
       // OpenSSL, too, stops reading here.
-      return { value, problem: problemWith(file, `is damaged: certificate ${value.length + 1} cannot be parsed`) };
+      return { value, problem: problemWith(file, `is malformed: certificate ${value.length + 1} cannot be parsed`) };
     }
   }
   return value.length > 0 ? { value } : { value, problem: problemWith(file, otherContent(bytes, 'certificate')) };
@@ -59,7 +59,7 @@ export function readPrivateKey(file: NamedFile): FileContent<KeyObject | undefin
     return unusable(
       ENCRYPTED.test(text)
         ? 'is encrypted with a passphrase; decrypt it with `openssl pkey`'
-        : 'is damaged: the private key cannot be parsed',
+        : 'is malformed: the private key cannot be parsed',
     );
   }
 }

@@ -95,7 +95,7 @@ skipUnless(
     [{ ca: 'empty' }, 'tls.ca_file: empty is empty'],
     [{ ca: 'text' }, 'tls.ca_file: text contains no certificate in PEM format'],
     [{ cert: 'der', key: 'server.key' }, 'tls.cert_file: der is in a binary format such as DER'],
-    [{ cert: 'cut', key: 'server.key' }, 'tls.cert_file: cut is damaged'],
+    [{ cert: 'cut', key: 'server.key' }, 'tls.cert_file: cut is malformed'],
     [{ cert: 'server.key', key: 'server' }, 'are the files swapped?'],
     [{ key: 'locked' }, 'tls.key_file: locked is encrypted'],
     [{ key: 'client.key' }, 'client.key is not the key of the certificate in server'],
