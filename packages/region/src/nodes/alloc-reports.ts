@@ -24,7 +24,7 @@ import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js'
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
-import { requireNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-secrets.js';
 
 export interface AllocReportsDeps {
   readonly state: StateStore;

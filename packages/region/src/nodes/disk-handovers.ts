@@ -7,7 +7,7 @@ import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { diskDemandOf } from './disk-needs.js';
-import { requireNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-secrets.js';
 import { predecessorsOf } from './predecessors.js';
 
 const MAX_WAIT_MS = 300_000;

@@ -20,7 +20,7 @@ import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
 import { usesTokens } from '../workload/uses-tokens.js';
-import { requireNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-secrets.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;

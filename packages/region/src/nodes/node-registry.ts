@@ -1,20 +1,11 @@
 import type { Evaluation, HeartbeatReply, Node, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
-import {
-  errorMessage,
-  isSameDigest,
-  isTerminalAllocation,
-  NODE_POOL_WIRE,
-  secretDigest,
-  SteppeError,
-} from '@steppe/domain';
+import { errorMessage, isTerminalAllocation, NODE_POOL_WIRE, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { ListeningTimers } from '@steppe/runtime/internal';
 import { hasOpenWindow } from '@steppe/scheduler';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, EVALUATIONS, jobKey, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state';
-import { createHash } from 'node:crypto';
-import { isDeepStrictEqual } from 'node:util';
+import { ALLOCATIONS, EVALUATIONS, jobKey, NODE_POOLS, NODES } from '@steppe/state';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';
@@ -24,6 +15,8 @@ import type { NodeEvaluationContext } from './node-evaluations.js';
 import { evaluationFor, evaluationsOfNode } from './node-evaluations.js';
 import type { NodeEventInput } from './node-events.js';
 import { putNode } from './node-events.js';
+import { affectsFeasibility, computedClass } from './node-feasibility.js';
+import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
 import { registeredNode } from './registered-node.js';
 
 export interface NodeRegistryOptions {
@@ -331,24 +324,6 @@ export class NodeRegistry implements Startable {
   }
 }
 
-/** Binds a node id to the secret of its first registration. */
-function bindSecret(tx: StateTransaction, nodeId: string, secret: Secret): void {
-  if (tx.get(NODE_SECRETS, nodeId) === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
-  else if (!hasNodeSecret(tx, nodeId, secret)) {
-    throw invalid('NODE_SECRET_MISMATCH', 'node secret ID does not match. Not registering node.');
-  }
-}
-
-/** @throws NODE_SECRET_MISMATCH */
-export function requireNodeSecret(reader: StateReader, nodeId: string, secret: Secret): void {
-  if (!hasNodeSecret(reader, nodeId, secret)) throw invalid('NODE_SECRET_MISMATCH', 'node secret ID does not match');
-}
-
-function hasNodeSecret(reader: StateReader, nodeId: string, secret: Secret): boolean {
-  const known = reader.get(NODE_SECRETS, nodeId)?.digest;
-  return known !== undefined && isSameDigest(known, secretDigest(secret));
-}
-
 /** The next status of a node that reports its own status. */
 function nextStatus(reader: StateReader, node: Node, told: NodeStatus): NodeStatus {
   if (told !== 'ready') return told;
@@ -377,19 +352,6 @@ function mayReconnect(reader: StateReader, nodeId: string, nowMs: number): boole
 const needsEvaluations = (before: NodeStatus, after: NodeStatus): boolean =>
   before !== after && (after === 'down' || after === 'ready' || before === 'disconnected' || after === 'disconnected');
 
-/** Whether a new registration changes anything that affects feasibility. Resources are not compared. */
-function affectsFeasibility(before: Node, after: Node): boolean {
-  const relevant = (node: Node) => [
-    [node.datacenter, node.name, node.nodeClass, node.nodePool, node.maxAllocs],
-    node.attributes,
-    node.meta,
-    Object.entries(node.drivers).map(([driver, { detected, healthy }]) => [driver, detected, healthy]),
-    networksOf(node),
-    node.hostVolumes ?? {},
-  ];
-  return !isDeepStrictEqual(relevant(before), relevant(after));
-}
-
 function validate(node: NodeRegistration, secret: Secret): void {
   const missing = (what: string) => invalid('NODE_REGISTRATION_INVALID', `missing ${what} for client registration`);
   if (node.id === '') throw missing('node ID');
@@ -405,26 +367,3 @@ function validate(node: NodeRegistration, secret: Secret): void {
 const isNodeStatus = (text: string): text is NodeStatus => (STATUSES as readonly string[]).includes(text);
 
 const invalid = (code: string, message: string): SteppeError => new SteppeError({ code }, message);
-
-/** Names of the networks that groups can use on a node. */
-const networksOf = ({ resources: { interfaces = [] } }: NodeRegistration): readonly string[] =>
-  [...new Set(interfaces.flatMap(({ mode, addresses }) => [mode, ...addresses.map(({ alias }) => alias)]))].toSorted();
-
-/**
- * Hash of the properties that affect feasibility, so that nodes of the same class are checked only once. Attributes
- * named `unique.…` are excluded, because they differ between machines.
- */
-function computedClass(node: NodeRegistration): string {
-  const { datacenter, nodeClass, nodePool, attributes, meta, drivers } = node;
-  const shared = (values: Readonly<Record<string, string>>) =>
-    Object.entries(values)
-      .filter(([key]) => !key.startsWith('unique.'))
-      .toSorted(([a], [b]) => (a < b ? -1 : 1));
-  // Schedulers cache feasibility per class, so the class must cover every input of the feasibility check.
-  const usable = Object.entries(drivers).map(([name, { detected, healthy }]) => `${name} ${detected && healthy}`);
-  const { networks, interfaces = [] } = node.resources;
-  const modes = [...new Set(interfaces.map(({ mode }) => mode))];
-  const offered = [usable.toSorted(), modes.toSorted(), networksOf(node), networks.length > 0];
-  const content = [datacenter, nodeClass, nodePool, shared(attributes), shared(meta), offered];
-  return `v1:${createHash('sha256').update(JSON.stringify(content)).digest('base64url').slice(0, 20)}`;
-}

@@ -7,7 +7,7 @@ import { regionError } from '../errors.js';
 import type { DrainSpec } from './node-availability.js';
 import { draining } from './node-availability.js';
 import { putNode } from './node-events.js';
-import { requireNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-secrets.js';
 
 /** Drains that nodes request for themselves before they shut down. */
 export class SelfDrains {

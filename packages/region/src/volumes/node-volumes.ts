@@ -2,7 +2,7 @@ import type { NodeCredentials, NodeVolumes as NodeVolumesAnswer, VolumeReport, V
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { HOST_VOLUMES } from '@steppe/state';
-import { requireNodeSecret } from '../nodes/node-registry.js';
+import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { deleteVolume } from './volume-claims.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
