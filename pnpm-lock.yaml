@@ -1172,6 +1172,10 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/state:
     dependencies:

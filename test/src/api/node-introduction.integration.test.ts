@@ -79,14 +79,21 @@ test('under strict, a refused agent says why, and registers once its file has a 
   const worker = await startWorker('birch', { stateDir: directory });
   const file = join(directory, 'intro_token.jwt');
   const logs = (text: string) => eventually(WAIT_MS, () => expect(worker.log.join('')).toContain(text));
+  const isHealth = (status: number, text: string) =>
+    eventually(WAIT_MS, async () => {
+      expect(await worker.request('/v1/agent/health')).toMatchObject({ status, text: expect.stringContaining(text) });
+    });
   await logs('it has no introduction token');
+  await isHealth(500, 'the node is not registered');
   await logs(`write it to ${file}`);
   await writeFile(file, `${await mint({ NodeName: 'birch' })}\n`);
   const id = await readyNode('birch');
+  await isHealth(200, '"ok":true');
   expect((await post(`/v1/node/${id}/purge`, {})).status).toBe(200);
   // Makes the agent contact the servers before its next heartbeat is due.
   await worker.request('/v1/client/identity/renew', { method: 'PUT', token: 'root' });
   await logs('the node was purged, and its introduction token is older');
+  await isHealth(500, 'the servers no longer admit this node');
   expect([...worker.log, ...server.log].join('')).not.toContain((await readFile(file, 'utf8')).trim());
 }, 120_000);
 

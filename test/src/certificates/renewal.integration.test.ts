@@ -4,7 +4,10 @@ import { issuerIn, namesIn } from '@steppe/certificates/internal';
 import { ownLoopbackHost } from '@steppe/testing';
 import { NODES } from '@steppe/state';
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { soon } from '../settings/configured-agents.js';
 import { HOUR_MS } from '../settings/observed-clock.js';
 import type { Machine } from './issuing-agents.js';
@@ -74,6 +77,23 @@ test('a client whose certificate expired while it was off recovers, even after i
   const third = await agents.node(server, { host, ageHours: 11 });
   await hasLogged(third, 'steppe join');
   await hasLogged(third, 'was purged');
+});
+
+test('a client whose certificate has expired renews it at a remembered server, if the configured one is gone', async () => {
+  const server = await agents.issuer();
+  const [host, configured] = [ownLoopbackHost(), { ...server, host: ownLoopbackHost() }];
+  const relay = createServer((socket) => void pipeline(socket, connect(4_647, server.host), socket, () => undefined));
+  await once(relay.listen(4_647, configured.host), 'listening');
+  try {
+    const first = await agents.node(configured, { host });
+    await soon(async () => expect((await first.call('/v1/agent/servers')).text).toContain(`${server.host}:4647`));
+    await first.agent.stop();
+  } finally {
+    relay.close();
+  }
+  const second = await agents.node(configured, { host, ageHours: 11 });
+  await isRenewed(second);
+  await soon(async () => expect((await second.call('/v1/agent/health')).status).toBe(200));
 });
 
 test('the CA changes in three rounds, without a file being copied to a client', async () => {
