@@ -15,7 +15,7 @@ const everythingIn = (name: string): string => `
     variables { path "*" { capabilities = ["read", "write", "destroy", "list"] } }
   }
   node_pool "${name}*" { policy = "write" }`;
-const TOKENS = { owner: everythingIn('default'), stranger: everythingIn('team') };
+const TOKENS = { owner: `${everythingIn('default')} node { policy = "write" }`, stranger: everythingIn('team') };
 const linkModule = new ContainerModule(({ bind }) => {
   const requires = { check: 'NsOp', namespace: 'default', operation: 'read-job' } as const;
   bind(ConsoleEntry).toConstantValue({ name: 'shop', title: 'Shop', url: 'https://shop.example/', requires });
@@ -65,6 +65,7 @@ function cases(): Readonly<Record<string, Case>> {
     'PUT /v1/job/:id+': { url: '/v1/job/other', body: job },
     'PUT /v1/job/:id+/plan': { url: '/v1/job/other/plan', body: job },
     'PUT /v1/validate/job': { url: '/v1/validate/job', body: job },
+    'PUT /v1/join-tokens': { url: '/v1/join-tokens', body: { Role: 'client' }, status: 400 },
     'GET /v1/namespaces': { url: '/v1/namespaces', hides: 'default' },
     'GET /v1/node/pools': { url: '/v1/node/pools', hides: 'default' },
     'PUT /v1/node/pools': { url: '/v1/node/pools', body: { Name: 'default-2' } },

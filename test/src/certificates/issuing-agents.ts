@@ -32,6 +32,7 @@ interface CallOptions {
 interface Answer {
   readonly status: number;
   readonly code: string;
+  readonly missingPermission: string;
   readonly text: string;
   readonly json: () => Readonly<Record<string, string>>;
   /** The certificate that the agent has presented. */
@@ -113,5 +114,13 @@ async function call(host: string, role: string, path: string, options: CallOptio
   const served = (response.socket as TLSSocket).getPeerCertificate();
   const reply = await text(response);
   const code = String(response.headers['x-steppe-error'] ?? '');
-  return { status: response.statusCode ?? 0, code, text: reply, json: () => JSON.parse(reply) as never, served };
+  const missingPermission = String(response.headers['x-steppe-missing-permission'] ?? '');
+  return {
+    status: response.statusCode ?? 0,
+    code,
+    missingPermission,
+    text: reply,
+    json: () => JSON.parse(reply) as never,
+    served,
+  };
 }

@@ -75,6 +75,15 @@ test('node:write manages client tokens, and cannot create, see or revoke those o
   expect((await revoke(own, nodeWriter)).json()).toMatchObject({ Status: 'revoked' });
 });
 
+test.each([
+  [{ Role: 'server' }, 'a management token'],
+  [{ Role: 'server', TTL: 'never' }, 'a management token'],
+  [{ Role: 'client' }, 'node { policy = "write" }'],
+  [[], 'node { policy = "write" }'],
+])('the refusal to create the token %j names %s', async (body, missingPermission) => {
+  expect(await create(body, '')).toMatchObject({ status: 403, missingPermission });
+});
+
 test('a server gets its names and the secrets of the region', async () => {
   const { text } = await newToken('server');
   const reply = (await enroll(text, 'server', { Addresses: ['10.0.0.2', 'two.example'] })).json();

@@ -1,5 +1,5 @@
 import type { AclRule } from '@steppe/http';
-import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
 import { listOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { JOIN_ERRORS } from './errors.js';
@@ -38,6 +38,8 @@ export const JOIN_API = defineResource({
       path: '/v1/join-tokens',
       methods: ['PUT', 'POST'],
       summary: 'Create a token with which servers or clients join the region.',
+      // The body decides, so that a refusal names the permission that suffices.
+      acl: checkedByHandler('NodeWrite, for server tokens Mgmt'),
       describes: { body: JOIN_TOKEN_REQUEST, reply: NEW_JOIN_TOKEN },
       confidential: true,
     }),

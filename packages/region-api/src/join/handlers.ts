@@ -53,9 +53,12 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async createToken(request: ApiRequest): Promise<Reply> {
     const { config, tokens, endpoints, logger } = this.#deps;
-    const asked = decodeTokenRequest(await readFields(request));
+    const fields = readFields(request);
+    // A refusal takes precedence over an error in the body.
+    const wantedRole = (await fields.catch(() => undefined))?.get('role');
+    await request.authorize(wantedRole === 'server' ? 'Mgmt' : 'NodeWrite');
+    const asked = decodeTokenRequest(await fields);
     const { role } = asked;
-    if (role === 'server') await request.authorize('Mgmt');
     const { address, pin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
