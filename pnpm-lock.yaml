@@ -1205,6 +1205,10 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/state:
     dependencies:
