@@ -104,6 +104,7 @@ test('the identity of a node shows its claims, and is renewed on request', async
   await eventually(WAIT_MS, claims);
   const first = await claims();
   expect(first).toMatchObject({ sub: `node:global:default:${id}:default`, nomad_node_datacenter: 'dc1' });
+  expect(first).not.toHaveProperty('nomad_node_class');
   expect((await post('/v1/client/identity/renew', { NodeID: id })).text).toBe('{}');
   await eventually(WAIT_MS, async () => expect((await claims()).jti).not.toBe(first.jti));
   expect(await read(`/v1/node/${id}`)).toMatchObject({ IdentitySigningKeyID: expect.stringMatching(/^[\da-f-]{36}$/) });

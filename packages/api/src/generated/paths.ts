@@ -2088,7 +2088,7 @@ export interface NodeIdentityResponse {
     jti: string;
     /** Unix time in seconds. */
     nbf: number;
-    nomad_node_class: string;
+    nomad_node_class?: string;
     nomad_node_datacenter: string;
     nomad_node_id: string;
     nomad_node_pool: string;

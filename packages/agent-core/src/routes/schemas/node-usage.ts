@@ -46,18 +46,20 @@ const SECONDS = { ...DECIMAL, description: 'Unix time in seconds.' };
 export const NODE_IDENTITY = named(
   'NodeIdentityResponse',
   objectOf({
-    Claims: objectOf({
-      aud: TEXT,
-      exp: SECONDS,
-      iat: SECONDS,
-      jti: TEXT,
-      nbf: SECONDS,
-      nomad_node_class: TEXT,
-      nomad_node_datacenter: TEXT,
-      nomad_node_id: TEXT,
-      nomad_node_pool: TEXT,
-      sub: TEXT,
-    }),
+    Claims: objectOf(
+      {
+        aud: TEXT,
+        exp: SECONDS,
+        iat: SECONDS,
+        jti: TEXT,
+        nbf: SECONDS,
+        nomad_node_datacenter: TEXT,
+        nomad_node_id: TEXT,
+        nomad_node_pool: TEXT,
+        sub: TEXT,
+      },
+      { nomad_node_class: TEXT },
+    ),
   }),
 );
 

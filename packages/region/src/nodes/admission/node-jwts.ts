@@ -60,7 +60,7 @@ export class NodeJwts {
       nomad_node_id: id,
       nomad_node_pool: nodePool,
       nomad_node_datacenter: datacenter,
-      nomad_node_class: nodeClass,
+      ...(nodeClass !== '' && { nomad_node_class: nodeClass }),
     };
     return this.#sign(claims, ttlMs);
   }
