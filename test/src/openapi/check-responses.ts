@@ -26,4 +26,9 @@ globalThis.fetch = async (input, init) => {
   return response;
 };
 
+/** For a test file whose agents run different releases, where one can relay fields that its description lacks. */
+export function stopCheckingResponses(): void {
+  globalThis.fetch = plainFetch;
+}
+
 const isOfApi = (path: string): boolean => /^\/(v1|\.well-known)\//.test(path);

@@ -3,6 +3,7 @@ import { isAlive } from '@steppe/runtime';
 import { eventually, ownLoopbackHost, programOnPath, removeDirectory } from '@steppe/testing';
 import { ask } from '../e2e/token-requests.js';
 import { describeWith } from '../interop/describe-with-program.js';
+import { stopCheckingResponses } from '../openapi/check-responses.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { buildRelease, LAST_RELEASE } from './releases.js';
 import { emptyRegion } from './stored-regions.js';
@@ -53,6 +54,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
   });
 
   test('is upgraded one agent at a time, and no task restarts', async () => {
+    stopCheckingResponses();
     const old = buildRelease(LAST_RELEASE);
     const own = emptyRegion(hosts[0] ?? '');
     region = own;
@@ -74,8 +76,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
       await probe(own, `after-${agent.name}`, nodes.length);
       for (const { host } of [...servers, ...nodes]) {
         await eventually(120_000, async () => {
-          // An empty list, because a newer leader adds fields that the description of an older agent lacks.
-          const reply = await ask({ url: `http://${host}:4646` }, '/v1/jobs?prefix=none', { token: READER_TOKEN });
+          const reply = await ask({ url: `http://${host}:4646` }, '/v1/jobs', { token: READER_TOKEN });
           expect(reply.status).toBe(200);
         });
       }
@@ -88,7 +89,6 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
     await probe(own, 'at-last', nodes.length);
     await own.settle();
     expect(await tasksOf(own)).toEqual(tasks);
-    // Not with `fetch`, whose replies are compared with the description that the old server has given.
-    expect((await own.cli(root, ['operator', 'api', '/v1/operator/state/unreadable'])).trim()).toBe('[]');
+    expect(await own.get('/v1/operator/state/unreadable')).toEqual([]);
   }, 1_800_000);
 });
