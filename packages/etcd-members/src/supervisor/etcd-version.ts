@@ -17,6 +17,11 @@ export function etcdEnvironment(version: string | undefined, arch: string = proc
 /** Runs `--version`; `unknown` if the binary is not etcd. @throws an `Error` if it cannot be run */
 export async function etcdVersion(program: string): Promise<string> {
   const options = { env: etcdEnvironment(undefined), timeout: VERSION_TIMEOUT_MS };
-  const { stdout } = await promisify(execFile)(program, ['--version'], options);
+  const { stdout } = await promisify(execFile)(program, ['--version'], options).catch(
+    (error: Error & { readonly killed?: boolean }) => {
+      if (error.killed !== true) throw error;
+      throw new Error(`${program} --version timed out after ${VERSION_TIMEOUT_MS / 1_000} s`, { cause: error });
+    },
+  );
   return /etcd Version: (\d+\.\d+\S*)/.exec(stdout)?.[1] ?? 'unknown';
 }
