@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
-import { requireTwoCharacters } from '../shared/id-lookup.js';
+import { TOO_SHORT } from '../shared/id-lookup.js';
 import { nodeIdOf, ownNodeId } from './node-lookup.js';
 
 /** Flags of commands that enable or disable something on one node. */
@@ -35,6 +35,6 @@ export function requireNode({ self }: NodeSwitch, args: readonly string[]): void
 /** Full ID of the selected node. @throws an `Error` if there is no single match */
 export async function chosenNode(client: ApiClient, { self }: NodeSwitch, args: readonly string[]): Promise<string> {
   const id = self === true ? await ownNodeId(client) : (args[0] ?? '');
-  requireTwoCharacters(id);
+  if (id === '') throw new Error(TOO_SHORT);
   return nodeIdOf(client, id);
 }

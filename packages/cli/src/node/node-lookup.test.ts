@@ -8,6 +8,7 @@ const NODES = [
   ['db33', 'old', 'down'],
   ['cc44', 'db', 'ready'],
   ['cc55', 'cafe', 'ready'],
+  ['ff77', 'a', 'ready'],
   ['ee55', 'twin', 'ready'],
   ['ee66', 'twin', 'initializing'],
 ].map(([ID, Name, Status]) => ({
@@ -33,6 +34,7 @@ test.each([
   ['a name that a dead node had too', 'web', 'aa22'],
   ['the name of a dead node', 'old', 'db33'],
   ['a hexadecimal name', 'cafe', 'cc55'],
+  ['a name of one character', 'a', 'ff77'],
   ['an ID before a name', 'db', 'db33'],
 ])('finds a node by %s', async (_, text, id) => {
   expect(await nodeIdOf(client, text)).toBe(id);
@@ -44,4 +46,8 @@ test.each([
   ['we', /^No node\(s\) with prefix or id "we" found/],
 ])('explains why %s is no single node', async (text, message) => {
   expect(await findNode(client, text, { isVerbose: false })).toMatch(message);
+});
+
+test('one character is not a prefix', async () => {
+  await expect(nodeIdOf(client, 'd')).rejects.toThrow('Identifier must contain at least two characters.');
 });

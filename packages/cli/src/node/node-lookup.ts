@@ -1,6 +1,6 @@
 import type { AgentSelf, ApiClient, NodeListStub, Page, RequestOptions, RequestParameters } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
-import { evenPrefix, requireTwoCharacters } from '../shared/id-lookup.js';
+import { evenPrefix, TOO_SHORT } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
 
 /** Id of the node of the agent that receives the request. */
@@ -59,16 +59,17 @@ export async function findNode(
 ): Promise<NodeListStub | string> {
   const nodes = await matchingNodes(client, id);
   const [node] = nodes;
-  if (node === undefined) return `No node(s) with prefix or id ${goQuote(id)} found\n`;
+  // One character can be a name, but not a prefix.
+  const canBePrefix = id.length > 1;
+  if (node === undefined) return canBePrefix ? `No node(s) with prefix or id ${goQuote(id)} found\n` : `${TOO_SHORT}\n`;
   if (nodes.length === 1) return node;
-  const what = node.ID.startsWith(id.toLowerCase()) ? 'Prefix' : 'Name';
+  const what = canBePrefix && node.ID.startsWith(id.toLowerCase()) ? 'Prefix' : 'Name';
   return `${what} matched multiple nodes\n\n${nodeTable(nodes, { isVerbose, withOs: false })}\n`;
 }
 
 /** Full ID of a node given by ID, prefix or name; empty if `id` is empty. @throws an `Error` if there is no single match */
 export async function nodeIdOf(client: ApiClient, id: string): Promise<string> {
   if (id === '') return '';
-  requireTwoCharacters(id);
   const found = await findNode(client, id, { isVerbose: false }).catch((error: unknown) => {
     throw new Error(`Error querying node info: ${errorMessage(error)}`, { cause: error });
   });

@@ -7,7 +7,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { requireTwoCharacters } from '../shared/id-lookup.js';
+import { TOO_SHORT } from '../shared/id-lookup.js';
 import { pageOf } from '../shared/pagination.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
 import { findNode, ownNodeId } from './node-lookup.js';
@@ -46,7 +46,7 @@ export const nodeStatus = defineCommand({
     const client = clientOf({ flags, io });
     if (args[0] === undefined && flags.self !== true) return list(client, flags, io);
     const id = flags.self === true ? await ownNodeId(client) : (args[0] ?? '');
-    requireTwoCharacters(id);
+    if (id === '') throw new Error(TOO_SHORT);
     return show(client, id, flags, io);
   },
 });

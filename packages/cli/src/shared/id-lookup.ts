@@ -16,10 +16,8 @@ interface Kind<T extends Identified> {
   readonly table: (found: readonly T[]) => string;
 }
 
-/** Nomad rejects shorter prefixes, which would match too many objects. @throws an `Error` */
-export function requireTwoCharacters(id: string): void {
-  if (id.length < 2) throw new Error('Identifier must contain at least two characters.');
-}
+/** Nomad rejects shorter prefixes, which would match too many objects. */
+export const TOO_SHORT = 'Identifier must contain at least two characters.';
 
 /** Finds the only object with an ID or prefix. @returns the object, or a message for the user */
 async function findById<T extends Identified>(
@@ -37,7 +35,7 @@ async function findById<T extends Identified>(
 
 /** Like {@link findById}, but throws the message as an `Error`. */
 export async function requireById<T extends Identified>(id: string, kind: Kind<T>): Promise<T> {
-  requireTwoCharacters(id);
+  if (id.length < 2) throw new Error(TOO_SHORT);
   const found = await findById(id, kind);
   if (typeof found === 'string') throw new Error(found.trimEnd());
   return found;
