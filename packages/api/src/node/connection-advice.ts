@@ -2,6 +2,7 @@ import { certificateFault, expiredOn, timestamp } from '#client-tls';
 import type { RequestOptions } from 'node:https';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { ConnectionOptions } from './connection-options.js';
+import { otherUseOf } from './other-ports.js';
 import type { Target } from './target.js';
 
 export interface FailedConnection {
@@ -16,8 +17,6 @@ interface NetworkError extends NodeJS.ErrnoException {
   readonly cert?: { readonly subjectaltname?: string };
 }
 
-/** The other default ports of an agent. */
-const OTHER_PORTS: Readonly<Record<string, string>> = { '4647': 'RPC', '4648': 'gossip' };
 const ADDRESS = '-address or NOMAD_ADDR';
 const CLIENT_CERT = '-client-cert and -client-key, or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY';
 const MAX_NAMES = 20;
@@ -27,10 +26,9 @@ export function connectionAdvice(error: unknown, connection: FailedConnection, n
   const { code = '', message, cert } = error as NetworkError;
   const { target, peer } = connection;
   if (code === 'ABORT_ERR') return undefined;
-  const port = String(target.options.port ?? '');
-  const other = OTHER_PORTS[port];
+  const other = otherUseOf(target);
   if (other !== undefined)
-    return `${port} is the default port of ${other}. Set ${ADDRESS} to the HTTP port, 4646 by default.`;
+    return `${target.options.port} is the default port of ${other}. Set ${ADDRESS} to the HTTP port, 4646 by default.`;
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return nameAdvice(cert?.subjectaltname ?? '');
   const verification = verificationAdvice(code, connection, nowMs);
   if (verification !== undefined) return verification;

@@ -1,4 +1,6 @@
 import { NO_AGENT, WANTS_HTTPS } from '../errors.js';
+import { otherUseOf } from './other-ports.js';
+import type { Target } from './target.js';
 
 /** First byte of a TLS alert record, with which a server aborts the handshake. */
 const TLS_ALERT = 0x15;
@@ -10,19 +12,25 @@ interface NetworkError extends NodeJS.ErrnoException {
 }
 
 /** Why there is no response. A refused connection is worded as in Nomad. */
-export function transportProblem(error: unknown, { isSecure }: { readonly isSecure: boolean }): string {
+export function transportProblem(error: unknown, target: Target): string {
   const { code = '', message, address, port, rawPacket } = error as NetworkError;
   if (code === 'ECONNREFUSED') {
     const peer =
       port === undefined ? `unix ${address}` : `tcp ${address?.includes(':') ? `[${address}]` : address}:${port}`;
     return `dial ${peer}: connect: connection refused`;
   }
-  if (message === 'socket hang up') {
-    return `the connection was closed without a response${isSecure ? '' : '; the agent may require HTTPS'}`;
+  const isTls = /SSL routines|^ERR_SSL_/.test(`${code} ${message}`);
+  const isClosed = message === 'socket hang up';
+  // Another scheme or a client certificate would not help at such a port.
+  if (otherUseOf(target) !== undefined && (isTls || isClosed || code.startsWith('HPE_'))) {
+    return `the port does not answer ${target.isSecure ? 'HTTPS' : 'HTTP'} requests`;
+  }
+  if (isClosed) {
+    return `the connection was closed without a response${target.isSecure ? '' : '; the agent may require HTTPS'}`;
   }
   if (code.startsWith('HPE_'))
     return rawPacket?.[0] === TLS_ALERT ? WANTS_HTTPS : `the response is not HTTP: ${NO_AGENT}`;
-  return /SSL routines|^ERR_SSL_/.test(`${code} ${message}`) ? tlsProblem(message) : message || code;
+  return isTls ? tlsProblem(message) : message || code;
 }
 
 /** OpenSSL's message lists locations in its own code and ends with the reason. */

@@ -5,7 +5,7 @@ import type { RpcTls } from '../handshake/security.js';
 import { tlsReason } from '../handshake/tls.js';
 
 /** The other default ports of an agent. */
-const OTHER_PORTS: Readonly<Record<string, string>> = { '4646': 'the HTTP API', '4648': 'gossip' };
+const OTHER_PORTS: Readonly<Record<string, string>> = { '4646': 'the HTTP API', '4648': 'gossip', '4649': 'etcd' };
 
 /** What to change after a failed dial, to be appended to its reason; empty if the reason says it all. */
 export function dialAdvice(address: string, error: unknown, tls: RpcTls | undefined, nowMs: number): string {
