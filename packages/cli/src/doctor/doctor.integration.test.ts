@@ -191,9 +191,21 @@ test.each<[string, string, string, Script]>([
   ['jobs.failing', 'critical', 'job web in shop', jobs(job('failing'))],
   ['jobs.blocked', 'warning', 'job web in shop', jobs(job('blocked'))],
   ['jobs.degraded', 'warning', 'job web in shop', jobs(job('degraded'))],
+  ['jobs.deploying', 'warning', 'job web in shop', jobs({ ...job('deploying'), Task: 't' }, job('deploying', 'fine'))],
 ])('%s is %s for %s (%#)', async (ID, Severity, Subject, changes) => {
   const code = ['info', 'warning', 'critical'].indexOf(Severity);
   expect(await examine(changes)).toMatchObject({ code, Findings: [{ ID, Severity, Subject }], NotChecked: [] });
+});
+
+test('a server that does not vote yet is awaited, and not reported as missing', async () => {
+  const { Findings } = await examine({ 'GET /v1/operator/autopilot/health': { Voters: ['a', 'b'], Servers: [] } });
+  expect(Findings).toMatchObject([
+    {
+      ID: 'servers.count',
+      Cause: 'It has 3 running servers, but only 2 with a vote',
+      Remedy: expect.not.stringContaining('steppe join'),
+    },
+  ]);
 });
 
 test('a lost quorum is one finding that names the failed servers', async () => {

@@ -34,4 +34,9 @@ export const JOB_CHECKS: readonly Check[] = [
     `Add what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`,
   ),
   ofStatus('degraded', 'warning', `${STATUS} shows which allocations are missing or unhealthy, and why.`),
+  ofStatus(
+    'deploying',
+    'warning',
+    `Unless the task is still starting, correct it or its check; otherwise the deployment fails at its deadline. ${STATUS} shows the check.`,
+  ),
 ];

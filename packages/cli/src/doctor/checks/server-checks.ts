@@ -19,6 +19,8 @@ const MATCH_TLS =
 const GATHER =
   'Start the others. If they run, check retry_join, server.encrypt, and that port 4648 is open for TCP and UDP.';
 const ADD_SERVER = 'with `steppe join`, or with the same settings and cluster key';
+const AWAIT_VOTE =
+  'A new server votes once it has caught up, so run this command again in a minute. If nothing changes, check that port 4649 is open between the servers, and read the log of the new one.';
 /** Time for a snapshot itself, and for the first one after a start. */
 const BACKUP_SLACK_MS = 300_000;
 const MAX_BACKUP_AGE_MS = 25 * 3_600_000;
@@ -170,6 +172,12 @@ const countFindings = ({ region: { servers, autopilot } }: Facts): readonly Outc
   given(servers, (all) => {
     const count = valueOf(autopilot)?.Voters?.length ?? all.length;
     const expected = expectedOf(all);
+    const running = all.filter((server) => isAlive(server) && server.Tags?.['nonvoter'] === undefined).length;
+    const isSound = count >= expected && count > 1 && count % 2 === 1;
+    if (!isSound && running > count && needQuorum(all)) {
+      const cause = `It has ${running} running servers, but only ${count} with a vote`;
+      return [{ severity: 'warning', subject: REGION, cause, remedy: AWAIT_VOTE }];
+    }
     if (count < expected) {
       const cause = `It has ${count} of the ${expected} servers of bootstrap_expect`;
       return [{ severity: 'warning', subject: REGION, cause, remedy: `Add the missing servers ${ADD_SERVER}.` }];

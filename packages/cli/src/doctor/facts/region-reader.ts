@@ -76,13 +76,15 @@ export class RegionReader {
 
   jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
     return this.#pages('list-jobs and read-job', async (page, options) => {
-      const query = { ...page, namespace: '*', status: 'failing,degraded,blocked' };
+      const query = { ...page, namespace: '*', status: 'failing,degraded,blocked,deploying' };
       const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
       const jobs = await json(body);
       if (!Array.isArray(jobs)) throw new Error('the response is not a list');
       // A parent has the health of its last run, and earlier runs no longer matter.
       const value = jobs
         .filter((job) => textAt(job, 'ParentID') === '')
+        // A deployment names a task only if a check of it does not pass.
+        .filter((job) => textAt(job, 'Status') !== 'deploying' || textAt(job, 'Task') !== '')
         .map((job) => ({
           namespace: textAt(job, 'Namespace'),
           id: textAt(job, 'ID'),
