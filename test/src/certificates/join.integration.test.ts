@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { caPin, formatJoinToken, namesIn, parseJoinToken } from '@steppe/certificates/internal';
+import { NODES } from '@steppe/state';
 import { JOIN_TOKENS } from '@steppe/state/internal';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -126,6 +127,7 @@ test('a client is introduced with its name, to the pool of the token, until the 
   const { IntroductionToken = '', NodePool } = (await enroll(Token, 'client', { NodePool: 'other' })).json();
   const claims = JSON.parse(Buffer.from(IntroductionToken.split('.')[1] ?? '', 'base64url').toString());
   expect([NodePool, claims.nomad_node_pool, claims.nomad_node_name]).toEqual(['gpu', 'gpu', 'new']);
+  expect(claims.steppe_join_token_id).toBe(parseJoinToken(Token).id);
   expect(claims.exp).toBeCloseTo(Date.parse(ExpirationTime) / 1_000, -2);
   for (const [Role, pool] of [
     ['server', 'gpu'],
@@ -138,6 +140,20 @@ test('a client is introduced with its name, to the pool of the token, until the 
     });
   }
 });
+
+test('the name of a node is free only for that node, or while it is down', async () => {
+  const { text } = await newToken('client');
+  const worker = await agents.node(server);
+  const registered = () => server.state().snapshot().rows(NODES);
+  await soon(() => expect(registered()).toMatchObject([{ status: 'ready' }]));
+  const { id, name: Name } = registered()[0]!;
+  expect(await enroll(text, 'client', { Name })).toMatchObject({ status: 409, code: 'NODE_NAME_TAKEN' });
+  expect((await enroll(text, 'client', { Name, NodeID: 'another' })).text).toContain(id);
+  expect((await enroll(text, 'client', { Name, NodeID: id })).status).toBe(200);
+  await worker.agent.stop();
+  await server.state().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
+  expect((await enroll(text, 'client', { Name })).status).toBe(200);
+}, 60_000);
 
 test('the stored role decides, whatever the text of the token says', async () => {
   const { text } = await newToken('client');

@@ -89,6 +89,18 @@ skipUnless(
     );
   });
 
+  test('join refuses the name of a live node, and a revoked token unless the node has registered', async () => {
+    await run('steppe join-token create -role=client 2>/dev/null | cut -d" " -f3- > ticket');
+    const join = 'env HOME=/root/late steppe join -dir=late -http-port=4666 -no-start';
+    expect(await refused(`${join} $(cat ticket)`)).toContain('already has the name "alder"');
+    await run(`${join} -name=late $(cat ticket)`);
+    await run('steppe join-token revoke $(grep -o "steppe1-client-[0-9a-f]*" ticket | cut -d- -f3)');
+    expect(await refused(`${join} $(cat ticket)`)).toContain('the join token was revoked');
+    expect(await run('env HOME=/root/late steppe join $(cat ticket) 2>&1')).toContain(
+      'Continuing with the certificate',
+    );
+  });
+
   test('uses the directories of another user, and keeps their connection to another cluster', async () => {
     const output = await run(
       'setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe init -address=127.0.0.2',

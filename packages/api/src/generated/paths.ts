@@ -870,6 +870,8 @@ export interface EnrollmentRequest {
   /** A certificate request in PEM. Only its public key is used. */
   CSR: string;
   Name: string;
+  /** Of a client that joins again, so that it can keep its name. */
+  NodeID?: string;
   Role: 'server' | 'client';
   Token: string;
 }
@@ -5281,7 +5283,7 @@ export interface Paths {
     };
   };
   '/v1/join-token/{id}': {
-    /** Revoke a join token. Machines that have joined with it stay. */
+    /** Revoke a join token and its introductions. Servers and registered nodes stay. */
     delete: {
       parameters: {
         id: string;

@@ -75,7 +75,7 @@ export const joinTokenList = defineCommand({
 export const joinTokenRevoke = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<id or token>',
-  help: 'Revokes a join token. Machines that have already joined with it stay in the region.',
+  help: 'Revokes a join token. Servers that have joined with it stay in the region, and so do nodes that have registered.',
   run: async ({ flags, args, io }) => {
     const given = requireArgument(args, '<id or token>');
     // Anything longer may contain the secret, which must not reach the logs as part of a URL.

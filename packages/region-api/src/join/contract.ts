@@ -45,7 +45,7 @@ export const JOIN_API = defineResource({
       ...WRITE,
       path: '/v1/join-token/:id',
       methods: ['DELETE'],
-      summary: 'Revoke a join token. Machines that have joined with it stay.',
+      summary: 'Revoke a join token and its introductions. Servers and registered nodes stay.',
       describes: { reply: JOIN_TOKEN },
     }),
     readCa: defineContract({

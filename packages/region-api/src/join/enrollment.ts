@@ -9,6 +9,7 @@ import type { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
 import { admittedPool } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state';
 import type { JoinToken } from '@steppe/state/internal';
 import { clientAddresses, includesAddress } from './client-addresses.js';
 import { joinError } from './errors.js';
@@ -25,7 +26,7 @@ interface EnrollmentDeps {
   readonly logger: Logger;
 }
 
-/** An introduction token lasts as long as its join token, within these bounds. It cannot be revoked. */
+/** An introduction token lasts as long as its join token, within these bounds. */
 const INTRODUCTION_TTL_MS = { min: 30 * 60_000, max: 7 * 86_400_000 };
 
 /** What a server needs to be the equal of the others. */
@@ -60,10 +61,11 @@ export class Enrollment {
   async enroll(asked: EnrollmentRequest, from: string): Promise<Enrolled> {
     const { tokens, logger } = this.#deps;
     const { id, secret } = parseJoinToken(asked.token.reveal());
-    const token = tokens.find(await this.#confirmedState(), id, new Secret(secret));
+    const state = await this.#confirmedState();
+    const token = tokens.find(state, id, new Secret(secret));
     if (token === undefined) throw joinError('JOIN_TOKEN_UNKNOWN');
     const fields = { role: asked.role, name: asked.name, from, join_token_id: id };
-    const refusal = this.#refusal(token, asked);
+    const refusal = this.#refusal(state, token, asked);
     if (refusal !== undefined) {
       logger.warn('refused a joining machine', { ...fields, error: refusal.message });
       throw refusal;
@@ -94,12 +96,12 @@ export class Enrollment {
     return state.snapshot();
   }
 
-  #refusal(token: JoinToken, { role, name, hosts }: EnrollmentRequest): Error | undefined {
+  #refusal(state: StateReader, token: JoinToken, { role, name, hosts, nodeId }: EnrollmentRequest): Error | undefined {
     const status = this.#deps.tokens.statusOf(token);
     if (status === 'revoked') return joinError('JOIN_TOKEN_REVOKED', inSeconds(token.revokedAtMs));
     if (status === 'expired') return joinError('JOIN_TOKEN_EXPIRED', inSeconds(token.expiresAtMs), role);
     if (token.role !== role) return joinError('JOIN_TOKEN_WRONG_ROLE', token.role, role);
-    if (role === 'client') return undefined;
+    if (role === 'client') return nodeNameRefusal(state, name, nodeId);
     // Without ACLs, anybody could have restored a snapshot with a token of their own.
     if (!this.#deps.config().acl.enabled) return joinError('JOIN_TOKEN_NEEDS_ACLS');
     const namesake = this.servers().find(({ member, region }) => member.name === `${name}.${region}`)?.member;
@@ -127,9 +129,9 @@ export class Enrollment {
   async #forNewNode({ name, request }: EnrollmentRequest, joinToken: JoinToken, from: string): Promise<Enrolled> {
     const issued = await this.#forClient(request, from);
     const { introductions, clock } = this.#deps;
-    const { nodePool, expiresAtMs } = joinToken;
+    const { id: joinTokenId, nodePool, expiresAtMs } = joinToken;
     const ttlMs = Math.min(Math.max(expiresAtMs - clock.now(), INTRODUCTION_TTL_MS.min), INTRODUCTION_TTL_MS.max);
-    const token = await introductions.mint({ nodeName: name, nodePool, ttlMs });
+    const token = await introductions.mint({ nodeName: name, nodePool, ttlMs, joinTokenId });
     return { ...issued, introduction: { token, nodePool } };
   }
 
@@ -143,6 +145,13 @@ export class Enrollment {
     ];
     return issuer.issue(request, agentNames('client', config().region, clientAddresses(from, ofServers)), authority);
   }
+}
+
+/** Guards against a mistake, not an attacker: an agent can rename itself once it is admitted. */
+function nodeNameRefusal(state: StateReader, name: string, nodeId: string): Error | undefined {
+  if (state.get(NODES, nodeId)?.name === name) return undefined;
+  const namesake = state.rows(NODES).find((node) => node.name === name && node.status !== 'down');
+  return namesake && joinError('NODE_NAME_TAKEN', name, namesake.id);
 }
 
 const inSeconds = (ms: number): string => encodeTimestamp(ms - (ms % 1_000));

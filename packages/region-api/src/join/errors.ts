@@ -30,6 +30,10 @@ export const JOIN_ERRORS = {
     status: 409,
     text: (name: string, address: string) => `a live server at ${address} already has the name "${name}"`,
   },
+  NODE_NAME_TAKEN: {
+    status: 409,
+    text: (name: string, id: string) => `the node ${id} already has the name "${name}", and is not down`,
+  },
   RENEWAL_REFUSED: { status: 403, text: 'the node is unknown in this region, was purged, or has another secret' },
   STATE_UNCONFIRMED: {
     status: 503,

@@ -29,6 +29,8 @@ export interface EnrollmentRequest {
   /** A certificate request in PEM. */
   readonly request: string;
   readonly hosts: readonly string[];
+  /** Of a client that joins again; otherwise empty. */
+  readonly nodeId: string;
 }
 
 const invalid = (problem: string): Error => apiError('BODY_INVALID', problem);
@@ -60,6 +62,7 @@ export function decodeEnrollment(fields: Fields): EnrollmentRequest {
     name: line(fields, 'Name'),
     request: text(fields, 'CSR'),
     hosts: role === 'server' ? hostsOf(fields) : [],
+    nodeId: line(fields, 'NodeID', ''),
   };
 }
 

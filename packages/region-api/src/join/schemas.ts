@@ -45,7 +45,10 @@ export const ENROLLMENT_REQUEST = named(
   'EnrollmentRequest',
   objectOf(
     { CSR, Name: TEXT, Role: ROLE, Token: TEXT },
-    { Addresses: listOf(described('An IP address or DNS name of a server; ignored for clients.')) },
+    {
+      Addresses: listOf(described('An IP address or DNS name of a server; ignored for clients.')),
+      NodeID: described('Of a client that joins again, so that it can keep its name.'),
+    },
   ),
 );
 

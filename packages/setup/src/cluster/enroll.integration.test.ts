@@ -2,11 +2,15 @@ import { expect, test } from '@jest/globals';
 import { createKey } from '@steppe/certificates';
 import { caPin } from '@steppe/certificates/internal';
 import { SystemClock } from '@steppe/runtime';
+import { SimClock } from '@steppe/runtime/simulation';
 import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { problemsOf } from '../errors.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, newKeys } from '../steps/founding-keys.js';
+import type { NodeCredentials } from './enroll.js';
 import { enroll } from './enroll.js';
 
 const clock = new SystemClock();
@@ -32,9 +36,62 @@ test.each([
   try {
     const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
     const token = { role: 'server', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
-    await expect(enroll(endpoint, { token, key, name: 'alder', hosts: [] }, clock)).rejects.toThrow(error);
+    await expect(
+      enroll(endpoint, { token, key, name: 'alder', hosts: [] }, { clock, warn: () => undefined }),
+    ).rejects.toThrow(error);
     expect(paths).toEqual(['/v1/join/ca']);
   } finally {
     server.close();
   }
+});
+
+/** Enrolls a client at a server that refuses it. */
+async function refusalOf(
+  answer: (path: string, response: ServerResponse, time: SimClock) => unknown,
+  node?: NodeCredentials,
+) {
+  const key = createKey();
+  const authority = { certificate: pinned.ca, key: pinned.caKey };
+  const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authority, clock.now());
+  const time = new SimClock();
+  const server = createServer({ key, cert }, ({ url = '' }, response) => {
+    if (url !== '/v1/join/ca') answer(url, response, time);
+    else response.end(JSON.stringify({ CA: pinned.ca, Region: 'global', Time: new Date(time.now()) }));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const warnings: string[] = [];
+  const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const token = { role: 'client', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
+  const host = { clock: time, warn: (line: string) => void warnings.push(line) };
+  const problems = await enroll(endpoint, { token, key, name: 'alder', hosts: [], node }, host)
+    .then(() => [], problemsOf)
+    .finally(() => server.close());
+  return { ...problems[0], warnings };
+}
+
+const NODE = { id: 'id', secret: 'secret' };
+
+test.each([
+  { what: 'a node that has never run', node: undefined, enrollment: 403, renewal: 200, isFinal: true },
+  { what: 'a node that the region does not know', node: NODE, enrollment: 403, renewal: 403, isFinal: true },
+  { what: 'a node that has registered', node: NODE, enrollment: 403, renewal: 200, isFinal: false },
+  { what: 'a name that is taken', node: NODE, enrollment: 409, renewal: 200, isFinal: true },
+])('whether the refusal of $what is final', async ({ node, enrollment, renewal, isFinal }) => {
+  const refusal = await refusalOf(
+    (path, response) => response.writeHead(path === '/v1/join/renew' ? renewal : enrollment).end('the cause'),
+    node,
+  );
+  expect(refusal).toMatchObject({ cause: expect.stringContaining('the cause'), isFinal, warnings: [] });
+});
+
+test('a server without a quorum is reported while it is awaited', async () => {
+  const refusal = await refusalOf(async (_, response, time) => {
+    await time.advance(31_000);
+    response.writeHead(503).end('no quorum');
+  });
+  expect(refusal).toMatchObject({
+    remedy: expect.stringContaining('start the servers'),
+    isFinal: false,
+    warnings: [expect.stringContaining('may have no quorum')],
+  });
 });

@@ -4,7 +4,9 @@ import { formatJoinToken, pinnedCa } from '@steppe/certificates/internal';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import type { Problem } from '../errors.js';
 import { refusal, refuseIfAny, systemCode } from '../errors.js';
+import type { SetupHost } from '../machine/setup-host.js';
 import { skewedClock } from '../plan/clock.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import { formatEndpoint } from '../plan/endpoint.js';
@@ -14,47 +16,96 @@ import { callAgent, fieldsOf, printable } from './agent-api.js';
 import type { Enrollment } from './enrollment-reply.js';
 import { decodeEnrollment } from './enrollment-reply.js';
 
+/** With which a client agent that has been started authenticates. */
+export interface NodeCredentials {
+  readonly id: string;
+  readonly secret: string;
+}
+
 interface Applicant {
   readonly token: JoinTokenParts;
   readonly name: string;
   /** Its private key, which is not sent. */
   readonly key: string;
   readonly hosts: readonly string[];
+  readonly node?: NodeCredentials | undefined;
+  /** Where it has its name from, if not from the command line. */
+  readonly config?: string;
 }
+
+interface ServerRefusal extends Problem {
+  readonly isFinal: boolean;
+}
+
+type Host = Pick<SetupHost, 'clock' | 'warn'>;
 
 /** Long enough for an election. */
 const RETRY_FOR_MS = 30_000;
 const RETRY_MS = 500;
+const NOTICE_AFTER_MS = 3_000;
+const QUORUM_REMEDY = 'Check the region with `steppe doctor`. Without a quorum, start the servers that are down.';
 const ADDRESS_REMEDY = 'Name a running server and the port of its API, by default 4646, which the firewall must allow.';
 
 /** Exchanges a join token for a certificate. The token only goes to a server of the CA that it pins. @throws SETUP_REFUSED */
 export async function enroll(
   server: Endpoint,
-  { token, name, key, hosts }: Applicant,
-  clock: Clock,
+  applicant: Applicant,
+  host: Host,
 ): Promise<Enrollment & { readonly region: string }> {
-  const { ca, region } = await pinnedAuthority(server, token.pin, clock);
+  const { token, name, key, hosts, node } = applicant;
+  const { ca, region } = await pinnedAuthority(server, token.pin, host.clock);
   const api = { ...server, trust: { ca, name: `server.${region}.nomad` } };
   const { role } = token;
   const CSR = await createCertificateRequest(key);
-  const body = { Token: formatJoinToken(token), Role: role, Name: name, CSR, Addresses: hosts };
-  const reply = await callPatiently(api, '/v1/join/enroll', { body, clock }).catch((error: unknown) => {
-    throw refusal({
-      cause: `${formatEndpoint(server)} has not proved to be a server of the token's cluster: ${printable(errorMessage(error))}.`,
-      remedy: ADDRESS_REMEDY,
-    });
-  });
+  const body = { Token: formatJoinToken(token), Role: role, Name: name, CSR, Addresses: hosts, NodeID: node?.id };
+  const reply = await sendEnrollment(api, body, host);
   if (reply.status !== 200) {
-    throw refusal({
+    const problem: ServerRefusal = {
       cause: `The server has refused this machine: ${printable(reply.body)}`,
-      remedy: remedyOf(reply, role),
-    });
+      remedy: remedyOf(reply, applicant),
+      isFinal: reply.status === 409 || (reply.status === 403 && (await isStranger(api, node, CSR))),
+    };
+    throw refusal(problem);
   }
   try {
     return { ...decodeEnrollment(fieldsOf(reply), { role, region, key }), region };
   } catch (error) {
     throw refusal({ cause: `Cannot join: ${errorMessage(error)}.`, remedy: 'Use the version of Steppe that it runs.' });
   }
+}
+
+/** Whether a problem of {@link enroll} also stops a client that has a certificate from an earlier run. */
+export const isFinal = (problem: Problem): boolean => 'isFinal' in problem && problem.isFinal === true;
+
+/** Without a quorum, a server takes long to answer even with an error, so the user is told early. */
+async function sendEnrollment(api: AgentApi, body: object, { clock, warn }: Host): Promise<AgentReply> {
+  const place = formatEndpoint(api);
+  const notice = clock.setTimer(NOTICE_AFTER_MS, () =>
+    warn(`${place} has not confirmed the token yet: its region may have no quorum. Still trying ...`),
+  );
+  try {
+    return await callPatiently(api, '/v1/join/enroll', { body, clock });
+  } catch (error) {
+    throw refusal(unanswered(place, error));
+  } finally {
+    notice.cancel();
+  }
+}
+
+const unanswered = (place: string, error: unknown): Problem =>
+  systemCode(error) === 'ABORT_ERR'
+    ? { cause: `${place} has not confirmed the token in time.`, remedy: QUORUM_REMEDY }
+    : {
+        cause: `${place} has not proved to be a server of the token's cluster: ${printable(errorMessage(error))}.`,
+        remedy: ADDRESS_REMEDY,
+      };
+
+/** Whether the node has never registered, or was purged. Servers renew the certificates of exactly the other nodes. */
+async function isStranger(api: AgentApi, node: NodeCredentials | undefined, CSR: string): Promise<boolean> {
+  if (node === undefined) return true;
+  const body = { NodeID: node.id, SecretID: node.secret, CSR };
+  const reply = await callAgent(api, '/v1/join/renew', { body }).catch(() => undefined);
+  return reply?.status === 403;
 }
 
 /** Repeats a request while the region has no leader. */
@@ -71,10 +122,15 @@ export async function callPatiently(
   }
 }
 
-function remedyOf({ status }: AgentReply, role: string): string {
+function remedyOf({ status }: AgentReply, { token: { role }, config }: Applicant): string {
   if (status === 403) return `Create a new token on a server: steppe join-token create -role=${role}`;
-  if (status === 409) return 'Choose another name with -name, or remove the old server first.';
-  return 'Check the server with `steppe doctor`.';
+  if (status === 409) {
+    const rename = config === undefined ? 'Choose another name with -name' : `Set another name in ${config}`;
+    return role === 'server'
+      ? `${rename}, or remove the old server first.`
+      : `${rename}. To replace that node, stop its agent, and wait until \`steppe node status\` shows it as down.`;
+  }
+  return status === 503 ? QUORUM_REMEDY : 'Check the server with `steppe doctor`.';
 }
 
 async function pinnedAuthority(server: Endpoint, pin: string, clock: Clock): Promise<{ ca: string; region: string }> {

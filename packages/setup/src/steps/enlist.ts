@@ -3,7 +3,7 @@ import type { JoinTokenParts } from '@steppe/certificates/internal';
 import { privateAddress } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { printable } from '../cluster/agent-api.js';
-import { enroll } from '../cluster/enroll.js';
+import { enroll, isFinal } from '../cluster/enroll.js';
 import type { Enrollment } from '../cluster/enrollment-reply.js';
 import { unreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
@@ -22,6 +22,7 @@ import {
   createInstallation,
   isSignedBy,
   needsCertificate,
+  nodeCredentials,
   readInstallation,
   reissueCertificate,
   writeCertificate,
@@ -61,7 +62,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
   ];
   if (invalidSettings(wanted).length > 0) throw refusal(...problems);
   const key = createKey();
-  const enrollment = await enroll(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host.clock).catch(
+  const enrollment = await enroll(server, { token, key, name: wanted.name, hosts: hostsOf(wanted) }, host).catch(
     (error: unknown) => {
       throw refusal(...problems, ...problemsOf(error));
     },
@@ -119,14 +120,16 @@ async function repeatedRun(earlier: Installation, request: Request, host: SetupH
   return earlier;
 }
 
-/** A client can start without this, for example after its token has expired, and renews its certificate itself. */
+/** A client that has registered can start without this, for example after its token has expired, and renews its certificate itself. */
 function enrollAgain(
   { layout, settings }: Installation,
   { server, token }: Request,
   host: SetupHost,
 ): Promise<Enrollment | undefined> {
   const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
-  return enroll(server, applicant, host.clock).catch((error: unknown) => {
+  const earlier = { node: nodeCredentials(layout, host), config: layout.config };
+  return enroll(server, { ...applicant, ...earlier }, host).catch((error: unknown) => {
+    if (problemsOf(error).some(isFinal)) throw error;
     for (const { cause } of problemsOf(error))
       host.warn(`Continuing with the certificate that this machine has. ${cause}`);
     return undefined;

@@ -1,10 +1,12 @@
 import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
+import type { AgentConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { AgentApi } from '../cluster/agent-api.js';
+import type { NodeCredentials } from '../cluster/enroll.js';
 import { refusal } from '../errors.js';
 import {
   createDirectory,
@@ -99,6 +101,14 @@ export function needsCertificate({ layout, certificate }: Installation, { clock 
   return current === undefined || Date.parse(current.validTo) <= clock.now();
 }
 
+/** `undefined` until the client agent has been started. */
+export function nodeCredentials(layout: Layout, host: SetupHost): NodeCredentials | undefined {
+  const config = isPresent(layout.config) ? configOf(layout, host) : undefined;
+  const directory = config?.client.stateDir || join(config?.dataDir ?? layout.dataDir, 'client');
+  const [id, secret] = ['client-id', 'secret-id'].map((name) => readIfPresent(join(directory, name))?.trim());
+  return id && secret ? { id, secret } : undefined;
+}
+
 /** The API of the agent on this machine. */
 export const ownApi = ({ layout, settings }: Installation): Required<AgentApi> => ({
   host: localAddress(settings),
@@ -134,11 +144,14 @@ function decodeRecord(text: string): Omit<Installation, 'layout'> {
   return { settings: Object.fromEntries(settings) as Settings, certificate };
 }
 
-function configuredSettings(layout: Layout, { interfaces }: SetupHost): Partial<Settings> {
-  const { config } = loadAgentConfig(
+const configOf = (layout: Layout, { interfaces }: SetupHost): AgentConfig =>
+  loadAgentConfig(
     { flags: { config: [layout.config] }, environment: {} },
     { files: diskFiles, interfaces, cpuCount: availableParallelism() },
-  );
+  ).config;
+
+function configuredSettings(layout: Layout, host: SetupHost): Partial<Settings> {
+  const config = configOf(layout, host);
   const { name, region, datacenter, ports, server, tls } = config;
   const { engine, etcd } = server.state;
   return {

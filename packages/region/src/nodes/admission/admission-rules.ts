@@ -3,7 +3,7 @@ import { goQuote, isSameDigest } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { StateReader } from '@steppe/state';
 import { NODE_SECRETS, NODES } from '@steppe/state';
-import { FORMER_NODES } from '@steppe/state/internal';
+import { FORMER_NODES, JOIN_TOKENS } from '@steppe/state/internal';
 import { FORMER_NODE_RETENTION_MS, lastPurgeMs } from './former-nodes.js';
 import type { JwtFault, NodeClaims } from './node-jwts.js';
 
@@ -70,8 +70,18 @@ function tokenViolation(reader: StateReader, { node, token }: Applicant): Violat
   if (typeof token === 'string') return FAULTS[token];
   if (token.node !== '' && token.node !== node.name) return mismatch('name', token.node, node.name);
   if (token.nodePool !== node.nodePool) return mismatch('pool', token.nodePool, node.nodePool);
-  if (token.issuedAtMs > lastPurgeMs(reader, node)) return undefined;
+  if (token.issuedAtMs > lastPurgeMs(reader, node)) return joinTokenViolation(reader, token);
   return { kind: 'outdated', cause: 'its introduction token is older than the purge of a node with its ID or name' };
+}
+
+function joinTokenViolation(reader: StateReader, { joinTokenId }: NodeClaims): Violation | undefined {
+  if (joinTokenId === undefined) return undefined;
+  const joinToken = reader.get(JOIN_TOKENS, joinTokenId);
+  // A join token is kept for longer than its introductions last, so only a restore loses it. Nobody could revoke it then.
+  if (joinToken === undefined) return { kind: 'outdated', cause: `its join token ${joinTokenId} is unknown` };
+  return joinToken.revokedAtMs > 0
+    ? { kind: 'invalid', cause: `its join token ${joinTokenId} was revoked` }
+    : undefined;
 }
 
 const mismatch = (what: string, claimed: string, actual: string): Violation => ({

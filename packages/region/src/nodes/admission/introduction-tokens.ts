@@ -17,6 +17,8 @@ export interface IntroductionRequest {
   readonly nodePool?: string;
   /** Milliseconds; 0 for the configured default. */
   readonly ttlMs: number;
+  /** The join token whose revocation also ends this token. */
+  readonly joinTokenId?: string;
 }
 
 /** Creates introduction tokens. It only reads the state, so it works on every server. */
@@ -38,9 +40,11 @@ export class IntroductionTokens {
    * For the servers themselves: the lifetime may be up to 90 days. A token also ends when its root key is deleted.
    * Rejects with SIGNING_KEY_MISSING, or a `RangeError` for a negative lifetime.
    */
-  async mint({ nodeName, nodePool = '', ttlMs }: IntroductionRequest): Promise<Secret> {
+  async mint({ nodeName, nodePool = '', ttlMs, joinTokenId }: IntroductionRequest): Promise<Secret> {
     if (!(ttlMs >= 0)) throw new RangeError(`invalid lifetime of an introduction token: ${ttlMs} ms`);
     const lifetimeMs = Math.min(ttlMs || this.#options.defaultTtlMs, FORMER_NODE_RETENTION_MS);
-    return new Secret(await this.#jwts.signIntroduction(nodeName, nodePool || DEFAULT_NODE_POOL, lifetimeMs));
+    return new Secret(
+      await this.#jwts.signIntroduction(nodeName, nodePool || DEFAULT_NODE_POOL, lifetimeMs, joinTokenId),
+    );
   }
 }

@@ -6,6 +6,7 @@ import { noMetrics } from '@steppe/runtime';
 import { imageOf, imagePieces, NODE_POOLS, NODES } from '@steppe/state';
 import { FORMER_NODES } from '@steppe/state/internal';
 import { decodeJwt, decodeProtectedHeader } from 'jose';
+import { JoinTokens } from '../../join/join-tokens.js';
 import { NodeOperations } from '../../jobs/node-operations.js';
 import { NODE_SECRET, RegionFixture } from '../../testing/region-fixture.js';
 import { IntroductionTokens } from './introduction-tokens.js';
@@ -39,6 +40,8 @@ async function startRegion(enforcement: NodeAdmissionOptions['enforcement']) {
   const model = fixture.node('model') as NodeRegistration;
   return {
     identities,
+    tokens,
+    joinTokens: new JoinTokens(deps),
     skip: (ms: number) => void (skippedMs += ms),
     mint: async (nodeName = '', nodePool = '') => (await tokens.mint({ nodeName, nodePool, ttlMs: DAY })).reveal(),
     purge: (id: string) => new NodeOperations(deps).purge(id),
@@ -55,7 +58,26 @@ async function collect(id: string): Promise<void> {
   expect(fixture.node(id)).toBeUndefined();
 }
 
+test.each(['strict', 'warn'] as const)('under %s, a revoked join token admits no more nodes', async (enforcement) => {
+  const { tokens, joinTokens, register } = await startRegion(enforcement);
+  const joinToken = { id: 'j1', role: 'client', nodePool: 'default', description: '' } as const;
+  await joinTokens.create({ ...joinToken, secret: new Secret('secret'), ttlMs: DAY });
+  const token = (await tokens.mint({ nodeName: 'birch', ttlMs: DAY, joinTokenId: 'j1' })).reveal();
+  await register({ token });
+  await joinTokens.revoke('j1', ['client']);
+  await expect(register({ token }, { id: 'n2' })).rejects.toThrow('its join token j1 was revoked');
+  await register({ token });
+  await collect('n1');
+  await register({ token });
+});
+
 describe('under strict', () => {
+  test('a join token that the state lacks admits no node', async () => {
+    const { tokens, register } = await startRegion('strict');
+    const token = (await tokens.mint({ nodeName: 'birch', ttlMs: DAY, joinTokenId: 'j1' })).reveal();
+    await expect(register({ token })).rejects.toThrow('its join token j1 is unknown');
+  });
+
   test('a new node needs an unexpired token for its name and pool, and a known one needs none', async () => {
     const { mint, register, skip } = await startRegion('strict');
     await expect(register({})).rejects.toThrow('Permission denied: the node is new to the region, and it has no');

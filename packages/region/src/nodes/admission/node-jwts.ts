@@ -23,6 +23,8 @@ export interface NodeClaims {
   readonly nodePool: string;
   /** Unix milliseconds. */
   readonly issuedAtMs: number;
+  /** The join token that an introduction token was issued for, if any. */
+  readonly joinTokenId?: string;
 }
 
 /** Why a text proves nothing. `foreign`: signed with a key that the region does not have. */
@@ -48,9 +50,10 @@ export class NodeJwts {
   }
 
   /** @throws SIGNING_KEY_MISSING */
-  signIntroduction(name: string, nodePool: string, ttlMs: number): Promise<string> {
+  signIntroduction(name: string, nodePool: string, ttlMs: number, joinTokenId?: string): Promise<string> {
     const sub = this.#subject('introduction', name, nodePool);
-    return this.#sign({ sub, nomad_node_name: name, nomad_node_pool: nodePool }, ttlMs);
+    const origin = joinTokenId !== undefined && { steppe_join_token_id: joinTokenId };
+    return this.#sign({ sub, nomad_node_name: name, nomad_node_pool: nodePool, ...origin }, ttlMs);
   }
 
   /** @throws SIGNING_KEY_MISSING */
@@ -69,9 +72,16 @@ export class NodeJwts {
   async verify(kind: Kind, jwt: string): Promise<NodeClaims | JwtFault> {
     const payload = await this.#payload(jwt);
     if (typeof payload === 'string') return payload;
-    const { [KINDS[kind].claim]: node, nomad_node_pool: nodePool, sub, jti = '' } = payload;
+    const {
+      [KINDS[kind].claim]: node,
+      nomad_node_pool: nodePool,
+      steppe_join_token_id: joinTokenId,
+      sub,
+      jti = '',
+    } = payload;
     if (typeof node !== 'string' || typeof nodePool !== 'string') return 'invalid';
-    return sub === this.#subject(kind, node, nodePool) ? { node, nodePool, issuedAtMs: timeOf(jti) } : 'invalid';
+    if (sub !== this.#subject(kind, node, nodePool)) return 'invalid';
+    return { node, nodePool, issuedAtMs: timeOf(jti), ...(typeof joinTokenId === 'string' && { joinTokenId }) };
   }
 
   #subject(kind: Kind, node: string, nodePool: string): string {
