@@ -87,3 +87,12 @@ test('a blocking query returns when the health changes', async () => {
   await agent.request('/v1/job/picky', { method: 'DELETE', token: 'root' });
   expect(await changed).toMatchObject({ Status: 'stopped' });
 });
+
+test('names the next launch of a periodic job in its time zone, until it is stopped', async () => {
+  const Periodic = { Enabled: true, SpecType: 'cron', Spec: '0 30 4 1 1 * 2099', TimeZone: 'Asia/Tokyo' };
+  await agent.put('/v1/jobs', { Job: jobOf('yearly', { Type: 'batch', Periodic }) }, 'root');
+  expect(await agent.get('/v1/job/yearly/health', 'root')).toMatchObject({ NextLaunch: '2099-01-01T04:30:00+09:00' });
+  await agent.request('/v1/job/yearly', { method: 'DELETE', token: 'root' });
+  expect(await agent.get('/v1/job/yearly/health', 'root')).not.toHaveProperty('NextLaunch');
+  expect(await agent.get('/v1/job/clash/health', 'root')).not.toHaveProperty('NextLaunch');
+});

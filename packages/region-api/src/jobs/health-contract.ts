@@ -23,6 +23,7 @@ const JOB_HEALTH = named(
       Desired: INTEGER,
       EvalID: TEXT,
       Group: TEXT,
+      NextLaunch: { ...TIME, description: 'Of a periodic job, in its time zone. Not in lists.' },
       Running: INTEGER,
       Since: TIME,
       Task: TEXT,

@@ -4,7 +4,7 @@ import { json, namespaceOf } from '@steppe/http';
 import type { StateRead, StateReads } from '@steppe/region';
 import { jobOfRow, regionError } from '@steppe/region';
 import type { JobHealth, JobHealthCache } from '@steppe/region/internal';
-import { awaitHealth } from '@steppe/region/internal';
+import { awaitHealth, encodeNextLaunch } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { JobRow, StateSnapshot } from '@steppe/state';
@@ -82,7 +82,9 @@ export function healthHandlers({
       const found = await read(request, { job: key, indexNow: () => cache.indexOf(key) });
       const health = cache.healthOf(key);
       if (health === undefined) throw regionError('JOB_NOT_FOUND');
-      return json(encodeHealth(jobIn(found.value, request), health), readHeaders(found));
+      const job = jobIn(found.value, request);
+      const NextLaunch = job.stop ? null : encodeNextLaunch(job, clock.now());
+      return json({ ...encodeHealth(job, health), ...(NextLaunch !== null && { NextLaunch }) }, readHeaders(found));
     },
   };
 }
