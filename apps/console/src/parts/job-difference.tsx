@@ -1,5 +1,6 @@
 import type { FieldDiff, JobDiff, ObjectDiff, TaskDiff, TaskGroupDiff } from '@steppe/api';
 import type { ComponentChildren } from 'preact';
+import { TextDifference } from './diff/text-difference.js';
 
 type Change = 'None' | 'Added' | 'Deleted' | 'Edited';
 const SIGNS: Readonly<Record<Change, string>> = { None: ' ', Added: '+', Deleted: '-', Edited: '±' };
@@ -12,7 +13,9 @@ const DURATIONS =
 function Line({ type, children }: { readonly type: Change; readonly children: ComponentChildren }) {
   return (
     <li class={`change ${type.toLowerCase()}`}>
-      <span aria-hidden="true">{SIGNS[type]}</span>
+      <span class="sign" aria-hidden="true">
+        {SIGNS[type]}
+      </span>
       <span class="unseen">{WORDS[type]}</span> {children}
     </li>
   );
@@ -24,22 +27,42 @@ function written(name: string, value: string): string {
   return DURATIONS.test(name) && seconds >= 1e-3 ? `"${seconds}s"` : JSON.stringify(value);
 }
 
-const field = ({ Name, Old, New, Type, Annotations }: FieldDiff) => (
-  <Line key={Name} type={Type}>
-    {Name}:{' '}
-    {Type === 'Edited'
-      ? `${written(Name, Old)} → ${written(Name, New)}`
-      : written(Name, Type === 'Deleted' ? Old : New)}
-    {(Annotations ?? []).map((note) => (
-      <em key={note}> ({note})</em>
-    ))}
-  </Line>
-);
+/** Longer values are easier to compare one above the other. */
+const MAX_INLINE = 80;
+const isText = (value: string): boolean => value.length > MAX_INLINE || value.includes('\n');
+
+function field({ Name, Old, New, Type, Annotations }: FieldDiff) {
+  const notes = (Annotations ?? []).map((note) => <em key={note}> ({note})</em>);
+  if (isText(Old) || isText(New)) {
+    return (
+      <Line key={Name} type={Type}>
+        {Name}:{notes}
+        <TextDifference before={Old} after={New} />
+      </Line>
+    );
+  }
+  return (
+    <Line key={Name} type={Type}>
+      {Name}: {Type === 'Added' ? null : <del>{written(Name, Old)}</del>}
+      {Type === 'Edited' ? ' → ' : ''}
+      {Type === 'Deleted' ? null : <ins>{written(Name, New)}</ins>}
+      {notes}
+    </Line>
+  );
+}
+
+/** What tells a block from others of its kind, such as the destination of a template. */
+function labelOf(fields: ObjectDiff['Fields']): string {
+  const named = fields?.find(({ Name }) => ['DestPath', 'Name', 'Label'].includes(Name));
+  const label = named?.New || named?.Old;
+  return label ? ` ${JSON.stringify(label.slice(0, MAX_INLINE))}` : '';
+}
 
 const object = ({ Name, Type, Fields, Objects }: ObjectDiff, index: number) =>
   Type === 'None' ? null : (
     <Line key={`${Name} ${index}`} type={Type}>
       {Name}
+      {labelOf(Fields)}
       <Changes fields={Fields} objects={Objects} />
     </Line>
   );
@@ -47,7 +70,7 @@ const object = ({ Name, Type, Fields, Objects }: ObjectDiff, index: number) =>
 const task = ({ Name, Type, Fields, Objects, Annotations }: TaskDiff) =>
   Type === 'None' ? null : (
     <Line key={Name} type={Type}>
-      Task "{Name}" {(Annotations ?? []).join(', ')}
+      Task "{Name}" {Annotations?.length ? <em>({Annotations.join(', ')})</em> : null}
       <Changes fields={Fields} objects={Objects} />
     </Line>
   );
