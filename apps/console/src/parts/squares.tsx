@@ -1,25 +1,39 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import { toneOf } from './label.js';
+import type { Judged } from './square-state.js';
+import { SQUARE_TONES, stateOf, worstFirst } from './square-state.js';
 
-type Allocation = Pick<AllocationListStub, 'ID' | 'Name' | 'ClientStatus' | 'NodeName'>;
+interface SquaresProps {
+  readonly allocations: readonly (Judged & Pick<AllocationListStub, 'ID' | 'Name' | 'NodeName'>)[];
+  /** With more allocations than this, those that need attention are shown, and the others are counted. */
+  readonly max?: number;
+}
 
 /** One square for each allocation. Each links to its allocation. */
-export function Squares({ allocations }: { readonly allocations: readonly Allocation[] }) {
+export function Squares({ allocations, max = 24 }: SquaresProps) {
+  const nowMs = Date.now();
+  const shown = allocations.length > max ? worstFirst(allocations, nowMs).slice(0, max) : allocations;
   return (
     <span class="squares">
-      {allocations.map(({ ID, Name, ClientStatus, NodeName }) => (
-        <Link
-          key={ID}
-          href={`/allocations/${ID}`}
-          class={`square tone-${toneOf(ClientStatus)}`}
-          title={`${Name}: ${ClientStatus} on ${NodeName}`}
-        >
-          <span class="unseen">
-            {Name}: {ClientStatus}
-          </span>
-        </Link>
-      ))}
+      {shown.map((allocation) => {
+        const { ID, Name, NodeName, DeploymentStatus } = allocation;
+        const state = stateOf(allocation, nowMs);
+        const isCanary = DeploymentStatus?.Canary === true;
+        const text = `${Name}: ${state}${isCanary ? ' (canary)' : ''}`;
+        return (
+          <Link
+            key={ID}
+            href={`/allocations/${ID}`}
+            class={`square tone-${SQUARE_TONES[state]}${isCanary ? ' canary' : ''}`}
+            title={`${text} on ${NodeName}`}
+          >
+            <span class="unseen">{text}</span>
+          </Link>
+        );
+      })}
+      {shown.length < allocations.length ? (
+        <span class="squares-rest">+{(allocations.length - shown.length).toLocaleString('en')}</span>
+      ) : null}
     </span>
   );
 }
