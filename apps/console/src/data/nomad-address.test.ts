@@ -2,7 +2,10 @@ import { expect, test } from '@jest/globals';
 import { consolePathOf } from './nomad-address.js';
 
 test.each([
-  ['/jobs/web@default/versions', '/jobs/web@default'],
+  ['/jobs/web@default/versions', '/jobs/web@default?tab=versions'],
+  ['/jobs/web@default/definition/', '/jobs/web@default?tab=definition'],
+  ['/jobs/web@default/clients', '/jobs/web@default?tab=allocations'],
+  ['/jobs/web@default/services/shop', '/jobs/web@default'],
   ['/jobs/mail%2Fdispatch-1@apps/work', '/jobs/mail%2Fdispatch-1@apps'],
   ['/allocations/0a1b/fs/local/a.txt', '/allocations/0a1b'],
   ['/allocations/0a1b/server/logs', '/allocations/0a1b?log=server'],

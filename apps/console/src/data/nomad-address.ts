@@ -1,5 +1,7 @@
 /** Addresses of Nomad's web interface whose contents are part of another page here. */
 const MOVED: readonly (readonly [from: RegExp, to: string])[] = [
+  [/^\/jobs\/([^/]+)\/(allocations|definition|deployments|evaluations|versions)\/?$/, '/jobs/$1?tab=$2'],
+  [/^\/jobs\/([^/]+)\/clients\/?$/, '/jobs/$1?tab=allocations'],
   [/^\/jobs\/([^/]+)\/.+/, '/jobs/$1'],
   [/^\/allocations\/([^/]+)\/fs(\/.*)?$/, '/allocations/$1'],
   [/^\/allocations\/([^/]+)\/([^/]+)(\/.*)?$/, '/allocations/$1?log=$2'],

@@ -1,143 +1,121 @@
-import type { AllocationListStub, Evaluation } from '@steppe/api';
-import { Link } from 'wouter-preact';
+import type { Job as JobObject, JobHealth } from '@steppe/api';
+import type { ComponentChildren } from 'preact';
 import { usePathname } from 'wouter-preact/use-browser-location';
-import { useAllowed } from '../data/use-allowed.js';
+import { jobLink } from '../data/job-link.js';
+import type { Live } from '../data/use-live.js';
 import { useLive } from '../data/use-live.js';
-import { ALLOCATION_COLUMNS } from '../parts/allocation-columns.js';
-import { DataTable } from '../parts/data-table.js';
-import { EVALUATION_COLUMNS } from '../parts/evaluation-columns.js';
-import { Label } from '../parts/label.js';
+import type { Fact } from '../parts/facts.js';
+import { JobLogs } from '../parts/job-logs.js';
+import { Label, toneOf } from '../parts/label.js';
+import { Loading } from '../parts/loading.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
-import { PlacementProblems } from '../parts/placement-problem.js';
-import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
-import { currentFailures } from './job/current-failures.js';
-import { DeploymentPart } from './job/deployment-part.js';
-import { Description } from './job/description.js';
-import { GroupRow } from './job/group-row.js';
+import type { Tab } from '../parts/tabs.js';
+import { Tabs, useTab } from '../parts/tabs.js';
+import { Allocations } from './job/allocations.js';
+import { Definition } from './job/definition.js';
+import { Deployments } from './job/deployments.js';
+import { Evaluations } from './job/evaluations.js';
+import { JobActions } from './job/job-actions.js';
+import type { JobKey } from './job/job-key.js';
 import { keyOf } from './job/job-key.js';
-import { Launches } from './job/launches.js';
-import { Services } from './job/services.js';
-import { isLauncher, StopOrStart } from './job/stop-or-start.js';
+import { hasDeployments, isLauncher, isParameterized } from './job/job-kind.js';
+import { JobOverview } from './job/job-overview.js';
+import { JobState } from './job/job-state.js';
+import type { JobView } from './job/use-job.js';
+import { useJob } from './job/use-job.js';
 import { Versions } from './job/versions.js';
 
-const newestFirst = <T extends { readonly CreateIndex?: number }>(rows: readonly T[]): readonly T[] =>
-  rows.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
+interface JobTab extends Tab {
+  readonly show: (view: JobView) => ComponentChildren;
+  readonly isFor?: (job: JobObject) => boolean;
+}
+
+const runsItself = (job: JobObject): boolean => !isLauncher(job);
+
+const TABS: readonly JobTab[] = [
+  { name: 'overview', title: 'Overview', show: (view) => <JobOverview view={view} /> },
+  { name: 'allocations', title: 'Allocations', isFor: runsItself, show: (view) => <Allocations view={view} /> },
+  {
+    name: 'logs',
+    title: 'Logs',
+    isFor: runsItself,
+    show: ({ allocations }) => <Shown live={allocations}>{(rows) => <JobLogs allocations={rows} />}</Shown>,
+  },
+  { name: 'deployments', title: 'Deployments', isFor: hasDeployments, show: (view) => <Deployments view={view} /> },
+  { name: 'versions', title: 'Versions', show: (view) => <Versions view={view} /> },
+  { name: 'evaluations', title: 'Evaluations', isFor: runsItself, show: (view) => <Evaluations view={view} /> },
+  { name: 'definition', title: 'Definition', show: (view) => <Definition view={view} /> },
+];
 
 /** A job with everything that belongs to it. The router would decode only a part of its id. */
 export function Job() {
-  const key = keyOf(usePathname());
-  const live = useLive('/v1/job/{id}', key);
-  const allocations = useLive('/v1/job/{id}/allocations', key);
-  const evaluations = useLive('/v1/job/{id}/evaluations', key);
-  const deployments = useLive('/v1/job/{id}/deployments', key);
-  const services = useLive('/v1/job/{id}/services', key);
-  const mayEdit = useAllowed(`NsOpAnyOf ${key.namespace} submit-job register-job`);
-  const { value: job } = live;
-  const recent = newestFirst(evaluations.value ?? []);
-  const [latest, ...earlier] = newestFirst(deployments.value ?? []);
-  const actions =
-    job === undefined ? undefined : (
-      <>
-        {job.ParentID === '' ? (
-          <Link
-            class="button"
-            href={`/jobs/run?${new URLSearchParams({ job: key.id, namespace: key.namespace }).toString()}`}
-          >
-            {mayEdit ? 'Edit' : 'Job file'}
-          </Link>
-        ) : null}
-        <StopOrStart job={job} of={key} />
-      </>
-    );
+  const of = keyOf(usePathname());
+  // Nothing that was read or typed for one job may show on the page of the next.
+  return <JobPage key={`${of.id}@${of.namespace}`} of={of} />;
+}
+
+function JobPage({ of }: { readonly of: JobKey }) {
+  const live = useLive('/v1/job/{id}', of);
+  const health = useLive('/v1/job/{id}/health', of);
+  // What else is read depends on the health.
+  const isSettled = health.value !== undefined || health.problem !== undefined;
+  if (live.value !== undefined && isSettled) return <Loaded of={of} job={live.value} live={live} health={health} />;
   return (
-    <Page title={job?.Name ?? key.id} actions={actions}>
+    <Page title={of.id} parents={[['Jobs', '/jobs']]}>
+      <Shown live={live}>{() => <Loading />}</Shown>
+    </Page>
+  );
+}
+
+interface LoadedProps {
+  readonly of: JobKey;
+  readonly job: JobObject;
+  readonly live: Live<JobObject>;
+  readonly health: Live<JobHealth>;
+}
+
+function Loaded({ of, job, live, health }: LoadedProps) {
+  const tabs = TABS.filter(({ isFor }) => isFor?.(job) ?? true);
+  const tab = useTab(tabs);
+  const view = useJob(of, job, health.value, tab);
+  // Without a current health, nobody knows that all is well.
+  const isCurrent = health.problem === undefined;
+  const status = health.value?.Status ?? (job.Stop ? 'stopped' : job.Status);
+  const tone = toneOf(status);
+  const parent = jobLink({ ID: job.ParentID, Namespace: job.Namespace });
+  return (
+    <Page
+      title={job.Name}
+      parents={[['Jobs', '/jobs'], ...(job.ParentID === '' ? [] : [[job.ParentID, parent] as const])]}
+      status={<Label status={status} tone={tone === 'success' && !isCurrent ? 'neutral' : tone} />}
+      facts={factsOf(job)}
+      actions={<JobActions view={view} />}
+    >
       <Shown live={live}>
-        {({ Status, StatusDescription, Type, Namespace, Version, Priority, TaskGroups, ParentID, UI }) => (
+        {() => (
           <>
-            <p>
-              <Label status={Status} /> {Type} job in the namespace {Namespace}, version {Version}, priority {Priority}.{' '}
-              {StatusDescription}
-              {ParentID === '' ? null : (
-                <>
-                  {' '}
-                  Launched by <Link href={jobLink({ ID: ParentID, Namespace })}>{ParentID}</Link>.
-                </>
-              )}
-            </p>
-            {UI === null ? null : <Description of={UI} />}
-            <PlacementProblems failed={currentFailures(recent)} />
-            <div class="cards">
-              {job !== undefined && isLauncher(job) ? (
-                <Launches job={job} of={key} />
-              ) : (
-                <section aria-labelledby="groups">
-                  <h2 id="groups">Groups</h2>
-                  <ul class="plain">
-                    {(TaskGroups ?? []).map((group) => (
-                      <GroupRow
-                        key={group.Name}
-                        group={group}
-                        of={key}
-                        allocations={(allocations.value ?? []).filter(({ TaskGroup: name }) => name === group.Name)}
-                      />
-                    ))}
-                  </ul>
-                </section>
-              )}
-              {latest === undefined ? null : <DeploymentPart of={latest} earlier={earlier} />}
-              <Services instances={services.value ?? []} />
-              <section class="wide" aria-labelledby="allocations">
-                <h2 id="allocations">Allocations</h2>
-                <Shown live={allocations}>
-                  {(rows) => (
-                    <DataTable<AllocationListStub>
-                      caption="Allocations"
-                      nothing="There are no allocations."
-                      rows={rows.toReversed()}
-                      keyOf={({ ID }) => ID}
-                      columns={[
-                        ...ALLOCATION_COLUMNS,
-                        {
-                          name: 'Node',
-                          by: ({ NodeName }) => NodeName,
-                          show: ({ NodeID, NodeName }) => <Link href={`/clients/${NodeID}`}>{NodeName}</Link>,
-                        },
-                        {
-                          name: 'Version',
-                          by: ({ JobVersion }) => JobVersion,
-                          show: ({ JobVersion }) => JobVersion,
-                          isNumber: true,
-                        },
-                        {
-                          name: 'Created',
-                          by: ({ CreateTime }) => -CreateTime,
-                          show: ({ CreateTime }) => <Moment at={msOf(CreateTime)} />,
-                        },
-                      ]}
-                    />
-                  )}
-                </Shown>
-              </section>
-              <section class="wide" aria-labelledby="evaluations">
-                <h2 id="evaluations">Evaluations</h2>
-                <DataTable<Evaluation>
-                  caption="Evaluations"
-                  nothing="There are no evaluations."
-                  rows={recent}
-                  keyOf={({ ID }) => ID}
-                  columns={EVALUATION_COLUMNS}
-                />
-              </section>
-              <section class="wide" aria-labelledby="versions">
-                <h2 id="versions">Versions</h2>
-                <Versions of={key} current={Version} />
-              </section>
-            </div>
+            <JobState view={view} />
+            <Tabs tabs={tabs} />
+            {tabs.find(({ name }) => name === tab)?.show(view)}
           </>
         )}
       </Shown>
     </Page>
   );
+}
+
+function factsOf(job: JobObject): readonly Fact[] {
+  const { ID, Name, Type, Periodic, Namespace, NodePool, Version, Priority, SubmitTime, ParentID } = job;
+  const kinds = [Type, ...(Periodic === null ? [] : ['periodic']), ...(isParameterized(job) ? ['parameterized'] : [])];
+  return [
+    ['ID', ID === Name ? undefined : ID],
+    ['Type', kinds.join(', ')],
+    ['Namespace', Namespace],
+    ['Node pool', NodePool === 'default' ? undefined : NodePool],
+    ['Version', Version],
+    ['Priority', Priority],
+    [ParentID === '' ? 'Submitted' : 'Launched', <Moment key="at" at={msOf(SubmitTime)} />],
+  ];
 }

@@ -1,101 +1,137 @@
 import type { AllocationListStub, TaskGroup } from '@steppe/api';
+import { History, RotateCw, SquareTerminal } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import type { TaskAction } from '../../data/task-actions.js';
 import { actionsOf } from '../../data/task-actions.js';
+import { counted, formatBytes, formatMhz } from '../../data/units.js';
 import { Action } from '../../parts/action.js';
-import { isTerminal } from '../../parts/allocation-columns.js';
 import { IfAllowed } from '../../parts/if-allowed.js';
 import { Squares } from '../../parts/squares.js';
 import type { JobKey } from './job-key.js';
 import { pathOf } from './job-key.js';
 import { ScalingEvents } from './scaling-events.js';
 
+interface GroupProps {
+  readonly group: TaskGroup;
+  readonly of: JobKey;
+}
+
+interface GroupRowProps extends GroupProps {
+  /** How many allocations run, in words. */
+  readonly counts: string | undefined;
+  readonly allocations: readonly AllocationListStub[];
+  readonly hasSquares: boolean;
+}
+
 /** Where an action runs: in a task of one allocation. The user starts it there. */
 const actionLink = (id: string, { task, name }: TaskAction): string =>
   `/allocations/${id}?${new URLSearchParams({ terminal: task, action: name }).toString()}`;
 
-/** A group of a job: its allocations, and how many there should be. */
-export function GroupRow({
-  group,
-  of: key,
-  allocations,
-}: {
-  readonly group: TaskGroup;
-  readonly of: JobKey;
-  readonly allocations: readonly AllocationListStub[];
-}) {
-  const [count, setCount] = useState<number>();
-  const wanted = group.Count ?? 1;
+const isRunning = ({ ClientStatus, DesiredStatus }: AllocationListStub): boolean =>
+  ClientStatus === 'running' && DesiredStatus === 'run';
+
+/** What each allocation of a group consists of. */
+function sizeOf({ Tasks }: TaskGroup): string {
+  const sum = (name: 'CPU' | 'Cores' | 'MemoryMB'): number =>
+    (Tasks ?? []).reduce((total, { Resources }) => total + (Resources?.[name] ?? 0), 0);
+  return [
+    counted(Tasks?.length ?? 0, 'task'),
+    ...(sum('Cores') > 0 ? [counted(sum('Cores'), 'core')] : []),
+    ...(sum('CPU') > 0 ? [formatMhz(sum('CPU'))] : []),
+    formatBytes(sum('MemoryMB') * 2 ** 20),
+  ].join(' · ');
+}
+
+function Scale({ group, of: key }: GroupProps) {
+  const [text, setText] = useState<string>();
+  const wanted = `${group.Count ?? 1}`;
   const scale = async (): Promise<string> => {
-    await client.put('/v1/job/{id}/scale', key, {
-      Count: count ?? wanted,
-      Target: { Group: group.Name },
-      Message: 'web console',
-    });
-    setCount(undefined);
-    return 'Scaling.';
+    const request = { Count: Number(text), Target: { Group: group.Name }, Message: 'web console' };
+    await client.put('/v1/job/{id}/scale', key, request);
+    setText(undefined);
+    return `Scaling "${group.Name}" to ${request.Count}.`;
   };
-  const restart = async (): Promise<string> => {
-    const running = allocations.filter(({ ClientStatus }) => ClientStatus === 'running');
-    for (const { ID } of running)
-      await client.put('/v1/client/allocation/{id}/restart', { id: ID }, { AllTasks: true });
-    return `Restarted ${running.length}.`;
-  };
-  const current = allocations.filter((each) => !isTerminal(each) || each.DesiredStatus === 'run');
-  const running = current.filter(({ ClientStatus }) => ClientStatus === 'running');
-  const complete = current.filter(({ ClientStatus }) => ClientStatus === 'complete').length;
-  const actions = actionsOf(group);
-  const canaries = running.filter(({ DeploymentStatus }) => DeploymentStatus?.Canary === true).length;
   return (
-    <li>
-      <h3>{group.Name}</h3>
-      <p>
-        {running.length - canaries} of {wanted} running
-        {complete === 0 ? '' : `, ${complete} complete`}
-        {canaries === 0 ? '' : `, and ${canaries} ${canaries === 1 ? 'canary' : 'canaries'}`}{' '}
-        <Squares allocations={current} />
-      </p>
-      {actions.length === 0 || running[0] === undefined ? null : (
-        <p class="actions">
-          Actions
-          {actions.map(({ task, name }) => (
-            <Link key={`${task} ${name}`} href={actionLink(running[0]?.ID ?? '', { task, name })}>
-              {name}
-            </Link>
-          ))}
-        </p>
-      )}
-      <form class="filters" onSubmit={(event) => event.preventDefault()}>
-        <IfAllowed needs={`PUT ${pathOf(key, '/scale')}`}>
-          <label>
-            Count{' '}
-            <input
-              type="number"
-              min={0}
-              value={count ?? wanted}
-              onInput={({ currentTarget }) => setCount(currentTarget.valueAsNumber)}
-            />
-          </label>
-        </IfAllowed>
-        <Action
-          needs={`PUT ${pathOf(key, '/scale')}`}
-          run={scale}
-          isDisabled={count === undefined || Number.isNaN(count) || count === wanted}
-        >
+    <IfAllowed needs={`PUT ${pathOf(key, '/scale')}`}>
+      <form class="actions" onSubmit={(event) => event.preventDefault()}>
+        <label>
+          Count{' '}
+          <input
+            type="number"
+            min={0}
+            value={text ?? wanted}
+            onInput={({ currentTarget }) => setText(currentTarget.value)}
+          />
+        </label>
+        <Action run={scale} isDisabled={!/^\d+$/.test(text ?? '') || text === wanted}>
           Scale
         </Action>
+      </form>
+    </IfAllowed>
+  );
+}
+
+/** A group of a job: its allocations, and how many there should be. */
+export function GroupRow({ group, of: key, counts, allocations, hasSquares }: GroupRowProps) {
+  const [showsHistory, setShowsHistory] = useState(false);
+  const restart = async (): Promise<string> => {
+    // The page of a large job has only some of them.
+    const all = await client.get('/v1/job/{id}/allocations', key);
+    const running = all.filter((each) => each.TaskGroup === group.Name && isRunning(each));
+    for (const { ID } of running)
+      await client.put('/v1/client/allocation/{id}/restart', { id: ID }, { AllTasks: true });
+    return `Restarted ${counted(running.length, 'allocation')}.`;
+  };
+  const example = allocations.find(isRunning);
+  const actions = actionsOf(group);
+  return (
+    <li class="task-group">
+      <div>
+        <h3 title={group.Name}>{group.Name}</h3>
+        <span class="quiet">{sizeOf(group)}</span>
+      </div>
+      <div class="task-group-state">
+        {hasSquares && allocations.length > 0 ? <Squares allocations={allocations} max={48} /> : null}
+        <span>{counts}</span>
+      </div>
+      <div class="actions">
+        <Scale group={group} of={key} />
         <Action
+          icon={RotateCw}
           needs={`NsOpAnyOf ${key.namespace} alloc-lifecycle`}
-          isDisabled={allocations.every(({ ClientStatus }) => ClientStatus !== 'running')}
+          isDisabled={hasSquares && example === undefined}
           run={restart}
           consequence={`The running tasks of "${group.Name}" will restart, one allocation at a time.`}
         >
           Restart
         </Action>
-      </form>
-      <ScalingEvents of={key} group={group.Name} />
+        <button
+          aria-label="Scaling history"
+          title="Scaling history"
+          aria-expanded={showsHistory}
+          onClick={() => setShowsHistory(!showsHistory)}
+        >
+          <History />
+        </button>
+      </div>
+      {actions.length === 0 || example === undefined ? null : (
+        <div class="actions wide">
+          <span class="quiet">Actions</span>
+          {actions.map((action) => (
+            <Link key={`${action.task} ${action.name}`} class="button" href={actionLink(example.ID, action)}>
+              <SquareTerminal />
+              {action.name}
+            </Link>
+          ))}
+        </div>
+      )}
+      {showsHistory ? (
+        <div class="wide">
+          <ScalingEvents of={key} group={group.Name} />
+        </div>
+      ) : null}
     </li>
   );
 }

@@ -1,74 +1,98 @@
-import type { Job as JobObject, PeriodicConfig } from '@steppe/api';
+import type { JobListStub } from '@steppe/api';
+import { CalendarClock } from 'lucide-preact';
 import { Link } from 'wouter-preact';
-import { client } from '../../data/client.js';
-import { useLive } from '../../data/use-live.js';
-import { Action } from '../../parts/action.js';
-import { DataTable } from '../../parts/data-table.js';
-import { Label } from '../../parts/label.js';
-import { Moment, msOf } from '../../parts/moment.js';
+import { equals } from '../../data/filter.js';
 import { jobLink } from '../../data/job-link.js';
+import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
+import { Card } from '../../parts/card.js';
+import type { Column } from '../../parts/data-table.js';
+import { DataTable } from '../../parts/data-table.js';
+import { Label, toneOf } from '../../parts/label.js';
+import { Moment, msOf } from '../../parts/moment.js';
+import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
-import { Dispatch } from './dispatch.js';
-import type { JobKey } from './job-key.js';
-import { pathOf } from './job-key.js';
+import { formatDuration } from './duration.js';
+import { isParameterized } from './job-kind.js';
+import { resultOf } from './launch-result.js';
+import type { JobView } from './use-job.js';
+import { isTroubled, newestFirst } from './use-job.js';
+import { useRunTimes } from './use-run-times.js';
 
-/** When a periodic job starts. */
-function Schedule({ of: { Enabled, Spec, Specs, TimeZone, ProhibitOverlap } }: { readonly of: PeriodicConfig }) {
-  const times = Spec === '' ? (Specs ?? []) : [Spec];
-  if (!Enabled) return <p>Periodic launches are disabled.</p>;
-  return (
-    <p>
-      Schedule:{' '}
-      {times.map((time, index) => (
-        <span key={time}>
-          {index === 0 ? '' : ' and '}
-          <code>{time}</code>
-        </span>
-      ))}{' '}
-      ({TimeZone}){ProhibitOverlap ? ', unless the previous launch is still running' : ''}.
-    </p>
-  );
-}
+const PER_PAGE = 20;
 
-/** The jobs that a periodic or parameterized job has launched, and how to launch another one. */
-export function Launches({ job, of: key }: { readonly job: JobObject; readonly of: JobKey }) {
-  const children = useLive('/v1/jobs', { namespace: key.namespace, prefix: `${key.id}/` });
-  const force = async (): Promise<string> => {
-    await client.put('/v1/job/{id}/periodic/force', key);
-    return 'Launched.';
+/** The jobs that a periodic or parameterized job has launched, with their results. */
+export function Launches({ view: { of, job, health } }: { readonly view: JobView }) {
+  const [{ from = '' }] = useQuery();
+  // The IDs of children sort by the time of their launch.
+  const page = {
+    namespace: of.namespace,
+    prefix: `${of.id}/`,
+    filter: equals('ParentID', of.id),
+    reverse: true,
+    per_page: PER_PAGE,
+    next_token: from,
   };
+  const children = useLive('/v1/jobs', page);
+  const healths = useLive(health === undefined ? undefined : '/v1/jobs/health', page);
+  const rows = newestFirst(children.value ?? []);
+  const runTime = useRunTimes(rows);
+  const healthOf = (child: JobListStub) => healths.value?.find(({ ID }) => ID === child.ID);
+  const columns: readonly Column<JobListStub>[] = [
+    {
+      name: 'Job',
+      by: ({ ID }) => ID,
+      show: (child) => <Link href={jobLink(child)}>{child.ID}</Link>,
+    },
+    {
+      name: 'Result',
+      isProse: true,
+      by: (child) => resultOf(child, healthOf(child)),
+      show: (child) => {
+        const own = healthOf(child);
+        const result = resultOf(child, own);
+        return (
+          <>
+            <Label status={result} tone={result === 'running' ? 'info' : toneOf(result)} />{' '}
+            {isTroubled(own) ? own?.Reason : null}
+          </>
+        );
+      },
+    },
+    {
+      name: 'Launched',
+      by: ({ SubmitTime }) => -SubmitTime,
+      show: ({ SubmitTime }) => <Moment at={msOf(SubmitTime)} />,
+    },
+    {
+      name: 'Duration',
+      isNumber: true,
+      by: (child) => runTime(child) ?? -1,
+      show: (child) => {
+        const ms = runTime(child);
+        return ms === undefined ? '–' : formatDuration(ms);
+      },
+    },
+  ];
+  const title = isParameterized(job) ? 'Dispatched jobs' : 'Launches';
   return (
-    <section aria-labelledby="launches">
-      <h2 id="launches">Launches</h2>
-      {job.Stop ? <p>The job is stopped and launches no child jobs.</p> : null}
-      {job.Periodic === null ? null : (
-        <>
-          <Schedule of={job.Periodic} />
-          <Action needs={`PUT ${pathOf(key, '/periodic/force')}`} run={force} isDisabled={job.Stop}>
-            Launch now
-          </Action>
-        </>
-      )}
-      {job.ParameterizedJob === null ? null : <Dispatch of={key} job={job} config={job.ParameterizedJob} />}
-      <Shown live={children}>
-        {(jobs) => (
-          <DataTable
-            caption="Launched jobs"
-            nothing="No jobs have been launched yet."
-            rows={jobs.toSorted((a, b) => b.SubmitTime - a.SubmitTime)}
-            keyOf={({ ID }) => ID}
-            columns={[
-              { name: 'Job', by: ({ ID }) => ID, show: (child) => <Link href={jobLink(child)}>{child.ID}</Link> },
-              { name: 'Status', by: ({ Status }) => Status, show: ({ Status }) => <Label status={Status} /> },
-              {
-                name: 'Launched',
-                by: ({ SubmitTime }) => -SubmitTime,
-                show: ({ SubmitTime }) => <Moment at={msOf(SubmitTime)} />,
-              },
-            ]}
-          />
-        )}
-      </Shown>
-    </section>
+    <>
+      <Card title={title}>
+        <Shown live={children}>
+          {() => (
+            <DataTable
+              caption={title}
+              icon={CalendarClock}
+              nothing="No recent child jobs."
+              hint={<p>Each launch is listed here with its result, until it is garbage collected.</p>}
+              rows={rows}
+              keyOf={({ ID }) => ID}
+              columns={columns}
+            />
+          )}
+        </Shown>
+      </Card>
+      <Paging next={children.nextToken} />
+    </>
   );
 }

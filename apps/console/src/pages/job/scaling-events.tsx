@@ -1,5 +1,4 @@
 import type { ScalingEvent } from '@steppe/api';
-import { useState } from 'preact/hooks';
 import { useLive } from '../../data/use-live.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
@@ -12,9 +11,10 @@ interface Props {
 }
 
 const changeOf = ({ PreviousCount, Count }: ScalingEvent): string =>
-  Count === null || Count === PreviousCount ? '' : `from ${PreviousCount} to ${Count}`;
+  Count === null || Count === PreviousCount ? '' : `scaled from ${PreviousCount} to ${Count}`;
 
-function Events({ of: key, group }: Props) {
+/** Who has scaled a group, and when. */
+export function ScalingEvents({ of: key, group }: Props) {
   const scale = useLive('/v1/job/{id}/scale', key);
   return (
     <Shown live={scale}>
@@ -32,16 +32,5 @@ function Events({ of: key, group }: Props) {
         );
       }}
     </Shown>
-  );
-}
-
-/** Who has scaled a group, and when. It is read when the user wants to see it. */
-export function ScalingEvents(props: Props) {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>Scaling history</summary>
-      {isOpen ? <Events {...props} /> : null}
-    </details>
   );
 }

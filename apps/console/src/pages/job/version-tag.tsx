@@ -1,5 +1,6 @@
 import type { JobVersionTag } from '@steppe/api';
-import { useState } from 'preact/hooks';
+import { Tag } from 'lucide-preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { Action } from '../../parts/action.js';
 import { IfAllowed } from '../../parts/if-allowed.js';
@@ -11,45 +12,48 @@ interface Props {
   readonly tag: JobVersionTag | null;
 }
 
-/** The tag of a version. Tagged versions are never garbage collected. */
+/** Adds or removes the tag of a version. Tagged versions are never garbage collected. */
 export function VersionTag({ of: key, version, tag }: Props) {
-  const [name, setName] = useState('');
+  const [name, setName] = useState<string>();
+  const field = useRef<HTMLInputElement>(null);
+  useEffect(() => field.current?.focus(), [name === undefined]);
   const needs = `NsOpAnyOf ${key.namespace} submit-job tag-job-version` as const;
   if (tag !== null) {
+    const remove = async (): Promise<string> => {
+      await client.delete('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: tag.Name });
+      return 'Removed the tag.';
+    };
     return (
-      <>
-        <strong>{tag.Name}</strong> {tag.Description}{' '}
-        <Action
-          needs={needs}
-          run={async () => {
-            await client.delete('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: tag.Name });
-            return undefined;
-          }}
-        >
-          Remove the tag
-        </Action>
-      </>
+      <Action needs={needs} run={remove}>
+        Remove tag
+      </Action>
     );
   }
+  const save = async (): Promise<string> => {
+    await client.put('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: name ?? '' }, { Version: version });
+    setName(undefined);
+    return `Tagged version ${version}.`;
+  };
   return (
     <IfAllowed needs={needs}>
-      <details>
-        <summary>Tag</summary>
-        <form class="filters" onSubmit={(event) => event.preventDefault()}>
+      {name === undefined ? (
+        <button onClick={() => setName('')}>
+          <Tag />
+          Tag
+        </button>
+      ) : (
+        <form class="actions" onSubmit={(event) => event.preventDefault()}>
           <label>
-            Name <input value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
+            Name <input ref={field} value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
           </label>
-          <Action
-            isDisabled={name === ''}
-            run={async () => {
-              await client.put('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: name }, { Version: version });
-              return undefined;
-            }}
-          >
+          <Action isDisabled={name === ''} run={save}>
             Save
           </Action>
+          <button type="button" onClick={() => setName(undefined)}>
+            Cancel
+          </button>
         </form>
-      </details>
+      )}
     </IfAllowed>
   );
 }

@@ -1,67 +1,97 @@
+import type { Job } from '@steppe/api';
+import { Tag, Undo2 } from 'lucide-preact';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
+import { Card } from '../../parts/card.js';
 import { JobDifference } from '../../parts/job-difference.js';
+import { Label } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
-import type { JobKey } from './job-key.js';
+import { Bounded } from './bounded.js';
 import { pathOf } from './job-key.js';
+import type { JobView } from './use-job.js';
 import { VersionTag } from './version-tag.js';
 
+function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
+  const { Version, SubmitTime, Stable, VersionTag: tag } = version;
+  const hasFailed = deployments.value?.some(({ JobVersion, Status }) => JobVersion === Version && Status === 'failed');
+  const revert = async (): Promise<string> => {
+    await client.put('/v1/job/{id}/revert', of, { JobID: of.id, JobVersion: Version });
+    return `Reverted to version ${Version}.`;
+  };
+  return (
+    <div class="version-head">
+      <h3>Version {Version}</h3>
+      {Version === job.Version ? <Label status="current" tone="info" /> : null}
+      {Stable ? <Label status="stable" tone="neutral" /> : null}
+      {hasFailed === true && !Stable ? <Label status="deployment failed" tone="danger" /> : null}
+      {tag === null ? null : (
+        <span>
+          <Tag /> <strong>{tag.Name}</strong> {tag.Description}
+        </span>
+      )}
+      <span class="quiet">
+        <Moment at={msOf(SubmitTime)} />
+      </span>
+      <div class="actions">
+        <VersionTag of={of} version={Version} tag={tag} />
+        {Version === job.Version ? null : (
+          <Action
+            icon={Undo2}
+            needs={`PUT ${pathOf(of, '/revert')}`}
+            consequence={`The job will revert to version ${Version}, which creates a new version.`}
+            run={revert}
+          >
+            Revert
+          </Action>
+        )}
+      </div>
+    </div>
+  );
+}
+
 /** The versions of a job with what each has changed, or how each differs from one of them. */
-export function Versions({ of: key, current }: { readonly of: JobKey; readonly current: number }) {
+export function Versions({ view }: { readonly view: JobView }) {
   const [{ compare = '' }, change] = useQuery();
   const other = compare === '' ? {} : { diff_version: Number(compare) };
-  const versions = useLive('/v1/job/{id}/versions', { ...key, diffs: true, ...other });
+  const versions = useLive('/v1/job/{id}/versions', { ...view.of, diffs: true, ...other });
+  const known = versions.value?.Versions ?? [];
+  const choice = (
+    <label>
+      Compare each with{' '}
+      <select
+        value={compare}
+        onChange={({ currentTarget }) => change({ compare: currentTarget.value }, { replace: true })}
+      >
+        <option value="">the previous version</option>
+        {known.map(({ Version, VersionTag: tag }) => (
+          <option key={Version} value={Version}>
+            version {Version} {tag === null ? '' : `(${tag.Name.slice(0, 24)})`}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
   return (
-    <Shown live={versions}>
-      {({ Versions: all, Diffs }) => (
-        <>
-          {all.length < 3 && compare === '' ? null : (
-            <label>
-              Compare each with{' '}
-              <select
-                value={compare}
-                onChange={({ currentTarget }) => change({ compare: currentTarget.value }, { replace: true })}
-              >
-                <option value="">the previous version</option>
-                {all.map(({ Version, VersionTag: tag }) => (
-                  <option key={Version} value={Version}>
-                    version {Version} {tag === null ? '' : `(${tag.Name})`}
-                  </option>
-                ))}
-              </select>
-            </label>
-          )}
-          <ul class="plain versions">
-            {all.map(({ Version, SubmitTime, Stable, VersionTag: tag }, index) => (
-              <li key={Version}>
-                <p>
-                  Version {Version}, <Moment at={msOf(SubmitTime)} />
-                  {Stable ? ', stable' : ''}{' '}
-                  {Version === current ? null : (
-                    <Action
-                      needs={`PUT ${pathOf(key, '/revert')}`}
-                      consequence={`The job will revert to version ${Version}, which creates a new version.`}
-                      run={async () => {
-                        await client.put('/v1/job/{id}/revert', key, { JobID: key.id, JobVersion: Version });
-                        return 'Reverted.';
-                      }}
-                    >
-                      Revert
-                    </Action>
-                  )}
-                </p>
-                <VersionTag of={key} version={Version} tag={tag} />
-                {index < (Diffs ?? []).length && compare !== String(Version) ? (
-                  <JobDifference of={Diffs?.[index]} />
-                ) : null}
-              </li>
-            ))}
+    <Card title="Versions" actions={known.length < 3 && compare === '' ? undefined : choice}>
+      <Shown live={versions}>
+        {({ Versions: all, Diffs }) => (
+          <ul class="rows versions">
+            <Bounded items={all} step={10} noun="version">
+              {(version, index) => (
+                <li key={version.Version}>
+                  <VersionHead view={view} version={version} />
+                  {index < (Diffs ?? []).length && compare !== String(version.Version) ? (
+                    <JobDifference of={Diffs?.[index]} />
+                  ) : null}
+                </li>
+              )}
+            </Bounded>
           </ul>
-        </>
-      )}
-    </Shown>
+        )}
+      </Shown>
+    </Card>
   );
 }

@@ -1,0 +1,72 @@
+import type { JobSubmission } from '@steppe/api';
+import { useEffect, useState } from 'preact/hooks';
+import { submissionOf, variablesOf } from '../../data/job-source.js';
+import type { Live } from '../../data/use-live.js';
+import { failureOf } from '../../data/use-live.js';
+import { Card } from '../../parts/card.js';
+import { CopyButton } from '../../parts/copy-button.js';
+import { Loading } from '../../parts/loading.js';
+import type { JobView } from './use-job.js';
+
+function Source({ text, name }: { readonly text: string; readonly name: string }) {
+  return (
+    // Without a mouse, only what has the focus can be scrolled.
+    <pre class="job-source" tabIndex={0} role="group" aria-label={name}>
+      {text}
+    </pre>
+  );
+}
+
+/** The current version of a job: the file that was submitted, or what the servers have stored. */
+export function Definition({ view: { of, job } }: { readonly view: JobView }) {
+  const [read, setRead] = useState<Live<JobSubmission>>();
+  const [wantsJson, setWantsJson] = useState(false);
+  useEffect(() => {
+    let isLatest = true;
+    setRead(undefined);
+    void submissionOf(of, job.Version).then(
+      (value) => isLatest && setRead({ value }),
+      (error: unknown) => isLatest && setRead({ value: undefined, ...failureOf(error) }),
+    );
+    return () => {
+      isLatest = false;
+    };
+  }, [job.Version]);
+  if (read === undefined) return <Loading />;
+  const file = read.value?.Source ? read.value : undefined;
+  const shown = wantsJson ? undefined : file;
+  const text = shown?.Source ?? JSON.stringify(job, undefined, 2);
+  const variables = shown === undefined ? '' : variablesOf(shown);
+  const actions = (
+    <>
+      {file === undefined ? null : (
+        <>
+          <button aria-pressed={!wantsJson} onClick={() => setWantsJson(false)}>
+            Job file
+          </button>
+          <button aria-pressed={wantsJson} onClick={() => setWantsJson(true)}>
+            JSON
+          </button>
+        </>
+      )}
+      <CopyButton text={text} what="the definition" />
+    </>
+  );
+  return (
+    <div class="stack">
+      <Card title="Definition" actions={actions}>
+        {file === undefined ? (
+          <p class="quiet">
+            {read.problem ?? 'The servers have no job file for this version.'} Showing the job as JSON.
+          </p>
+        ) : null}
+        <Source text={text} name={`Version ${job.Version}`} />
+      </Card>
+      {variables === '' ? null : (
+        <Card title="Variable values">
+          <Source text={variables} name="Values" />
+        </Card>
+      )}
+    </div>
+  );
+}

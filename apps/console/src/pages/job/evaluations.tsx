@@ -1,0 +1,31 @@
+import type { Evaluation } from '@steppe/api';
+import { ListChecks } from 'lucide-preact';
+import { useLive } from '../../data/use-live.js';
+import { Card } from '../../parts/card.js';
+import { DataTable } from '../../parts/data-table.js';
+import { EVALUATION_COLUMNS } from '../../parts/evaluation-columns.js';
+import { Shown } from '../../parts/shown.js';
+import type { JobView } from './use-job.js';
+import { newestFirst } from './use-job.js';
+
+/** The evaluations of a job, the newest first. */
+export function Evaluations({ view: { of } }: { readonly view: JobView }) {
+  const evaluations = useLive('/v1/job/{id}/evaluations', of);
+  return (
+    <Card title="Evaluations">
+      <Shown live={evaluations}>
+        {(rows) => (
+          <DataTable<Evaluation>
+            caption="Evaluations"
+            icon={ListChecks}
+            nothing="No recent evaluations."
+            hint={<p>The scheduler evaluates a job when it or one of its nodes changes.</p>}
+            rows={newestFirst(rows)}
+            keyOf={({ ID }) => ID}
+            columns={EVALUATION_COLUMNS}
+          />
+        )}
+      </Shown>
+    </Card>
+  );
+}
