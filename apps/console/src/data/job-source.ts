@@ -68,7 +68,7 @@ export const submissionOf = (key: JobKey, version: number): Promise<JobSubmissio
 const quoted = (text: string): string => JSON.stringify(text).replace(/[$%]\{/g, (mark) => `${mark.charAt(0)}${mark}`);
 
 /** Values that were given as flags are plain strings. */
-const variablesOf = ({ Variables, VariableFlags }: Pick<JobSubmission, 'Variables' | 'VariableFlags'>): string =>
+export const variablesOf = ({ Variables, VariableFlags }: Pick<JobSubmission, 'Variables' | 'VariableFlags'>): string =>
   [...Object.entries(VariableFlags ?? {}).map(([name, value]) => `${name} = ${quoted(value)}`), Variables]
     .filter((text) => text !== '')
     .join('\n');

@@ -1,13 +1,17 @@
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 
 /** How long the content of a page may take until its position is restored, milliseconds. */
-const LOADING_MS = 3_000;
+const LOADING_MS = 10_000;
 /** Events that indicate manual scrolling. */
 const INPUTS = ['wheel', 'touchmove', 'keydown', 'pointerdown'] as const;
 
 /** Where the user was on each page, by its path. */
 const positions = new Map<string, number>();
 let isReturn = false;
+// Before the router's listener, after which the page renders at once.
+addEventListener('popstate', () => {
+  isReturn = true;
+});
 
 /** Scrolls to a position as soon as the page is long enough, unless the user scrolls first. @returns a function that cancels this */
 function restore(position: number): () => void {
@@ -31,15 +35,8 @@ function restore(position: number): () => void {
 export function useScrollPosition(path: string): void {
   useEffect(() => {
     const keep = (): void => void positions.set(location.pathname, scrollY);
-    const turnBack = (): void => {
-      isReturn = true;
-    };
     addEventListener('scroll', keep);
-    addEventListener('popstate', turnBack);
-    return () => {
-      removeEventListener('scroll', keep);
-      removeEventListener('popstate', turnBack);
-    };
+    return () => removeEventListener('scroll', keep);
   }, []);
   useLayoutEffect(() => {
     const position = isReturn ? (positions.get(location.pathname) ?? 0) : 0;

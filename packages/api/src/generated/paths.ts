@@ -1475,6 +1475,8 @@ export interface JobHealth {
   Group?: string;
   ID: string;
   Namespace: string;
+  /** Of a periodic job, in its time zone. Not in lists. */
+  NextLaunch?: string;
   ParentID: string;
   /** One line; empty without read-job, which the optional fields need too. */
   Reason: string;

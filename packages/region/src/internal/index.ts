@@ -11,6 +11,7 @@ export type { JobHealth } from '../jobs/health/health.js';
 export { JobHealthCache } from '../jobs/health/job-health-cache.js';
 export { JobTallyCache } from '../jobs/job-tally-cache.js';
 export { NodeOperations } from '../jobs/node-operations.js';
+export { encodeNextLaunch } from '../launches/launch-times.js';
 export { admittedPool } from '../nodes/admission/admission-rules.js';
 export { IntroductionTokens } from '../nodes/admission/introduction-tokens.js';
 export type { IntroductionRequest } from '../nodes/admission/introduction-tokens.js';
