@@ -17,6 +17,7 @@ import { serversModule } from './servers/module.js';
 import { servicesModule } from './services/module.js';
 import { snapshotsModule } from './snapshots/module.js';
 import { unimplementedModule } from './unimplemented/module.js';
+import { usageModule } from './usage/module.js';
 import { variablesModule } from './variables/module.js';
 import { volumesModule } from './volumes/module.js';
 import type { ContainerModule } from 'inversify';
@@ -42,6 +43,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   servicesModule,
   snapshotsModule,
   unimplementedModule,
+  usageModule,
   variablesModule,
   volumesModule,
 ];

@@ -1,4 +1,5 @@
 import { ClientRuntime } from '@steppe/client/di';
+import { UsageSampler } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { apiError } from '@steppe/http';
 import { Clock, namedLogger, optional, provide } from '@steppe/runtime/di';
@@ -6,6 +7,7 @@ import { ContainerModule } from 'inversify';
 import { ClientAllocationRoutes } from '../routes/client/client-allocation-routes.js';
 import { ClientFilesRoutes } from '../routes/client/client-files-routes.js';
 import { ClientNodeRoutes } from '../routes/client/client-node-routes.js';
+import { ClientUsageRoutes } from '../routes/client/client-usage-routes.js';
 import { CommandRoutes } from '../routes/client/command-routes.js';
 import { ServersRoutes } from '../routes/servers-routes.js';
 import { HttpRouteContribution } from './tokens.js';
@@ -39,6 +41,11 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
   bind(HttpRouteContribution).toService(CommandRoutes);
   provide(bind(ClientNodeRoutes), { client: optional(ClientRuntime) }, ({ client }) => new ClientNodeRoutes(client));
   bind(HttpRouteContribution).toService(ClientNodeRoutes);
+  provide(
+    bind(HttpRouteContribution),
+    { client: optional(ClientRuntime), sampler: optional(UsageSampler) },
+    ({ client, sampler }) => new ClientUsageRoutes({ client: ofRole(client), sampler }),
+  );
 });
 
 /** Wraps a service for routes that are only reached if the agent has its role. */

@@ -1,21 +1,23 @@
 import { TokenResolver } from '@steppe/acl/di';
 import { ClientMetrics } from '@steppe/client';
 import { ClientRuntime, TaskApi } from '@steppe/client/di';
+import { UsageSampler } from '@steppe/client/internal';
 import { drainSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { isClientTerminal } from '@steppe/domain';
 import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
-import { Clock, MetricSource, namedLogger, provide, Random } from '@steppe/runtime/di';
+import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { FingerprintCheck, KnownServersCheck, RegionCheck, RegistrationCheck } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
+import { UsageReporter } from '../client/usage-reporter.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { AgentIdentity, HealthCheck, StatsSection } from './tokens.js';
 
-/** The Task API, the drain on shutdown, and the health and metrics of the node. */
+/** The Task API, the drain on shutdown, and the health, metrics and usage of the node. */
 export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(TaskApi).toDynamicValue((context) => {
     const { acl } = context.get(AgentConfig);
@@ -69,4 +71,9 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(MetricSource).toService(ClientMetrics);
   provide(bind(ClientStats), { client: ClientRuntime }, ({ client }) => new ClientStats(client));
   bind(StatsSection).toService(ClientStats);
+  provide(
+    bind(Startable),
+    { client: ClientRuntime, sampler: UsageSampler, rpc: RpcClient, logger: namedLogger('client') },
+    (deps) => new UsageReporter(deps),
+  );
 });

@@ -1726,6 +1726,15 @@ export interface JobUIInput {
   Links?: readonly { Label?: string | null; URL?: string | null }[] | null;
 }
 
+export interface JobUsage {
+  CPU: Usage;
+  ID: string;
+  Memory: Usage;
+  Namespace: string;
+  /** Unix seconds. */
+  Time: number;
+}
+
 export interface JobValidateResponse {
   DriverConfigValidated: boolean;
   Error: string;
@@ -2209,6 +2218,14 @@ export interface NodeScoreMeta {
   NodeID: string;
   NormScore: number;
   Scores: Readonly<Record<string, number>> | null;
+}
+
+export interface NodeUsage {
+  CPU: Usage;
+  ID: string;
+  Memory: Usage;
+  /** Unix seconds. */
+  Time: number;
 }
 
 export interface OIDCDiscoveryConfig {
@@ -3236,6 +3253,28 @@ export interface UpdateStrategyInput {
   MinHealthyTime?: number | string | null;
   ProgressDeadline?: number | string | null;
   Stagger?: number | string | null;
+}
+
+export interface Usage {
+  /** What allocations have reserved. */ Reserved: number;
+  /** The capacity of a node, or the hard limit of a job; null without one. */
+  Total: number | null;
+  /** Null without a recent measurement. */
+  Used: number | null;
+}
+
+export interface UsageHistory {
+  CPU: UsageSeries;
+  Memory: UsageSeries;
+  /** Unix seconds, ascending and evenly spaced; one hour at most. */
+  Times: readonly number[];
+}
+
+export interface UsageSeries {
+  /** What allocations have reserved. */ Reserved: readonly (number | null)[];
+  /** The capacity of nodes, or the hard limit of tasks; null without a limit. */
+  Total: readonly (number | null)[];
+  Used: readonly (number | null)[];
 }
 
 export interface Variable {
@@ -4304,6 +4343,21 @@ export interface Paths {
       reply: AllocResourceUsage;
     };
   };
+  '/v1/client/allocation/{id}/stats/history': {
+    /** Read the CPU and memory usage of an allocation during the last hour. */
+    get: {
+      parameters: {
+        id: string;
+        /** Default: the sum of all tasks. */
+        task?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: UsageHistory;
+    };
+  };
   '/v1/client/fs/cat/{id}': {
     /** Read a file of an allocation. */
     get: {
@@ -4483,6 +4537,19 @@ export interface Paths {
         stale?: boolean;
       };
       reply: HostStats;
+    };
+  };
+  '/v1/client/stats/history': {
+    /** Read the CPU and memory usage of a node during the last hour. */
+    get: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: UsageHistory;
     };
   };
   '/v1/deployment/allocation-health/{id}': {
@@ -5088,6 +5155,21 @@ export interface Paths {
       reply: JobSummary;
     };
   };
+  '/v1/job/{id}/usage/history': {
+    /** Read the CPU and memory usage of a job and its children during the last hour. */
+    get: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: UsageHistory;
+    };
+  };
   '/v1/job/{id}/versions': {
     /** List the stored versions of a job, the newest first. */
     get: {
@@ -5278,6 +5360,31 @@ export interface Paths {
       };
       body: JobStatusesRequest;
       reply: readonly JobStatusesJob[];
+    };
+  };
+  '/v1/jobs/usage': {
+    /** List jobs with their current CPU and memory usage. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Only the rows with these IDs, at most 100. */
+        id?: readonly string[];
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
+      };
+      reply: readonly JobUsage[];
     };
   };
   '/v1/join-token/{id}': {
@@ -5600,6 +5707,29 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly NodeListStub[];
+    };
+  };
+  '/v1/nodes/usage': {
+    /** List nodes with their current CPU and memory usage. */
+    get: {
+      parameters: {
+        /** Only the rows with these IDs, at most 100. */ id?: readonly string[];
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
+      };
+      reply: readonly NodeUsage[];
     };
   };
   '/v1/openapi.json': {
@@ -5953,6 +6083,17 @@ export interface Paths {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
       };
+    };
+  };
+  '/v1/usage/history': {
+    /** Read the CPU and memory usage of the region during the last hour. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: UsageHistory;
     };
   };
   '/v1/validate/job': {

@@ -182,6 +182,10 @@ export class Allocations implements WatchedAllocations {
     }));
   }
 
+  runners(): readonly AllocRunner[] {
+    return this.#table.runners();
+  }
+
   /** Current resource usage of the allocation's tasks. Rejects with CLIENT_ALLOC_UNKNOWN. */
   async usage(id: string): Promise<AllocationUsage> {
     return this.#usage.read(this.get(id));

@@ -1,4 +1,4 @@
-import { Clock, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { Allocations } from '../alloc/allocations.js';
 import { GarbageCollector } from '../gc/garbage-collector.js';
@@ -8,6 +8,7 @@ import { LocalNode } from '../runtime/local-node.js';
 import { NodeSession } from '../runtime/node-session.js';
 import { NodeStorage } from '../runtime/node-storage.js';
 import { ServerList } from '../servers/server-list.js';
+import { UsageSampler } from '../usage/usage-sampler.js';
 import { bindAllocations } from './allocations.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
@@ -48,4 +49,14 @@ export const clientModule = new ContainerModule(({ bind }) => {
   );
   bind(ClientRuntime).toService(DefaultClientRuntime);
   bind(Startable).toService(DefaultClientRuntime);
+  provide(
+    bind(UsageSampler),
+    { allocations: Allocations, localNode: LocalNode, clock: Clock, logger: namedLogger('client') },
+    ({ allocations, localNode, ...deps }) =>
+      new UsageSampler({
+        ...deps,
+        runners: () => allocations.runners(),
+        resources: () => localNode.registration?.resources,
+      }),
+  );
 });

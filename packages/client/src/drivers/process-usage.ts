@@ -1,6 +1,7 @@
 import { PROCESSES, statOf } from '@steppe/runtime';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers';
 import type { TaskUsage } from './task-driver.js';
 
 /** Milliseconds per clock tick in `/proc`, the same on every Linux. */
@@ -19,15 +20,38 @@ export function usageOfGroup(
   let memoryBytes = 0;
   let userMs = 0;
   let systemMs = 0;
-  for (const member of allIn(processes)) {
-    const fields = statOf(member, processes);
-    if (fields === undefined || Number(fields[GROUP]) !== pid || member === but) continue;
-    pids.push(member);
-    userMs += Number(fields[USER]) * TICK_MS;
-    systemMs += Number(fields[SYSTEM]) * TICK_MS;
-    memoryBytes += residentBytes(member, processes);
+  for (const member of groupsIn(processes).get(pid) ?? []) {
+    if (member.pid === but) continue;
+    pids.push(member.pid);
+    userMs += member.userMs;
+    systemMs += member.systemMs;
+    memoryBytes += residentBytes(member.pid, processes);
   }
   return { memoryBytes, userMs, systemMs, pids };
+}
+
+interface Member extends Pick<TaskUsage, 'userMs' | 'systemMs'> {
+  readonly pid: number;
+}
+
+const scans = new Map<string, ReadonlyMap<number, readonly Member[]>>();
+
+/** All processes by group. Tasks that are measured in the same turn of the event loop share one scan. */
+function groupsIn(processes: string): ReadonlyMap<number, readonly Member[]> {
+  const known = scans.get(processes);
+  if (known !== undefined) return known;
+  const groups = new Map<number, Member[]>();
+  for (const pid of allIn(processes)) {
+    const fields = statOf(pid, processes);
+    if (fields === undefined) continue;
+    const group = Number(fields[GROUP]);
+    const members = groups.get(group) ?? [];
+    members.push({ pid, userMs: Number(fields[USER]) * TICK_MS, systemMs: Number(fields[SYSTEM]) * TICK_MS });
+    groups.set(group, members);
+  }
+  scans.set(processes, groups);
+  setImmediate(() => scans.delete(processes));
+  return groups;
 }
 
 // Field positions after the process name, see proc(5).

@@ -72,3 +72,7 @@ function loadBetween(name: string, before: CpuTimes, now: CpuTimes): CpuLoad {
   const part = (time: number): number => (100 * time) / total;
   return { name, userPercent: part(user), systemPercent: part(system), idlePercent: part(spent('idle')) };
 }
+
+/** The share of all processors that is in use, from 0 to 1. */
+export const busyShare = (loads: readonly CpuLoad[]): number =>
+  loads.length === 0 ? 0 : loads.reduce((sum, { idlePercent }) => sum + 100 - idlePercent, 0) / (100 * loads.length);

@@ -1,6 +1,6 @@
 import { uptime } from 'node:os';
 import type { CpuLoad, CpuMeterDeps } from './cpu-load.js';
-import { CpuMeter } from './cpu-load.js';
+import { busyShare, CpuMeter } from './cpu-load.js';
 import type { FileSystemUsage } from './file-systems.js';
 import { fileSystemOf, mountedFileSystems } from './file-systems.js';
 import type { MemoryUsage } from './memory-usage.js';
@@ -48,13 +48,12 @@ export class HostMeterImpl implements HostMeter {
   async read({ cpuShares }: { readonly cpuShares: number }): Promise<HostUsage> {
     const [memory, disks, allocDisk] = await Promise.all([readMemoryUsage(), mountedFileSystems(), this.allocDisk()]);
     const loads = this.#cpus.read();
-    const busy = loads.reduce((sum, { idlePercent }) => sum + 100 - idlePercent, 0);
     return {
       atMs: this.#deps.clock.now(),
       uptimeSeconds: Math.floor(uptime()),
       memory,
       cpus: loads,
-      cpuTicksUsed: loads.length === 0 ? 0 : (cpuShares * busy) / (100 * loads.length),
+      cpuTicksUsed: cpuShares * busyShare(loads),
       disks,
       allocDisk,
     };

@@ -1,5 +1,5 @@
 /**
- * A node's protocol without its host, for the fleet simulator. Not a public API: it may change in any release.
+ * Shared with Steppe's other packages and the fleet simulator. Not a public API: it may change in any release.
  * @packageDocumentation
  */
 export { AllocReporter } from '../alloc/alloc-reporter.js';
@@ -14,3 +14,4 @@ export {
   createSession,
 } from '../runtime/parts/server-parts.js';
 export { HostVolumeManager } from '../volumes/host-volume-manager.js';
+export { UsageSampler } from '../usage/usage-sampler.js';

@@ -40,3 +40,7 @@ export {
   openCheckEvents,
 } from '../allocation/check-events.js';
 export type { FailingCheck } from '../allocation/check-events.js';
+export { capacityOf, reservationOf } from '../usage/usage.js';
+export type { Amounts, Reservation, Usage, UsagePoint, UsageReport } from '../usage/usage.js';
+export { NO_USAGE_HISTORY, USAGE_INTERVAL_MS, USAGE_POINTS, UsageRing, usageSlot } from '../usage/usage-ring.js';
+export type { UsageHistory } from '../usage/usage-ring.js';

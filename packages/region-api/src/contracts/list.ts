@@ -18,6 +18,7 @@ import { SERVERS_API } from '../servers/contract.js';
 import { SERVICES_API } from '../services/contract.js';
 import { SNAPSHOTS_API } from '../snapshots/contract.js';
 import { UNIMPLEMENTED_API } from '../unimplemented/contract.js';
+import { USAGE_API } from '../usage/contract.js';
 import { VARIABLES_API } from '../variables/contract.js';
 import { VOLUMES_API } from '../volumes/contract.js';
 
@@ -41,6 +42,7 @@ export const RESOURCE_CONTRACTS = [
   SERVICES_API,
   SNAPSHOTS_API,
   UNIMPLEMENTED_API,
+  USAGE_API,
   VARIABLES_API,
   VOLUMES_API,
 ] as const;

@@ -31,3 +31,4 @@ export { FeedStream } from '../events/event-stream.js';
 export { fuzzySearchSteps } from '../search/fuzzy-search.js';
 export { prefixSearchSteps } from '../search/prefix-search.js';
 export { chooseInstanceSteps } from '../services/choose-instances.js';
+export { RegionUsage } from '../usage/region-usage.js';

@@ -1,7 +1,8 @@
-import type { Secret } from '@steppe/domain';
+import type { Node, NodeCredentials, Secret } from '@steppe/domain';
 import { isSameDigest, secretDigest, SteppeError } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
-import { NODE_SECRETS } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state';
+import { regionError } from '../errors.js';
 
 const mismatch = (message: string): SteppeError => new SteppeError({ code: 'NODE_SECRET_MISMATCH' }, message);
 
@@ -21,4 +22,12 @@ export function requireNodeSecret(reader: StateReader, nodeId: string, secret: S
 export function hasNodeSecret(reader: StateReader, nodeId: string, secret: Secret): boolean {
   const known = reader.get(NODE_SECRETS, nodeId)?.digest;
   return known !== undefined && isSameDigest(known, secretDigest(secret));
+}
+
+/** The node that calls. @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH */
+export function ownNode(reader: StateReader, { id, secret }: NodeCredentials): Node {
+  const node = reader.get(NODES, id);
+  if (node === undefined) throw regionError('NODE_NOT_FOUND');
+  requireNodeSecret(reader, id, secret);
+  return node;
 }

@@ -1,13 +1,11 @@
 import type { DrainStatus, DrainStrategy, Node, NodeCredentials } from '@steppe/domain';
 import { drainDeadlineMs } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import type { StateReader, StateStore } from '@steppe/state';
-import { NODES } from '@steppe/state';
-import { regionError } from '../errors.js';
+import type { StateStore } from '@steppe/state';
 import type { DrainSpec } from './node-availability.js';
 import { draining } from './node-availability.js';
 import { putNode } from './node-events.js';
-import { requireNodeSecret } from './node-secrets.js';
+import { ownNode } from './node-secrets.js';
 
 /** Drains that nodes request for themselves before they shut down. */
 export class SelfDrains {
@@ -42,13 +40,6 @@ export class SelfDrains {
     const { drain, lastDrain } = ownNode(this.#state.snapshot(), credentials);
     return drain === undefined ? (lastDrain?.status ?? 'canceled') : 'draining';
   }
-}
-
-function ownNode(reader: StateReader, { id, secret }: NodeCredentials): Node {
-  const node = reader.get(NODES, id);
-  if (node === undefined) throw regionError('NODE_NOT_FOUND');
-  requireNodeSecret(reader, id, secret);
-  return node;
 }
 
 function tightened(

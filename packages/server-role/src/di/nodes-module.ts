@@ -9,11 +9,13 @@ import {
   RegionMetrics,
   WorkloadTokens,
 } from '@steppe/region';
-import { JobTallyCache, NodeAdmission, NodeIdentities, NodeJwts } from '@steppe/region/internal';
+import { JobTallyCache, NodeAdmission, NodeIdentities, NodeJwts, RegionUsage } from '@steppe/region/internal';
+import { RpcClient } from '@steppe/rpc/di';
 import { Clock, Metrics, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
+import { usagePointsFetcher } from '../rpc/usage-endpoints.js';
 
 /** What client nodes report and fetch. */
 export const nodesModule = new ContainerModule(({ bind }) => {
@@ -79,6 +81,12 @@ export const nodesModule = new ContainerModule(({ bind }) => {
   bind(MetricSource).toService(RegionMetrics);
   provide(bind(JobTallyCache), { state: StateStore }, (deps) => new JobTallyCache(deps));
   bind(Startable).toService(JobTallyCache);
+  provide(
+    bind(RegionUsage),
+    { state: StateStore, leadership: Leadership, rpc: RpcClient, clock: Clock, logger: namedLogger('nomad') },
+    ({ rpc, ...deps }) => new RegionUsage({ ...deps, fetchPoints: usagePointsFetcher(rpc) }),
+  );
+  bind(Startable).toService(RegionUsage);
   provide(
     bind(NodeAllocations),
     { state: StateStore, clock: Clock, tokens: WorkloadTokens },

@@ -2,7 +2,7 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { AgentClock, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { DiskHandovers, NodeAdmission, SelfDrains } from '@steppe/region/internal';
+import { DiskHandovers, NodeAdmission, RegionUsage, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
 import { Clock, Metrics, provide } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -45,6 +45,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       allocations: NodeAllocations,
       reports: AllocReports,
       volumes: NodeVolumes,
+      usage: RegionUsage,
       state: StateStore,
       leadership: Leadership,
       rpc: RpcClient,
@@ -59,6 +60,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       allocations,
       reports,
       volumes,
+      usage,
       state,
       leadership,
       rpc,
@@ -74,6 +76,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
         allocations,
         reports,
         volumes,
+        usage,
         drains: new SelfDrains({ state, clock }),
         leadership,
         rpc,

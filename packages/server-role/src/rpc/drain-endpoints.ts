@@ -9,7 +9,7 @@ import { rpcEndpoint } from '@steppe/rpc';
 type Handler<Request, Reply> = (request: Request, context: RpcCallContext) => Promise<Reply>;
 
 /** Wraps a handler so that it runs on the leader. */
-type OnLeader = <Request, Reply>(
+export type OnLeader = <Request, Reply>(
   method: RpcMethod<Request, Reply>,
   handle: Handler<Request, Reply>,
 ) => Handler<Request, Reply>;

@@ -6,19 +6,12 @@ import { checkedByHandler, defineRoute, json } from '@steppe/http';
 import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
 import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
 import { decodeRestart, decodeSignal } from './allocation-requests.js';
+import { ALLOCATION_NODE, allocationTarget, READ_JOB } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
 
-interface AllocationTarget {
-  readonly id: string;
-}
-
-const allocationTarget = (path: PathParameters): AllocationTarget => ({ id: (path['id'] ?? '').toLowerCase() });
-
-const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
 const LIFECYCLE = checkedByHandler('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
 const COLLECTING = ['submit-job', 'gc-allocation'];
 const COLLECT = checkedByHandler(`NsOpAnyOf(namespace of the allocation, ${COLLECTING.join(', ')})`);
-const READ_JOB = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-job)');
 
 /** `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. Handled by the node of the allocation. */
 export class ClientAllocationRoutes implements HttpRouteContribution {

@@ -5,6 +5,7 @@ import { eachInSteps, SharedSteps } from '@steppe/runtime/internal';
 import type { Commit, StateSnapshot, StateStore } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, JOBS, NODES } from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
+import { parentKeyOf } from '../../launches/parent-key.js';
 import { jobOfRow } from '../../scheduling/job-rows.js';
 import type { HealthStatus, JobHealth } from './health.js';
 import { readHealth } from './read-health.js';
@@ -230,7 +231,7 @@ export class JobHealthCache implements Startable {
     }
     // The loop also visits the parents that it adds.
     for (const key of changed) {
-      const parent = CHILD.exec(key)?.[1];
+      const parent = parentKeyOf(key);
       if (parent !== undefined) changed.add(parent);
     }
     for (const key of hasNodes ? [...changed, ...this.#dependingOnNodes] : changed) {
@@ -251,9 +252,6 @@ export class JobHealthCache implements Startable {
     for (const key of keys) for (const listener of this.#listeners.get(key) ?? []) listener();
   }
 }
-
-/** The key of a launched job, which begins with that of its parent. */
-const CHILD = /^(.+)\/(?:periodic|dispatch)-[^/]*$/s;
 
 type RowOfJob = (
   snapshot: StateSnapshot,

@@ -1,0 +1,113 @@
+import type { NodeRegistration } from '@steppe/domain';
+import { errorMessage, isClientTerminal } from '@steppe/domain';
+import type { UsageHistory, UsageReport } from '@steppe/domain/internal';
+import { capacityOf, NO_USAGE_HISTORY, USAGE_INTERVAL_MS, UsageRing, usageSlot } from '@steppe/domain/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { CpuMeterDeps } from '../host/cpu-load.js';
+import { busyShare, CpuMeter } from '../host/cpu-load.js';
+import type { MemoryUsage } from '../host/memory-usage.js';
+import { readMemoryUsage } from '../host/memory-usage.js';
+import type { SampledRunner } from './allocation-history.js';
+import { AllocationHistory } from './allocation-history.js';
+import { DriverReadings } from './driver-readings.js';
+
+type Resources = Pick<NodeRegistration['resources'], 'cpuShares' | 'memoryMb' | 'totalCores'>;
+
+export interface UsageSamplerDeps extends CpuMeterDeps {
+  readonly runners: () => readonly SampledRunner[];
+  /** `undefined` until the node has been fingerprinted. */
+  readonly resources: () => Resources | undefined;
+  /** Default: that of the machine. */
+  readonly memory?: () => Promise<Pick<MemoryUsage, 'usedBytes'>>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Long enough for a meaningful CPU load. */
+const FIRST_SAMPLE_MS = 2_000;
+
+/**
+ * Keeps the last hour of usage of the host and of each task. It has meters of its own, because the statistics routes
+ * report the load since their own previous reading.
+ */
+export class UsageSampler {
+  readonly #deps: UsageSamplerDeps;
+  readonly #drivers: DriverReadings;
+  readonly #host = new UsageRing();
+  /** A history goes when its allocation is collected. */
+  readonly #histories = new WeakMap<SampledRunner, AllocationHistory>();
+
+  constructor(deps: UsageSamplerDeps) {
+    this.#deps = deps;
+    this.#drivers = new DriverReadings(deps.clock);
+  }
+
+  hostHistory(): UsageHistory {
+    return this.#host.history(this.#lastSlot(this.#host));
+  }
+
+  /** The history of an allocation that has ended ends with it. @param task - empty for the sum of all tasks */
+  allocationHistory(id: string, task: string): UsageHistory {
+    const runner = this.#deps.runners().find((each) => each.id === id);
+    const history = runner && this.#histories.get(runner);
+    if (runner === undefined || history === undefined) return NO_USAGE_HISTORY;
+    return history.history(task, isClientTerminal(runner.report) ? undefined : this.#lastSlot(history));
+  }
+
+  /** Samples until the signal aborts. Never rejects. */
+  async run(onSample: (report: UsageReport) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const cpus = new CpuMeter(this.#deps);
+    // Nodes sample at different moments, but not so near the edge of a slot that a late timer would miss it.
+    const phaseMs = 500 + 0.8 * (clock.now() % USAGE_INTERVAL_MS);
+    for (let waitMs = FIRST_SAMPLE_MS; ; ) {
+      try {
+        await sleep(clock, waitMs, { signal });
+      } catch {
+        return;
+      }
+      const slot = usageSlot(clock.now());
+      try {
+        const report = await this.#sample(slot, cpus, signal);
+        if (report !== undefined && !signal.aborted) onSample(report);
+      } catch (error) {
+        logger.warn('failed to sample resource usage', { error: errorMessage(error) });
+      }
+      const dueInMs = (slot + 1) * USAGE_INTERVAL_MS + phaseMs - clock.now();
+      waitMs = Math.min(Math.max(0, dueInMs), 2 * USAGE_INTERVAL_MS);
+    }
+  }
+
+  async #sample(slot: number, cpus: CpuMeter, signal: AbortSignal): Promise<UsageReport | undefined> {
+    const { clock, runners, memory = readMemoryUsage } = this.#deps;
+    const resources = this.#deps.resources();
+    if (resources === undefined) return undefined;
+    const capacity = capacityOf(resources);
+    const cpuMhz = Math.round(capacity.cpuMhz * busyShare(cpus.read()));
+    const host = { cpuMhz, memoryBytes: (await memory()).usedBytes };
+    const live = runners().filter(({ report }) => !isClientTerminal(report));
+    const readings = await this.#drivers.read(live, signal);
+    const coreMhz = resources.totalCores === 0 ? 0 : resources.cpuShares / resources.totalCores;
+    const reserved = { cpuMhz: 0, memoryBytes: 0 };
+    const allocations = live.flatMap((runner) => {
+      const history = this.#histories.get(runner) ?? new AllocationHistory();
+      this.#histories.set(runner, history);
+      const ofRunner = readings.get(runner) ?? { atMs: clock.now(), tasks: new Map() };
+      const { cpu, memory: ram } = history.record(runner, ofRunner, { slot, coreMhz });
+      reserved.cpuMhz += cpu.reserved;
+      reserved.memoryBytes += ram.reserved;
+      return cpu.used === null || ram.used === null ? [] : [{ id: runner.id, cpuMhz: cpu.used, memoryBytes: ram.used }];
+    });
+    this.#host.record(slot, {
+      cpu: { used: host.cpuMhz, reserved: reserved.cpuMhz, total: capacity.cpuMhz },
+      memory: { used: host.memoryBytes, reserved: reserved.memoryBytes, total: capacity.memoryBytes },
+    });
+    return { host, allocations };
+  }
+
+  /** Samples that are overdue show as a gap; the one that may be under way does not. */
+  #lastSlot({ lastSlot = 0 }: { readonly lastSlot: number | undefined }): number {
+    return Math.max(lastSlot, usageSlot(this.#deps.clock.now()) - 2);
+  }
+}
