@@ -22,7 +22,8 @@ const UNSUPPORTED_INTERVAL_MS = 60_000;
 /** Runs the sampler, and sends its samples to the leader. A lost report is not repeated: the next one replaces it. */
 export class UsageReporter implements Startable {
   readonly name = 'usage-reporter';
-  readonly phase: Phase = 'work';
+  /** After the client has restored its allocations, which the first sample would otherwise miss. */
+  readonly phase: Phase = 'listen';
   readonly #deps: UsageReporterDeps;
   readonly #stopped = new AbortController();
   #samplesToSkip = 0;

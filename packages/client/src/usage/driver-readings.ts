@@ -27,10 +27,16 @@ export class DriverReadings {
       .toSorted((a, b) => Number(this.#slow.has(a)) - Number(this.#slow.has(b)))
       .values();
     const all = new Map<SampledRunner, Readings>();
+    // One listener for each allocation would exceed the limit at which Node.js warns.
+    const waits = new Set<() => void>();
+    const stop = (): void => {
+      for (const giveUp of waits) giveUp();
+    };
+    signal.addEventListener('abort', stop);
     const work = async (): Promise<void> => {
       for (const runner of waiting) {
         if (signal.aborted || this.#clock.monotonic() >= deadlineMs) return;
-        const readings = await this.#readOne(runner);
+        const readings = await this.#readOne(runner, waits);
         if (readings !== undefined) all.set(runner, readings);
         const isSlow =
           readings === undefined || [...readings.tasks.values()].some((task) => task.container !== undefined);
@@ -38,22 +44,27 @@ export class DriverReadings {
       }
     };
     await Promise.all(Array.from({ length: Math.min(AT_ONCE, runners.length) }, work));
+    signal.removeEventListener('abort', stop);
     return all;
   }
 
-  #readOne(runner: SampledRunner): Promise<Readings | undefined> {
+  #readOne(runner: SampledRunner, waits: Set<() => void>): Promise<Readings | undefined> {
     return new Promise((resolve) => {
-      const timer = this.#clock.setTimer(TIMEOUT_MS, () => resolve(undefined));
       const finish = (readings?: Readings): void => {
         timer.cancel();
-        this.#pending.delete(runner);
+        waits.delete(finish);
         resolve(readings);
       };
+      const timer = this.#clock.setTimer(TIMEOUT_MS, finish);
+      waits.add(finish);
       this.#pending.add(runner);
-      runner.usage().then(
-        (tasks) => finish({ atMs: this.#clock.now(), tasks: new Map(Object.entries(tasks)) }),
-        () => finish(),
-      );
+      void runner
+        .usage()
+        .finally(() => this.#pending.delete(runner))
+        .then(
+          (tasks) => finish({ atMs: this.#clock.now(), tasks: new Map(Object.entries(tasks)) }),
+          () => finish(),
+        );
     });
   }
 }

@@ -24,6 +24,12 @@ export interface UsageSamplerDeps extends CpuMeterDeps {
   readonly logger: Logger;
 }
 
+interface Round {
+  readonly resources: Resources;
+  readonly cpus: CpuMeter;
+  readonly signal: AbortSignal;
+}
+
 /** Long enough for a meaningful CPU load. */
 const FIRST_SAMPLE_MS = 2_000;
 
@@ -59,30 +65,29 @@ export class UsageSampler {
   async run(onSample: (report: UsageReport) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { clock, logger } = this.#deps;
     const cpus = new CpuMeter(this.#deps);
-    // Nodes sample at different moments, but not so near the edge of a slot that a late timer would miss it.
-    const phaseMs = 500 + 0.8 * (clock.now() % USAGE_INTERVAL_MS);
+    let phaseMs: number | undefined;
     for (let waitMs = FIRST_SAMPLE_MS; ; ) {
-      try {
-        await sleep(clock, waitMs, { signal });
-      } catch {
-        return;
-      }
+      await sleep(clock, waitMs, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      const resources = this.#deps.resources();
+      if (resources === undefined) continue;
       const slot = usageSlot(clock.now());
+      // Nodes sample at different moments, but not so near the edge of a slot that a late timer would miss it.
+      phaseMs ??= 500 + 0.8 * (clock.now() % USAGE_INTERVAL_MS);
       try {
-        const report = await this.#sample(slot, cpus, signal);
-        if (report !== undefined && !signal.aborted) onSample(report);
+        const report = await this.#sample(slot, { resources, cpus, signal });
+        if (!signal.aborted) onSample(report);
       } catch (error) {
         logger.warn('failed to sample resource usage', { error: errorMessage(error) });
       }
       const dueInMs = (slot + 1) * USAGE_INTERVAL_MS + phaseMs - clock.now();
+      // The clock may have been set meanwhile.
       waitMs = Math.min(Math.max(0, dueInMs), 2 * USAGE_INTERVAL_MS);
     }
   }
 
-  async #sample(slot: number, cpus: CpuMeter, signal: AbortSignal): Promise<UsageReport | undefined> {
+  async #sample(slot: number, { resources, cpus, signal }: Round): Promise<UsageReport> {
     const { clock, runners, memory = readMemoryUsage } = this.#deps;
-    const resources = this.#deps.resources();
-    if (resources === undefined) return undefined;
     const capacity = capacityOf(resources);
     const cpuMhz = Math.round(capacity.cpuMhz * busyShare(cpus.read()));
     const host = { cpuMhz, memoryBytes: (await memory()).usedBytes };

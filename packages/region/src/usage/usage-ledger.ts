@@ -65,7 +65,7 @@ export class UsageLedger {
     for (const { table, key } of mutations) if (table === ALLOCATIONS.name) ids.add(key);
     for (const id of ids) {
       const [old, current] = [holding(before.get(ALLOCATIONS, id)), holding(after.get(ALLOCATIONS, id))];
-      if (old !== undefined && old.allocModifyIndex === current?.allocModifyIndex) continue;
+      if (old !== undefined && current !== undefined && old.allocatedResources === current.allocatedResources) continue;
       if (current !== undefined) this.#reserve(current, 1);
       else if (old !== undefined) this.#dropMeasurement(old.nodeId, id);
       if (old !== undefined) this.#reserve(old, -1);
@@ -113,8 +113,8 @@ export class UsageLedger {
   }
 
   /** `atMs` is the time of the node's report, or now if there is none. */
-  ofNode({ id, resources }: Node): UsagePoint & { readonly atMs: number } {
-    const report = this.#currentReport(id);
+  ofNode({ id, status, resources }: Node): UsagePoint & { readonly atMs: number } {
+    const report = status === 'down' ? undefined : this.#currentReport(id);
     const point = hostPoint(report?.host, this.#byNode.get(id) ?? NO_ALLOCATIONS, capacityOf(resources));
     return { ...point, atMs: report?.atMs ?? this.#clock.now() };
   }

@@ -1,0 +1,35 @@
+import { expect, jest, test } from '@jest/globals';
+import { Secret, SteppeError } from '@steppe/domain';
+import type { UsageReport } from '@steppe/domain/internal';
+import type { RpcClient } from '@steppe/rpc';
+import { silentLogger } from '@steppe/runtime';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { UsageReporter } from './usage-reporter.js';
+
+/** @returns the numbers of the samples that were sent */
+async function sentOfNine(answer: () => Promise<{ readonly intervalMs: number }>): Promise<readonly number[]> {
+  const call = jest.fn((_server: string, _method: unknown, _report: UsageReport) => answer());
+  let sample = (_: UsageReport): void => undefined;
+  await new UsageReporter({
+    client: { nodeId: 'n', nodeSecret: new Secret('s'), servers: () => ['server'] },
+    sampler: { run: async (onSample) => void (sample = onSample) },
+    rpc: { call: call as RpcClient['call'] },
+    logger: silentLogger,
+  }).start();
+  for (let n = 0; n < 9; n += 1) {
+    sample({ host: { cpuMhz: n, memoryBytes: 1 }, allocations: [] });
+    await nextTurn();
+  }
+  return call.mock.calls.map(([, , { host }]) => host.cpuMhz);
+}
+
+test('reports as often as the leader asks', async () => {
+  expect(await sentOfNine(async () => ({ intervalMs: 15_000 }))).toHaveLength(9);
+  expect(await sentOfNine(async () => ({ intervalMs: 45_000 }))).toEqual([0, 3, 6]);
+});
+
+test('tries again with the next sample, but only once a minute with servers of an earlier release', async () => {
+  expect(await sentOfNine(() => Promise.reject(new Error('unreachable')))).toHaveLength(9);
+  const unknown = new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown method');
+  expect(await sentOfNine(() => Promise.reject(unknown))).toEqual([0, 4, 8]);
+});
