@@ -9,7 +9,7 @@ import { UsageReporter } from './usage-reporter.js';
 /** @returns the numbers of the samples that were sent */
 async function sentOfNine(answer: () => Promise<{ readonly intervalMs: number }>): Promise<readonly number[]> {
   const call = jest.fn((_server: string, _method: unknown, _report: UsageReport) => answer());
-  let sample = (_: UsageReport): void => undefined;
+  let sample: (report: UsageReport) => void = () => undefined;
   await new UsageReporter({
     client: { nodeId: 'n', nodeSecret: new Secret('s'), servers: () => ['server'] },
     sampler: { run: async (onSample) => void (sample = onSample) },

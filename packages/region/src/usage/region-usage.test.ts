@@ -5,7 +5,7 @@ import type { UsageHistory } from '@steppe/domain/internal';
 import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
 import { runSync } from '@steppe/runtime/internal';
 import type { JobRow, Leadership } from '@steppe/state';
-import { ALLOCATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobHistories } from './job-histories.js';
 import { RegionUsage } from './region-usage.js';
@@ -141,6 +141,18 @@ test('a partial sum counts only after every node has had its turn, and silent no
   expect(ofNode(TWO).cpu.used).toBeNull();
   await pass(2);
   expect(now()).toEqual([null, null, null]);
+});
+
+test('nodes of large regions report less often', async () => {
+  const node = region.node(ONE) as Node;
+  const intervals: number[] = [];
+  for (const count of [0, 300, 1_200]) {
+    await region.state.transact((tx) => {
+      for (let n = 0; n < count; n += 1) tx.put(NODES, { ...node, id: `node-${n}` });
+    });
+    intervals.push(report(ONE));
+  }
+  expect(intervals).toEqual([15_000, 30_000, 60_000]);
 });
 
 test('a job does not inherit the history of a purged one', async () => {

@@ -94,7 +94,7 @@ export class RegionUsage implements Startable {
     const { firstSlot, points = [] } = ring?.history(slot) ?? {};
     return firstSlot === undefined || points.length === 0
       ? { firstSlot: slot, points: [now] }
-      : { firstSlot, points: points.with(-1, now) };
+      : { firstSlot, points: [...points.slice(0, -1), now] };
   }
 
   #beginTerm(): void {

@@ -22,8 +22,9 @@ interface NodeReport {
   readonly allocations: Map<string, Amounts & { readonly tallies: JobTallies }>;
 }
 
-/** Larger regions report less often than they sample, so that the leader's work stays bounded. */
-const REPORTS_PER_SECOND = 100;
+/** In larger regions, nodes report less often than they sample, since each call costs the leader CPU time. */
+const REPORTS_PER_SAMPLE = 250;
+const MAX_REPORT_INTERVAL_MS = 60_000;
 /** Keeps the sums of a job exact, whatever capacity a node claims. */
 const MAX_AMOUNTS: Amounts = { cpuMhz: 2 ** 30, memoryBytes: 2 ** 46 };
 const NO_ALLOCATIONS = new UsageTally();
@@ -53,8 +54,8 @@ export class UsageLedger {
 
   /** How often each node should report. */
   get reportIntervalMs(): number {
-    const neededMs = (1_000 * this.#snapshot.count(NODES)) / REPORTS_PER_SECOND;
-    return Math.max(1, Math.ceil(neededMs / USAGE_INTERVAL_MS)) * USAGE_INTERVAL_MS;
+    const samples = Math.max(1, Math.ceil(this.#snapshot.count(NODES) / REPORTS_PER_SAMPLE));
+    return Math.min(samples * USAGE_INTERVAL_MS, MAX_REPORT_INTERVAL_MS);
   }
 
   apply({ mutations }: Commit, after: StateSnapshot): void {
