@@ -9,6 +9,7 @@ export interface FleetSettings {
 /** Asks for the status, and sets the number of nodes. */
 export interface FleetRequest {
   readonly nodes: number;
+  readonly isReportingUsage: boolean;
 }
 
 export interface FleetStatus extends Readonly<AllocationCounts> {

@@ -1,4 +1,4 @@
-import { RpcAllocLink, RpcServerLink, RpcVolumeLink } from '@steppe/agent-core/internal';
+import { RpcAllocLink, RpcServerLink, RpcVolumeLink, UsageReporter } from '@steppe/agent-core/internal';
 import { systemResolver } from '@steppe/client';
 import {
   AllocReporter,
@@ -18,12 +18,14 @@ import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { nodeDescription } from './node-description.js';
 import type { AllocationCounts } from './simulated-allocations.js';
 import { SimulatedAllocations } from './simulated-allocations.js';
+import { simulatedSampler } from './simulated-sampler.js';
 
 export interface FleetNodeDeps {
   /** RPC addresses of the servers. */
   readonly seeds: readonly string[];
   readonly security: RpcSecurity;
   readonly counts: AllocationCounts;
+  readonly isReportingUsage: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -90,6 +92,12 @@ export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
     endpoints: [],
   });
   void session.run(registration, lifetime);
-  void session.registered.then(() => reverse.start());
+  const usage = new UsageReporter({
+    client: { nodeId: identity.id, nodeSecret: identity.secret, servers: () => servers.all() },
+    sampler: simulatedSampler(allocations, deps),
+    rpc,
+    logger,
+  });
+  void session.registered.then(() => Promise.all([reverse.start(), usage.start()]));
   return { isReady: () => session.state.status === 'ready', server: () => servers.all()[0] };
 }

@@ -41,6 +41,13 @@ export interface ReplicatedFill {
   readonly nodesByServer: readonly number[];
 }
 
+export interface IdleCosts {
+  readonly msPerSecond: number;
+  readonly rssMb: number;
+  /** Nodes whose usage the server knows. */
+  readonly reporting: number;
+}
+
 export const JOB_SIZE = 100;
 export const STREAMS = 100;
 export const QUERIES = 1_000;
@@ -48,6 +55,9 @@ export const QUERIES = 1_000;
 const BACKLOG = 2_000;
 const SMALL_JOBS = { warmUp: 300, measured: 500, atOnce: 10 };
 const IDLE_SECONDS = 20;
+const SETTLE_SECONDS = 10;
+/** In this time, each of 5,000 nodes reports once. */
+const USAGE_SECONDS = 60;
 const HEALTH_INTERVAL_MS = 50;
 
 /** Connects the nodes, places the allocations, and then jobs of one allocation. */
@@ -109,6 +119,25 @@ export const measureReplicatedFill = ({ nodes, allocations }: RegionSize): Promi
     await fill(region, allocations);
     const used = region.servers.map(({ pid }, at) => cpuMsOf(pid) - (before[at] ?? 0));
     return { busiestMs: Math.max(...used), nodesByServer: (await region.fleet.status()).byServer };
+  });
+
+/** The server's costs while the region is idle, first without reports of usage and then with them. */
+export const measureUsageReports = ({ nodes, allocations }: RegionSize): Promise<readonly [IdleCosts, IdleCosts]> =>
+  withRegion({}, async (region) => {
+    const { fleet, first } = region;
+    const idle = async (): Promise<IdleCosts> => {
+      const { cpuMs, seconds } = await spent(first.pid, () => pause(USAGE_SECONDS * 1_000));
+      const rssMb = memoryMb(first.pid, 'VmRSS');
+      const rows = await region.request<readonly { CPU: { Used: number | null } }[]>('/v1/nodes/usage');
+      return { msPerSecond: cpuMs / seconds, rssMb, reporting: rows.filter(({ CPU }) => CPU.Used !== null).length };
+    };
+    await fleet.reportUsage(false);
+    await fleet.growTo(nodes);
+    await fill(region, allocations);
+    await pause(SETTLE_SECONDS * 1_000);
+    const without = await idle();
+    await fleet.reportUsage(true);
+    return [without, await idle()];
   });
 
 const fill = (region: FleetRegion, allocations: number): Promise<void> =>

@@ -16,6 +16,7 @@ const counts = { running: 0, ended: 0, watching: 0 };
 const warnings: Record<string, number> = {};
 const nodes: FleetNode[] = [];
 let wanted = 0;
+let isReportingUsage = true;
 
 function countWarning(message: string, { error = '' }: LogFields = {}): void {
   const text = `${message}: ${String(error)}`.replaceAll(/[0-9a-f-]{36}|\d{3,}/g, 'N');
@@ -27,6 +28,7 @@ const deps = {
   seeds,
   security: { clientKeys: () => keys },
   counts,
+  isReportingUsage: () => isReportingUsage,
   clock: new SystemClock(),
   random: new SystemRandom(),
   logger,
@@ -41,7 +43,7 @@ setInterval(() => {
 
 process.on('disconnect', () => process.exit());
 process.on('message', (request: FleetRequest) => {
-  wanted = request.nodes;
+  ({ nodes: wanted, isReportingUsage } = request);
   const called = nodes.map((node) => node.server());
   process.send?.({
     ...counts,

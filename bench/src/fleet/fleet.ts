@@ -14,6 +14,7 @@ export class Fleet {
   readonly #child: ChildProcess;
   readonly #waiting: ((status: FleetStatus) => void)[] = [];
   #nodes = 0;
+  #isReportingUsage = true;
 
   constructor(settings: FleetSettings) {
     this.#child = fork(new URL('fleet.main.js', import.meta.url), [JSON.stringify(settings)], {
@@ -34,8 +35,15 @@ export class Fleet {
   status(): Promise<FleetStatus> {
     return new Promise((resolve, reject) => {
       this.#waiting.push(resolve);
-      this.#child.send({ nodes: this.#nodes } satisfies FleetRequest, (error) => error !== null && reject(error));
+      const request: FleetRequest = { nodes: this.#nodes, isReportingUsage: this.#isReportingUsage };
+      this.#child.send(request, (error) => error !== null && reject(error));
     });
+  }
+
+  /** Nodes report their usage unless this turns it off. */
+  async reportUsage(isOn: boolean): Promise<void> {
+    this.#isReportingUsage = isOn;
+    await this.status();
   }
 
   /** Adds nodes until there are this many, and waits until all are ready. */

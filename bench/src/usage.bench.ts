@@ -1,0 +1,26 @@
+import type { RegionSize } from './fleet/fleet-runs.js';
+import { measureUsageReports } from './fleet/fleet-runs.js';
+import { table } from './statistics.js';
+
+const SIZES: readonly RegionSize[] = [
+  { nodes: 500, allocations: 10_000 },
+  { nodes: 5_000, allocations: 100_000 },
+];
+
+const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
+
+export async function run(): Promise<string> {
+  const rows: string[][] = [];
+  for (const size of SIZES) {
+    for (const { reporting, msPerSecond, rssMb } of await measureUsageReports(size)) {
+      rows.push([
+        whole(size.nodes),
+        whole(size.allocations),
+        whole(reporting),
+        `${msPerSecond.toFixed(1)} ms`,
+        `${whole(rssMb)} MB`,
+      ]);
+    }
+  }
+  return table(['nodes', 'allocations', 'nodes that report usage', 'CPU of the leader per idle second', 'RSS'], rows);
+}
