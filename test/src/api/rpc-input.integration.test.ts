@@ -121,6 +121,11 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     },
     'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
     'Node.GetDrain': proof,
+    'Node.ReportUsage': {
+      ...proof,
+      host: { cpuMhz: 1, memoryBytes: 1 },
+      allocations: [{ id: allocId, cpuMhz: 1, memoryBytes: 1 }],
+    },
     'Node.RenewCertificate': { ...proof, request: '' },
     'ACL.WhoAmI': { secretId },
     'ACL.Workload': { secretId: identities[0]?.token },

@@ -25,6 +25,7 @@ interface Row {
   readonly live?: boolean;
 }
 
+const HISTORY = { Times: expect.any(Array), CPU: { Used: expect.any(Array) } };
 const JSON_TYPE = 'application/json';
 const BINARY = 'application/octet-stream';
 const TEXT = 'text/plain; charset=utf-8';
@@ -176,6 +177,7 @@ const rows: readonly Row[] = [
   { path: '/v1/job/noop', type: JSON_TYPE, shows: { ID: 'noop', Version: 0, TaskGroups: [{ Name: 'all' }] } },
   { path: '/v1/job/noop/allocations', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/job/noop/evaluations', type: JSON_TYPE, shows: /"TriggeredBy":"job-register"/ },
+  { path: '/v1/job/noop/usage/history', type: JSON_TYPE, shows: HISTORY },
   { path: '/v1/job/noop/health', type: JSON_TYPE, shows: { ID: 'noop', Reason: expect.any(String) } },
   { path: '/v1/job/noop/summary', type: JSON_TYPE, shows: { JobID: 'noop', Summary: { all: expect.any(Object) } } },
   { path: '/v1/job/noop/versions', type: JSON_TYPE, shows: { Versions: [{ Version: 0 }] } },
@@ -306,7 +308,10 @@ const rows: readonly Row[] = [
     type: JSON_TYPE,
     shows: { CPU: expect.any(Array), Memory: { Total: expect.any(Number) } },
   },
-  ...['stats', 'checks', 'exec?task=main&command=[%22ls%22]'].map((operation) => ({
+  ...['/v1/client/stats/history', '/v1/usage/history'].map((path) => ({ path, type: JSON_TYPE, shows: HISTORY })),
+  { path: '/v1/nodes/usage', type: JSON_TYPE, shows: [{ CPU: { Total: expect.any(Number) } }] },
+  { path: '/v1/jobs/usage', type: JSON_TYPE, shows: /^\[/ },
+  ...['stats', 'stats/history', 'checks', 'exec?task=main&command=[%22ls%22]'].map((operation) => ({
     path: `/v1/client/allocation/none/${operation}`,
     status: 404,
     type: TEXT,
