@@ -55,6 +55,17 @@ export function described({ allocation, condition }: Example, predecessor?: Allo
   };
 }
 
+/** Why the allocations of a failed deployment did not become healthy; `undefined` if none of them tells. */
+export function releaseFailure(
+  groups: readonly GroupFacts[],
+  deploymentId: string,
+): Omit<JobHealth, 'status'> | undefined {
+  const culprit = groups
+    .flatMap(({ tally }) => tally.culprits.get(deploymentId) ?? [])
+    .reduce<Allocation | undefined>((a, b) => newer(b, a), undefined);
+  return culprit && described(endOf(culprit));
+}
+
 function endOf(allocation: Allocation): Example {
   const { task = '', reason = 'The allocation has failed' } =
     allocationCause(allocation, allocation.modifyTimeMs) ?? {};

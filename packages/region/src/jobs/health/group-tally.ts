@@ -1,6 +1,6 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isServerTerminal } from '@steppe/domain';
-import { hasTimedOut } from '@steppe/domain/internal';
+import { allocationCause, hasTimedOut } from '@steppe/domain/internal';
 import type { Condition } from './allocation-condition.js';
 import { conditionOf } from './allocation-condition.js';
 
@@ -22,22 +22,28 @@ export class GroupTally {
   complete = 0;
   /** The newest allocation that has failed or was lost, also if it has been replaced. */
   lastFailed: Allocation | undefined;
+  /** By the ID of a failed deployment: its newest allocation that shows why. */
+  readonly culprits = new Map<string, Allocation>();
   /** An allocation on a disconnected node. */
   unknown: Allocation | undefined;
   /** When time alone changes a condition. */
   untilMs = Infinity;
   readonly #job: Job;
   readonly #nowMs: number;
+  readonly #failedDeploymentIds: ReadonlySet<string>;
   readonly #activeDeploymentId: string | undefined;
   /** The newest allocation of the current version in each slot of a system job: a node and a name. */
   readonly #slots = new Map<string, Allocation>();
   readonly #failed: Allocation[] = [];
 
-  /** @param deployment - the newest one */
-  constructor(job: Job, deployment: Deployment | undefined, nowMs: number) {
+  /** @param deployments - the newest first */
+  constructor(job: Job, deployments: readonly Deployment[], nowMs: number) {
+    const [deployment] = deployments;
     this.#job = job;
     this.#nowMs = nowMs;
     this.#activeDeploymentId = deployment && isActiveDeployment(deployment) ? deployment.id : undefined;
+    const failed = deployments.filter(({ status, jobVersion }) => status === 'failed' && jobVersion >= job.version - 1);
+    this.#failedDeploymentIds = new Set(failed.map(({ id }) => id));
   }
 
   get live(): number {
@@ -50,6 +56,7 @@ export class GroupTally {
   }
 
   add(allocation: Allocation): void {
+    if (this.#failedDeploymentIds.has(allocation.deploymentId)) this.#addSuspect(allocation);
     const { clientStatus, nextAllocation, jobModifyIndex } = allocation;
     const { type } = this.#job;
     const isCurrent = jobModifyIndex === this.#job.jobModifyIndex;
@@ -68,6 +75,12 @@ export class GroupTally {
       if (clientStatus === 'unknown') this.unknown = newer(allocation, this.unknown);
       else this.#addLive(allocation, isCurrent);
     }
+  }
+
+  #addSuspect(allocation: Allocation): void {
+    const { deploymentId, deploymentStatus, modifyTimeMs } = allocation;
+    if (deploymentStatus?.healthy === true || allocationCause(allocation, modifyTimeMs) === undefined) return;
+    this.culprits.set(deploymentId, newer(allocation, this.culprits.get(deploymentId)));
   }
 
   #addEnded(allocation: Allocation): void {

@@ -72,7 +72,12 @@ const unhealthy = (...events: readonly TaskEvent[]): Partial<Allocation> => ({
 });
 const EXCEEDED = 'allocation exceeded max_run_duration';
 
+const STOPPED_CANARY = { deploymentId: 'reverted', desiredStatus: 'stop', jobModifyIndex: -1 } as const;
+
 const KINDS = {
+  crashedCanary: { ...withEvents('dead', [exit(NOW)]), ...STOPPED_CANARY, clientStatus: 'failed' },
+  neverPassingCanary: { ...unhealthy(FAILING, LATE), ...STOPPED_CANARY, clientStatus: 'complete' },
+  innocentCanary: { ...unhealthy(), ...STOPPED_CANARY, clientStatus: 'complete' },
   neverPassing: unhealthy(FAILING, LATE),
   slow: unhealthy(FAILING, LATE, event('Check Passing', NOW, '', CHECK)),
   slowWithoutNotice: unhealthy(LATE),
@@ -168,6 +173,14 @@ test.each<[string, string, readonly Kind[], Partial<JobFacts>?]>([
   ['degraded', 'Version 1 failed to deploy', ['old', 'old'], { deployments: [deployment('failed')] }],
   ['healthy', 'running', ['up', 'up'], { deployments: [deployment('failed')] }],
   ['degraded', 'Version 0 was reverted', ['up', 'up'], { deployments: [REVERTED, deployment('successful')] }],
+  ['degraded', 'reverted: Failed', ['up', 'up', 'innocentCanary'], { deployments: [REVERTED] }],
+  [
+    'degraded',
+    'Version 0 was reverted. Task "main" of group "front": Exit Code: 3',
+    ['innocentCanary', 'crashedCanary', 'up', 'up'],
+    { deployments: [REVERTED] },
+  ],
+  ['degraded', 'is not passing', ['up', 'up', 'neverPassingCanary'], { deployments: [REVERTED] }],
   ['degraded', 'failed to deploy. Task "main"', ['old', 'old', 'failed'], { deployments: [deployment('failed')] }],
   ['failing', 'is not passing', ['neverPassing', 'neverPassing'], { deployments: [deployment('failed')] }],
   [

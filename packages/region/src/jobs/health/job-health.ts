@@ -3,7 +3,7 @@ import { isActiveDeployment, isCanarying } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
 import { eachInSteps } from '@steppe/runtime/internal';
 import type { GroupFacts } from './group-health.js';
-import { described, desiredOf, groupProblem } from './group-health.js';
+import { described, desiredOf, groupProblem, releaseFailure } from './group-health.js';
 import { GroupTally, isOnEveryNode, newer } from './group-tally.js';
 import type { HealthStatus, JobHealth } from './health.js';
 import { oneLine, quoted } from './health.js';
@@ -45,7 +45,7 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
   const deployments = [...facts.deployments]
     .filter(({ jobCreateIndex }) => jobCreateIndex === job.createIndex)
     .toSorted((a, b) => (newer(a, b) === a ? -1 : 1));
-  const tallies = new Map(job.taskGroups.map(({ name }) => [name, new GroupTally(job, deployments[0], nowMs)]));
+  const tallies = new Map(job.taskGroups.map(({ name }) => [name, new GroupTally(job, deployments, nowMs)]));
   yield* eachInSteps(facts.allocations, (allocation) => {
     if (allocation.createIndex >= job.createIndex) tallies.get(allocation.taskGroup)?.add(allocation);
   });
@@ -180,7 +180,9 @@ function failedRelease(
   const { id: deploymentId, jobVersion, statusDescription, modifyTimeMs: sinceMs } = failed;
   const outcome = jobVersion === job.version ? 'failed to deploy' : 'was reverted';
   const status = groups.every(isEmpty) ? 'failing' : 'degraded';
-  return { status, reason: `Version ${jobVersion} ${outcome}: ${statusDescription}`, deploymentId, sinceMs };
+  const cause = releaseFailure(groups, deploymentId);
+  const why = cause === undefined ? `: ${statusDescription}` : `. ${cause.reason}`;
+  return { ...cause, status, reason: `Version ${jobVersion} ${outcome}${why}`, deploymentId, sinceMs };
 }
 
 /** The health of a job without a known problem, a deployment or a due evaluation. */
