@@ -48,6 +48,21 @@ test('lists health by namespace, status, prefix and page', async () => {
   expect(await agent.request('/v1/job/none/health', { token: 'root' })).toMatchObject({ status: 404 });
 });
 
+test('counts the jobs that the caller may list by health, and a parent for its launches', async () => {
+  const counts = (query: string, token = 'root') => agent.get(`/v1/jobs/counts?${query}`, token);
+  expect(await counts('by=health&namespace=*', 'lister')).toEqual([{ Status: 'blocked', Count: 2 }]);
+  expect(await counts('by=health&namespace=*')).toHaveLength(2);
+  expect(await counts('by=status')).toEqual([{ Status: 'pending', Count: 2 }]);
+  expect(await agent.request('/v1/jobs/counts?by=mood', { token: 'root' })).toMatchObject({ status: 400 });
+  await agent.put('/v1/namespace/launches', { Name: 'launches' }, 'root');
+  const Job = { ...PICKY, Namespace: 'launches', Type: 'batch', ParameterizedJob: {} };
+  await agent.put('/v1/jobs', { Job }, 'root');
+  await agent.put('/v1/job/picky/dispatch?namespace=launches', {}, 'root');
+  await eventually(30_000, async () =>
+    expect(await counts('by=health&namespace=launches')).toEqual([{ Status: 'blocked', Count: 1 }]),
+  );
+});
+
 test('gives reasons only to readers of the job', async () => {
   expect(await agent.get('/v1/job/clash/health', 'author')).toMatchObject({
     Reason: expect.stringContaining('a job of another namespace holds it'),
@@ -56,7 +71,20 @@ test('gives reasons only to readers of the job', async () => {
     Desired: 1,
   });
   expect(await list('prefix=clash', 'lister')).toEqual([
-    { ID: 'clash', Namespace: 'default', ParentID: '', Reason: '', Status: 'blocked', Type: 'service' },
+    {
+      ID: 'clash',
+      JobStatus: 'pending',
+      Name: 'clash',
+      Namespace: 'default',
+      ParameterizedJob: false,
+      ParentID: '',
+      Periodic: false,
+      Priority: 50,
+      Reason: '',
+      Status: 'blocked',
+      SubmitTime: expect.any(Number),
+      Type: 'service',
+    },
   ]);
   expect(await ids(`filter=${encodeURIComponent('Reason contains "Port"')}`, 'lister')).toEqual([]);
 });

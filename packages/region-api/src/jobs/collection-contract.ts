@@ -1,6 +1,6 @@
-import { checkedByHandler, defineContract, inNamespace } from '@steppe/http';
+import { apiError, checkedByHandler, defineContract, inNamespace } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
+import { FLAG, listOf, NAMESPACE, oneOf } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
 import { VOLUME_CHECKS } from './volume-checks.js';
@@ -23,8 +23,19 @@ export const COLLECTION_ROUTES = {
     path: '/v1/jobs/counts',
     methods: ['GET'],
     summary: 'Count the jobs of each status.',
-    describes: { query: NAMESPACE, blocks: true, reply: listOf(JOB_COUNT) },
+    describes: {
+      query: {
+        ...NAMESPACE,
+        by: {
+          ...oneOf('status', 'health'),
+          description: 'By `health`, launched jobs do not count. Default: `status`.',
+        },
+      },
+      blocks: true,
+      reply: listOf(JOB_COUNT),
+    },
     acl: inNamespace('list-jobs'),
+    parameters: (query) => ({ isByHealth: isByHealth(query.get('by')) }),
   }),
   register: defineContract({
     ...COMMON,
@@ -43,3 +54,9 @@ export const COLLECTION_ROUTES = {
     acl: REGISTER,
   }),
 };
+
+/** @throws JOB_REQUEST_INVALID */
+function isByHealth(by: string): boolean {
+  if (['', 'status', 'health'].includes(by)) return by === 'health';
+  throw apiError('JOB_REQUEST_INVALID', 'the parameter "by" must be status or health');
+}

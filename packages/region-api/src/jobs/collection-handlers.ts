@@ -2,38 +2,31 @@ import type { Job } from '@steppe/domain';
 import { JOB_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
-import type { JobRegistry, StateReads } from '@steppe/region';
+import type { JobRegistry } from '@steppe/region';
 import { jobOfRow } from '@steppe/region';
-import { eachInSteps } from '@steppe/runtime/internal';
-import type { JobRow, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
-import { inNamespace } from '../shared/watch-targets.js';
 import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
+import { countHandler } from './count-handler.js';
+import type { HealthDeps } from './health-read.js';
 import { asAuthor } from './job-author.js';
 import { requireJobId } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
 
-interface CollectionHandlersDeps {
-  readonly reads: StateReads;
+interface CollectionHandlersDeps extends HealthDeps {
   readonly jobs: JobRegistry;
 }
 
 /** A caller needs one of these capabilities to register a job. */
 const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
 
-const JOB_STATUSES: WatchTarget<JobRow> = {
-  table: JOBS,
-  mattersName: 'statuses',
-  matters: (before, after) => before?.status !== after?.status,
-};
-
-export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
+export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
+  const { reads, jobs } = deps;
   const listed = new TableList(
     {
       tables: [JOBS, JOB_VERSIONS, JOB_CHILDREN, ALLOCATIONS, EVALUATIONS],
@@ -41,14 +34,6 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
         ({ query, common }) =>
         (snapshot) =>
           jobPrefixTargets(snapshot, namespaceOf(query), common.prefix),
-      operation: 'list-jobs',
-    },
-    { reads },
-  );
-  const counted = new TableList(
-    {
-      tables: [JOBS],
-      waitsFor: ({ query }) => [inNamespace(JOB_STATUSES, namespaceOf(query))],
       operation: 'list-jobs',
     },
     { reads },
@@ -82,15 +67,7 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
       });
     },
 
-    count: (request) =>
-      counted.reply(request, [], function* count({ snapshot, isVisible }) {
-        const counts = new Map<string, number>();
-        yield* eachInSteps(snapshot.range(JOBS), ({ namespace, status }) => {
-          if (isVisible(namespace)) counts.set(status, (counts.get(status) ?? 0) + 1);
-        });
-        return yield* shownAs({ rows: [...counts] }, ([Status, Count]) => ({ Status, Count }));
-      }),
-
+    count: countHandler(deps),
     register: (request) => register(request, undefined),
     registerById: (request) => register(request, request.path['id']),
   };

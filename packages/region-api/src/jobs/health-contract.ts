@@ -1,6 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import { apiError, defineContract, inNamespace } from '@steppe/http';
-import { INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import { FLAG, INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 
 const STATUSES: readonly string[] = ['healthy', 'deploying', 'degraded', 'failing', 'blocked', 'complete', 'stopped'];
@@ -12,7 +12,7 @@ const JOB_HEALTH = named(
       ID: TEXT,
       Namespace: TEXT,
       ParentID: TEXT,
-      Reason: { ...TEXT, description: 'One line; empty without read-job, which the optional fields need too.' },
+      Reason: { ...TEXT, description: 'One line. Without read-job it is empty, and its details are absent.' },
       Status: oneOf(...STATUSES),
       Type: TEXT,
     },
@@ -23,8 +23,14 @@ const JOB_HEALTH = named(
       Desired: INTEGER,
       EvalID: TEXT,
       Group: TEXT,
+      JobStatus: { ...oneOf('pending', 'running', 'dead'), description: 'The `Status` of the job itself.' },
+      Name: TEXT,
+      ParameterizedJob: FLAG,
+      Periodic: FLAG,
+      Priority: INTEGER,
       Running: INTEGER,
       Since: TIME,
+      SubmitTime: { ...INTEGER, description: 'Unix time in nanoseconds.' },
       Task: TEXT,
     },
   ),

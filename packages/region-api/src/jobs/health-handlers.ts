@@ -1,55 +1,31 @@
 import type { Job } from '@steppe/domain';
-import type { ApiRequest, RouteHandlers } from '@steppe/http';
+import { unixNanoseconds } from '@steppe/domain';
+import type { RouteHandlers } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
-import type { StateRead, StateReads } from '@steppe/region';
 import { jobOfRow, regionError } from '@steppe/region';
-import type { JobHealth, JobHealthCache } from '@steppe/region/internal';
-import { awaitHealth } from '@steppe/region/internal';
-import type { Clock } from '@steppe/runtime';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import type { JobRow, StateSnapshot } from '@steppe/state';
+import type { JobHealth } from '@steppe/region/internal';
+import type { JobRow } from '@steppe/state';
 import { JOBS } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions, listQuery, readOptions } from '../shared/read-options.js';
-import { visibleNamespaces } from '../shared/scheduling-reads.js';
+import { listQuery } from '../shared/read-options.js';
 import type { HEALTH_ROUTES } from './health-contract.js';
+import type { HealthDeps } from './health-read.js';
+import { readHealth, readHealthList } from './health-read.js';
 import { jobIn, keyOf } from './job-in-path.js';
 
-interface HealthHandlersDeps {
-  readonly reads: StateReads;
-  readonly health: JobHealthCache;
-  readonly clock: Clock;
-}
-
-export function healthHandlers({
-  reads,
-  health: cache,
-  clock,
-}: HealthHandlersDeps): RouteHandlers<typeof HEALTH_ROUTES> {
+export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_ROUTES> {
+  const { health: cache } = deps;
   const lists = new EncodedLists();
-
-  async function read(
-    request: ApiRequest,
-    query: Parameters<typeof awaitHealth>[0],
-  ): Promise<StateRead<StateSnapshot>> {
-    await reads.readRows([], readOptions(request));
-    await awaitHealth(query, blockingReadOptions(request), { cache, clock, slicer: REQUEST_SLICER });
-    const index = query.indexNow();
-    return { ...(await reads.readRows([], readOptions(request))), index };
-  }
 
   return {
     listHealth: async (request) => {
       const { statuses } = request.parameters;
       const named = namespaceOf(request.query);
-      const wasVisible = await visibleNamespaces(request, 'list-jobs');
-      const found = await read(request, { indexNow: () => cache.listIndex(wasVisible, statuses) });
-      // The caller's policies may have changed during the wait.
-      const isVisible = await visibleNamespaces(request, 'list-jobs');
+      const { read: found, isVisible } = await readHealthList(request, statuses, deps);
       const acl = await request.permissions();
       const { value: snapshot, index } = found;
       const source = {
@@ -79,7 +55,7 @@ export function healthHandlers({
 
     health: async (request) => {
       const key = keyOf(request);
-      const found = await read(request, { job: key, indexNow: () => cache.indexOf(key) });
+      const found = await readHealth(request, { job: key, indexNow: () => cache.indexOf(key) }, deps);
       const health = cache.healthOf(key);
       if (health === undefined) throw regionError('JOB_NOT_FOUND');
       return json(encodeHealth(jobIn(found.value, request), health), readHeaders(found));
@@ -87,27 +63,37 @@ export function healthHandlers({
   };
 }
 
-function encodeHealth({ id, namespace, parentId, type }: Job, health: JobHealth): object {
+/** With its keys in order and without absent ones, an item takes the fast path of the JSON encoder. */
+function encodeHealth(job: Job, health: JobHealth): object {
   const { sinceMs = 0 } = health;
-  const pointers = {
+  const fields = {
     AllocID: health.allocationId,
     ChildID: health.childId,
     DeploymentID: health.deploymentId,
     Desired: health.desired,
     EvalID: health.evaluationId,
     Group: health.group,
+    ID: job.id,
+    JobStatus: job.status,
+    Name: job.name,
+    Namespace: job.namespace,
+    ParameterizedJob: job.parameterized !== undefined && !job.dispatched,
+    ParentID: job.parentId,
+    Periodic: job.periodic !== undefined,
+    Priority: job.priority,
+    Reason: health.reason,
     Running: health.running,
     // Nodes report some of these times, and `toJSON` tolerates invalid ones.
     Since: sinceMs > 0 ? new Date(sinceMs).toJSON() : undefined,
-    Task: health.task,
-  };
-  return {
-    ...Object.fromEntries(Object.entries(pointers).filter(([, value]) => value !== undefined && value !== null)),
-    ID: id,
-    Namespace: namespace,
-    ParentID: parentId,
-    Reason: health.reason,
     Status: health.status,
-    Type: type,
+    SubmitTime: unixNanoseconds(job.submitTimeMs),
+    Task: health.task,
+    Type: job.type,
   };
+  const present: Record<string, unknown> = {};
+  for (const name in fields) {
+    const value = fields[name as keyof typeof fields];
+    if (value !== undefined && value !== null) present[name] = value;
+  }
+  return present;
 }

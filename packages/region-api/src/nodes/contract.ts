@@ -11,6 +11,7 @@ import {
   INTRODUCTION_TOKEN,
   NODE,
   NODE_CHANGED,
+  NODE_COUNT,
   NODE_STUB,
 } from './schemas.js';
 
@@ -30,6 +31,14 @@ export const NODES_API = defineResource({
       describes: { query: { os: FLAG, resources: FLAG }, blocks: true, isPaged: true, reply: listOf(NODE_STUB) },
       acl: NODE_READ,
       parameters: nodeStubOptions,
+    }),
+    count: defineContract({
+      ...COMMON,
+      path: '/v1/nodes/counts',
+      methods: ['GET'],
+      summary: 'Count the client nodes in each condition.',
+      describes: { blocks: true, reply: listOf(NODE_COUNT) },
+      acl: NODE_READ,
     }),
     read: defineContract({
       ...COMMON,

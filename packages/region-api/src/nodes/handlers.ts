@@ -17,6 +17,7 @@ import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { NODES_API } from './contract.js';
+import { nodeCounts } from './node-counts.js';
 import type { NodeStubOptions } from './node-stub.js';
 import { nodeStub } from './node-stub.js';
 import { decodeDrain, decodeEligibility, decodeIntroduction } from './requests.js';
@@ -33,6 +34,7 @@ interface NodeHandlersDeps {
 export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   readonly #deps: NodeHandlersDeps;
   readonly #lists = new EncodedLists();
+  readonly #counts = new EncodedLists();
   readonly #allocations = new RowLists();
 
   constructor(deps: NodeHandlersDeps) {
@@ -46,6 +48,12 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     const read = await this.#deps.view.nodes(list, blockingReadOptions(request));
     const source = { read, version: read.value, parameters: [parameters.os, parameters.resources] };
     return listReply(this.#lists, request, source, () => shownAs(read.value, (node) => nodeStub(node, parameters)));
+  }
+
+  async count(request: ApiRequest): Promise<Reply> {
+    const read = await this.#deps.view.nodes({}, blockingReadOptions(request));
+    const source = { read, version: read.value, parameters: [] };
+    return listReply(this.#counts, request, source, () => nodeCounts(read.value.rows));
   }
 
   async read(request: ApiRequest): Promise<Reply> {

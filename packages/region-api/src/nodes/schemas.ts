@@ -5,6 +5,17 @@ import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT } fr
 export const NODE_STUB: JsonSchema = NODE_STUB_VIEW.schema;
 export const NODE: JsonSchema = NODE_VIEW.schema;
 
+export const NODE_COUNT = named(
+  'NodeCount',
+  objectOf({
+    Count: INTEGER,
+    Status: {
+      ...oneOf('down', 'disconnected', 'initializing', 'draining', 'ineligible', 'unhealthy', 'ready'),
+      description: 'The first of these that applies. An `unhealthy` node has an unhealthy driver.',
+    },
+  }),
+);
+
 /** The reply to every change of a node. */
 export const NODE_CHANGED = named(
   'NodeChange',

@@ -88,7 +88,7 @@ function newApi(): ApiDispatcher {
   };
   const config = defaultAgentConfig();
   const table = new RouteTable([
-    { routes: routesOf(COLLECTION_ROUTES, collectionHandlers(deps)) },
+    { routes: routesOf(COLLECTION_ROUTES, collectionHandlers({ ...deps, clock, health: unused as never })) },
     { routes: routesOf(STATUS_ROUTES, statusHandlers(deps)) },
     { routes: routesOf(ALLOCATIONS_API.routes(config), new AllocationHandlers(deps)) },
     { routes: routesOf(EVALUATIONS_API.routes(config), new EvaluationHandlers(deps)) },
