@@ -1,9 +1,15 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import type { Program } from '@steppe/testing';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright-core';
 import { startBuiltAgent } from '../e2e/built-agent.js';
+import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { serviceJob } from './console-jobs.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
-import { confirm, heading, press } from './page-actions.js';
+import { stageIncident, startSpareNode } from './incident.js';
+import { heading } from './page-actions.js';
 
 const SECTIONS = [
   'Nodes',
@@ -20,54 +26,140 @@ const SECTIONS = [
   'Overview',
 ];
 
-describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list of jobs', () => {
-  let cluster: ConsoleCluster;
-  beforeAll(async () => {
-    cluster = await ConsoleCluster.start();
-  });
-  afterAll(() => cluster.stop());
+const LAPTOP = { width: 1366, height: 820 };
+const ALL_IS_WELL = 'All is well';
+/** The label, subject and cause of each. */
+const PROBLEMS = [
+  /failing.*crash.*Exit Code: 3/,
+  /failing.*mailer.*Keeps restarting: Exit Code: 7/,
+  /blocked.*too-big.*cannot be placed: Not enough memory/,
+  /degraded.*checkout.*Version 1 was reverted.*Exit Code: 2/,
+  /draining.*birch.*kernel upgrade.*deadline in 4 hours/,
+];
 
-  test('go from the overview to every section, and see what has failed', () =>
+const card = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
+const row = (page: Page, name: string, hasText: RegExp): Locator =>
+  card(page, name).getByRole('listitem').filter({ hasText });
+const jobLink = (page: Page, name: string): Locator => page.getByRole('link', { name, exact: true });
+
+async function bottomOf(part: Locator): Promise<number> {
+  const { y = Infinity, height = 0 } = (await part.boundingBox()) ?? {};
+  return y + height;
+}
+
+describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list of jobs', () => {
+  let directory: string;
+  let flags: readonly string[];
+  let cluster: ConsoleCluster;
+  let spare: Program;
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'steppe-overview-'));
+    // Whether a container engine is healthy depends on the machine.
+    writeFileSync(join(directory, 'dev.hcl'), 'client { options { "driver.denylist" = "docker,podman" } }');
+    flags = [`-config=${join(directory, 'dev.hcl')}`];
+    cluster = await ConsoleCluster.start({ flags });
+    spare = startSpareNode(cluster, directory);
+    await stageIncident(cluster);
+  }, 120_000);
+  afterAll(async () => {
+    spare.kill('SIGINT');
+    await spare.exit;
+    await cluster.stop();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  test('each problem is on the first screen with its cause, the worst first', () =>
+    cluster.visit(
+      '',
+      async (page) => {
+        for (const problem of PROBLEMS) await row(page, 'Problems', problem).waitFor();
+        await page.getByRole('heading', { name: '5 problems need attention' }).waitFor();
+        const texts = await card(page, 'Problems').getByRole('listitem').allTextContents();
+        expect(texts).toEqual(PROBLEMS.map((problem) => expect.stringMatching(problem)));
+        expect(await bottomOf(card(page, 'Problems'))).toBeLessThan(LAPTOP.height / 2);
+        const clipped = `[...document.querySelectorAll('.problem-rows .cause')].filter((e) => e.scrollHeight > e.clientHeight + 1).length`;
+        expect(await page.evaluate(clipped)).toBe(0);
+        expect(await page.getByText(ALL_IS_WELL).count()).toBe(0);
+        await row(page, 'Deployments', /too-big.*job blocked.*0 of 1 healthy/).waitFor();
+        await row(page, 'Recent events', /checkout.*Version 1 failed, reverted to version 0/)
+          .locator('time')
+          .waitFor();
+      },
+      { viewport: LAPTOP },
+    ));
+
+  test('go from the overview to every section', () =>
     cluster.visit('', async (page) => {
-      await page.getByRole('row', { name: /crash\.once\[0\] failed Exit Code: 3/ }).waitFor();
       for (const name of SECTIONS) {
-        await page.getByRole('navigation').getByRole('link', { name }).click();
+        await page.getByRole('navigation').getByRole('link', { name }).first().click();
         await heading(page, name).waitFor();
       }
     }));
 
+  test('go from a count to its jobs, on a phone', () =>
+    cluster.visit(
+      '',
+      async (page) => {
+        await page.getByRole('link', { name: '2 failing' }).click();
+        await page.getByRole('row', { name: /mailer.*failing.*Keeps restarting: Exit Code: 7/ }).waitFor();
+        expect(await jobLink(page, 'web').count()).toBe(0);
+      },
+      PHONE,
+    ));
+
   test('find jobs, and share the view', () =>
-    cluster.visit('jobs', async (page) => {
-      const web = page.getByRole('link', { name: 'web', exact: true });
-      const crash = page.getByRole('link', { name: 'crash', exact: true });
-      await web.waitFor();
-      await page.getByLabel('Type').selectOption('batch');
-      await web.waitFor({ state: 'detached' });
-      await page.getByLabel('Name', { exact: true }).fill('CRA');
-      await page.getByRole('link', { name: 'resize' }).waitFor({ state: 'detached' });
+    cluster.visit('jobs?status=dead', async (page) => {
+      await jobLink(page, 'crash').waitFor();
+      expect(await jobLink(page, 'web').count()).toBe(0);
+      await page.getByLabel('Status').selectOption('');
+      await page.getByRole('row', { name: /^web healthy .*2 \/ 2/ }).waitFor();
+      await page.getByLabel('Type').selectOption('parameterized');
+      await jobLink(page, 'web').waitFor({ state: 'detached' });
+      await jobLink(page, 'resize').waitFor();
+      await page.getByLabel('Type').selectOption('');
+      await page.getByLabel(/^Health/).selectOption('needs attention');
+      await page.getByLabel('Name', { exact: true }).fill('TOO');
+      await page.waitForURL(/text=TOO/);
       await page.reload();
-      await crash.waitFor();
+      await jobLink(page, 'too-big').waitFor();
       expect(await page.getByRole('row').count()).toBe(2);
-      await page.getByRole('searchbox', { name: 'Search jobs' }).fill('too-b');
-      await page.getByRole('link', { name: 'Job too-big' }).click();
+      await jobLink(page, 'too-big').click();
       await heading(page, 'too-big').waitFor();
-      await page.getByText('1 node does not have enough memory.').waitFor();
     }));
 
-  test('see another region, and its agents', async () => {
-    const other = await startBuiltAgent('-node=beech', '-region=north');
+  test('nothing is green if the servers do not report health', () =>
+    cluster.visit(
+      'nothing',
+      async (page) => {
+        await page.route(/v1\/(jobs\/health|nodes\/counts)/, (route) => route.fulfill({ status: 404 }));
+        await page.goto(`${cluster.agent.url}/ui/`);
+        await page.getByText('The health of jobs cannot be read.').waitFor();
+        await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
+        await page.getByRole('row', { name: /^mailer running/ }).waitFor();
+        expect(await page.locator('main .tone-success').count()).toBe(0);
+      },
+      { expected: /404/ },
+    ));
+
+  test('another region shows how to start, and that all is well', async () => {
+    const other = await startBuiltAgent('-node=beech', '-region=north', ...flags);
     try {
       await cluster.request('PUT', `/v1/agent/join?address=${other.host}:4648`);
       await cluster.visit('jobs', async (page) => {
-        await page.getByLabel('Region').selectOption('north');
-        await page.getByText('There are no jobs.').waitFor();
-        await page.getByRole('link', { name: 'Nodes' }).click();
-        await page.getByRole('link', { name: 'beech' }).waitFor();
-        await page.getByRole('link', { name: 'Agent' }).click();
+        await page.getByLabel('Region').and(page.locator('select')).selectOption('north');
+        await card(page, 'Get started').waitFor();
+        const Job = await cluster.request('PUT', '/v1/jobs/parse', { JobHCL: serviceJob('sound') });
+        await fetch(`${other.url}/v1/jobs`, { method: 'PUT', body: JSON.stringify({ Job }) });
+        await row(page, 'Recent events', /sound.*Version 0 deployed/).waitFor();
+        expect(await row(page, 'Recent events', /sound/).count()).toBe(1);
+        await page.getByRole('group', { name: 'Jobs' }).getByRole('link', { name: '1 healthy' }).waitFor();
+        await page.getByRole('heading', { name: ALL_IS_WELL }).waitFor();
+        await page.getByRole('link', { name: '1 ready' }).click();
+        await page.getByRole('link', { name: 'beech' }).first().waitFor();
         await page.reload();
-        await page.getByText('"Region": "north"').waitFor();
-        await page.getByLabel('Region').selectOption('global');
-        await page.getByText(/\d running/).waitFor();
+        await page.getByRole('link', { name: 'beech' }).first().waitFor();
+        await page.getByLabel('Region').and(page.locator('select')).selectOption('global');
+        await page.getByRole('heading', { name: /problems need attention/ }).waitFor();
       });
     } finally {
       other.program.kill('SIGINT');

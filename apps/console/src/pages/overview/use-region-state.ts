@@ -1,0 +1,120 @@
+import type { JobCount } from '@steppe/api';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { client } from '../../data/client.js';
+import { homeRegion, region } from '../../data/region.js';
+import { token } from '../../data/session.js';
+import { hasAcl } from '../../data/use-allowed.js';
+import type { Live } from '../../data/use-live.js';
+import { useLive, useWatch } from '../../data/use-live.js';
+import { useMembers } from '../../data/use-members.js';
+import { useOutage } from '../../data/use-outage.js';
+import { TROUBLED } from './job-problems.js';
+import type { Kind, Problem } from './problem.js';
+import { shownOf, toneOfProblem } from './problem.js';
+import type { Found } from './read-problems.js';
+import { nodeProblemReader, readJobProblems } from './read-problems.js';
+import { serverProblems, serversOf } from './server-problems.js';
+import type { Verdict } from './verdict.js';
+import { verdictOf } from './verdict.js';
+
+export type Counts = readonly JobCount[];
+
+export interface RegionState {
+  readonly verdict: Verdict;
+  /** All that were read, and those of them that get a row. */
+  readonly problems: readonly Problem[];
+  readonly shown: readonly Problem[];
+  /** How many problems there are. */
+  readonly totals: Readonly<Record<Kind, number>>;
+  readonly counts: Readonly<Record<Kind, Live<Counts>>>;
+  readonly failureTolerance: number | undefined;
+  readonly hasOutage: boolean;
+}
+
+/** What a token no longer allows is not kept. */
+const allowed = <T>(live: Live<T>): Live<T> => (live.status === 403 ? { ...live, value: undefined } : live);
+
+/** Whether nothing is hidden from the user. Lists silently omit the namespaces that a client token does not allow. */
+function useSeesAll(): boolean | undefined {
+  const secret = token();
+  const [answer, setAnswer] = useState<readonly [secret: string, isManagement: boolean]>();
+  useEffect(() => {
+    if (!hasAcl || secret === '') return;
+    const leave = new AbortController();
+    void client
+      .get('/v1/acl/token/self', {}, { signal: leave.signal })
+      .catch(() => undefined)
+      .then((own) => leave.signal.aborted || setAnswer([secret, own?.Type === 'management']));
+    return () => leave.abort();
+  }, [secret]);
+  if (!hasAcl || secret === '') return !hasAcl;
+  return answer?.[0] === secret ? answer[1] : undefined;
+}
+
+/** @returns `undefined` if the list is incomplete and nothing has counted the rest */
+function totalOf(
+  found: Found | undefined,
+  counts: Counts | undefined,
+  statuses: readonly string[],
+): number | undefined {
+  if (found === undefined || found.isComplete) return found?.problems.length ?? 0;
+  const troubled = counts?.filter(({ Status }) => statuses.includes(Status));
+  return troubled && Math.max(found.problems.length, sumOf(troubled));
+}
+
+export const sumOf = (counts: Counts): number => counts.reduce((sum, { Count }) => sum + Count, 0);
+
+const countsOf = (statuses: readonly string[]): Counts =>
+  [...new Set(statuses)].map((Status) => ({ Status, Count: statuses.filter((each) => each === Status).length }));
+
+const TROUBLED_NODES = ['down', 'disconnected', 'draining', 'unhealthy', 'ineligible'];
+
+/** Everything on which the verdict of the overview rests. */
+export function useRegionState(): RegionState {
+  const jobs = allowed(useWatch('job problems', readJobProblems));
+  const nodes = allowed(useWatch('node problems', useMemo(nodeProblemReader, [])));
+  const jobCounts = allowed(useLive('/v1/jobs/counts', { namespace: '*', by: 'health' }));
+  const nodeCounts = allowed(useLive('/v1/nodes/counts'));
+  const autopilot = allowed(useLive('/v1/operator/autopilot/health'));
+  const members = allowed(useMembers());
+  const isHome = region === '' || region === homeRegion;
+  const agent = useLive(isHome ? '/v1/agent/health' : undefined);
+  const hasOutage = useOutage() !== undefined;
+  const seesAll = useSeesAll();
+
+  const servers = { autopilot: autopilot.value, members: members.value, agent: agent.value };
+  const ofServers = serverProblems(servers);
+  const [ofJobs, ofNodes] = [jobs.value?.problems ?? [], nodes.value?.problems ?? []];
+  const problems = [...ofServers, ...ofNodes, ...ofJobs];
+  const shown = shownOf(problems);
+  const jobTotal = totalOf(jobs.value, jobCounts.value, TROUBLED);
+  const nodeTotal = totalOf(nodes.value, nodeCounts.value, TROUBLED_NODES);
+  const totals = { job: jobTotal ?? ofJobs.length, node: nodeTotal ?? ofNodes.length, server: ofServers.length };
+  const verdict = verdictOf({
+    sources: [
+      { ...jobs, kind: 'job' },
+      { ...nodes, kind: 'node' },
+      // Servers of earlier releases do not count nodes.
+      ...(nodeCounts.status === 404 ? [] : [{ ...nodeCounts, kind: 'node' } as const]),
+      ...[autopilot, members, ...(isHome ? [agent] : [])].map((live) => ({ ...live, kind: 'server' }) as const),
+    ],
+    totals,
+    isAtLeast: jobTotal === undefined || nodeTotal === undefined,
+    worst: shown[0] && toneOfProblem(shown[0]),
+    hasOutage,
+    seesAll,
+    hasNoNodes: nodeCounts.value?.length === 0,
+  });
+  const source = autopilot.status === 403 ? members : autopilot;
+  const isKnown = source.value !== undefined || (source.problem !== undefined && members.value !== undefined);
+  const server = { ...source, value: isKnown ? countsOf(serversOf(servers).map(({ status }) => status)) : undefined };
+  return {
+    verdict,
+    problems,
+    shown,
+    totals,
+    counts: { job: jobCounts, node: nodeCounts, server },
+    failureTolerance: hasOutage || autopilot.problem !== undefined ? undefined : autopilot.value?.FailureTolerance,
+    hasOutage,
+  };
+}

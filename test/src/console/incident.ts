@@ -1,0 +1,99 @@
+import { eventually, ownLoopbackHost } from '@steppe/testing';
+import type { Program } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { steppeWorker } from '../e2e/built-agent.js';
+import type { ConsoleCluster } from './console-page.js';
+
+const WAIT_MS = 60_000;
+const HOUR_NS = 3_600e9;
+
+const job = (name: string, script: string, { ofJob = '', ofGroup = '' }): string => `
+job "${name}" {
+  ${ofJob}
+  group "app" {
+    ${ofGroup}
+    task "program" {
+      driver       = "raw_exec"
+      kill_timeout = "1s"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "${script}"]
+      }
+      resources {
+        cpu    = 20
+        memory = 32
+      }
+    }
+  }
+}`;
+
+/** Crashes twice, and then runs. That is a crash loop for the next minutes, and the cause no longer changes. */
+const LOOP = job('mailer', 'echo >> local/runs; [ $(wc -l < local/runs) -gt 2 ] && exec sleep 1000; exit 7', {
+  ofGroup: `
+    restart {
+      attempts = 5
+      delay    = "100ms"
+    }
+    update { max_parallel = 0 }`,
+});
+
+const checkout = (script: string): string =>
+  job('checkout', script, {
+    ofGroup: `
+    restart { attempts = 0 }
+    update {
+      canary            = 1
+      auto_revert       = true
+      min_healthy_time  = "${script.startsWith('exit') ? '1m' : '0s'}"
+      progress_deadline = "0s"
+    }`,
+  });
+
+/** A drain waits for batch work until its deadline. */
+const BACKUP = job('backup', 'exec sleep 1000', { ofJob: 'type = "batch"\n node_pool = "spare"' });
+
+/** Starts the client agent `birch`, in a node pool of its own. */
+export function startSpareNode(cluster: ConsoleCluster, directory: string): Program {
+  const host = ownLoopbackHost();
+  const path = join(directory, 'birch.hcl');
+  writeFileSync(
+    path,
+    `name = "birch"
+     data_dir = "${join(directory, 'birch')}"
+     bind_addr = "${host}"
+     advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
+     client {
+       servers = ["${cluster.agent.host}:4647"]
+       node_pool = "spare"
+       network_interface = "lo"
+       options { "alloc_dir.mounts" = "false" "driver.denylist" = "docker,podman" }
+       drain_on_shutdown { deadline = "1m" force = true }
+     }
+     plugin "raw_exec" { config { enabled = true } }`,
+  );
+  return steppeWorker(`-config=${path}`);
+}
+
+async function stageRevert(cluster: ConsoleCluster): Promise<void> {
+  await cluster.run(checkout('exec sleep 1000'));
+  await eventually(WAIT_MS, async () => {
+    const { Stable } = await cluster.request<{ readonly Stable: boolean }>('GET', '/v1/job/checkout');
+    if (!Stable) throw new Error('checkout has no stable version');
+  });
+  await cluster.run(checkout('exit 2'));
+}
+
+async function stageDrain(cluster: ConsoleCluster): Promise<void> {
+  await cluster.request('PUT', '/v1/node/pools', { Name: 'spare' });
+  await cluster.run(BACKUP);
+  const path = await eventually(WAIT_MS, async () => `/v1/allocation/${await cluster.runningAllocation('backup')}`);
+  const { NodeID } = await cluster.request<{ readonly NodeID: string }>('GET', path);
+  const drain = { DrainSpec: { Deadline: 4 * HOUR_NS }, Meta: { message: 'kernel upgrade' } };
+  await cluster.request('PUT', `/v1/node/${NodeID}/drain`, drain);
+}
+
+/** Starts a crash loop, a canary that fails and is reverted, and a drain of the spare node. */
+export async function stageIncident(cluster: ConsoleCluster): Promise<void> {
+  await Promise.all([cluster.run(LOOP), stageRevert(cluster), stageDrain(cluster)]);
+}
