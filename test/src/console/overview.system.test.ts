@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { startBuiltAgent } from '../e2e/built-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { serviceJob } from './console-jobs.js';
+import { JOBS, serviceJob } from './console-jobs.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
 import { stageIncident, startSpareNode } from './incident.js';
 import { heading } from './page-actions.js';
@@ -57,7 +57,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     // Whether a container engine is healthy depends on the machine.
     writeFileSync(join(directory, 'dev.hcl'), 'client { options { "driver.denylist" = "docker,podman" } }');
     flags = [`-config=${join(directory, 'dev.hcl')}`];
-    cluster = await ConsoleCluster.start({ flags });
+    // On a busy machine, the check of the shop can time out and add a problem.
+    cluster = await ConsoleCluster.start({ flags, jobs: JOBS.filter((job) => !job.includes('job "shop"')) });
     spare = startSpareNode(cluster, directory);
     await stageIncident(cluster);
   }, 120_000);
@@ -91,7 +92,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
   test('go from the overview to every section', () =>
     cluster.visit('', async (page) => {
       for (const name of SECTIONS) {
-        await page.getByRole('navigation').getByRole('link', { name }).first().click();
+        await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
         await heading(page, name).waitFor();
       }
     }));

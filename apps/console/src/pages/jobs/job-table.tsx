@@ -22,19 +22,21 @@ interface JobTableProps {
 
 const DEFAULT_PRIORITY = 50;
 /** Their reasons only repeat the label and the number of allocations. */
-const SETTLED: readonly string[] = ['healthy', 'complete', 'stopped'];
+const SETTLED: ReadonlySet<string> = new Set(['healthy', 'complete', 'stopped']);
 
 const nameOf = ({ Name, ID }: JobRow): string => Name ?? ID;
 const launches = ({ Periodic, ParameterizedJob }: JobRow): boolean => Periodic === true || ParameterizedJob === true;
 
 function typeOf({ Type, Periodic, ParameterizedJob }: JobRow): string {
-  return `${Type}${Periodic === true ? ', periodic' : ''}${ParameterizedJob === true ? ', parameterized' : ''}`;
+  const traits = [...(Periodic === true ? ['periodic'] : []), ...(ParameterizedJob === true ? ['parameterized'] : [])];
+  // Nearly all jobs that launch others are batch jobs, which goes without saying.
+  return (Type === 'batch' && traits.length > 0 ? traits : [Type, ...traits]).join(', ');
 }
 
 function Health({ of: job, mayBeGreen }: { readonly of: JobRow; readonly mayBeGreen: boolean }) {
   const { Status, Reason = '' } = job;
   const tone = toneOf(Status);
-  const isPlain = Reason === '' || (SETTLED.includes(Status) && !launches(job));
+  const isPlain = Reason === '' || (SETTLED.has(Status) && !launches(job));
   return (
     <span title={Reason}>
       <Label status={Status} tone={tone === 'success' && !mayBeGreen ? 'neutral' : tone} />{' '}
@@ -45,7 +47,7 @@ function Health({ of: job, mayBeGreen }: { readonly of: JobRow; readonly mayBeGr
 
 function Running({ of: job }: { readonly of: JobRow }) {
   const { Running: running, Desired: desired, Status } = job;
-  const isIdle = running === 0 && SETTLED.includes(Status);
+  const isIdle = running === 0 && SETTLED.has(Status);
   return running === undefined || isIdle ? (
     <span class="quiet">{'\u2013'}</span>
   ) : (

@@ -2,7 +2,7 @@ import type { Deployment, DeploymentState } from '@steppe/api';
 
 export const ENDED: readonly string[] = ['successful', 'failed', 'cancelled'];
 
-export interface Progress {
+interface Progress {
   /** Allocations; only canaries while there are some to promote. */
   readonly healthy: number;
   readonly unhealthy: number;

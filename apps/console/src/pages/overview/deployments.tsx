@@ -73,7 +73,7 @@ function DeploymentRow({
         </span>
       </span>
       <Label {...labelOf(deployment, problem)} />
-      <span class="rollout">
+      <span class="deployment-progress">
         <span class="tally-bar" aria-hidden="true">
           {parts.map(([tone, count]) =>
             count > 0 ? <i key={tone} class={`tone-${tone}`} style={{ flexGrow: count }} /> : null,

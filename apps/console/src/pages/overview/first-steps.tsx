@@ -16,7 +16,7 @@ export function FirstSteps({ hasNodes }: { readonly hasNodes: boolean }) {
       <div class="first-steps">
         <div>
           <h3>{hasNodes ? 'Run your first job' : 'Run a job, once there is a node'}</h3>
-          <p class="quiet">There are no jobs yet. Write one in the editor, or start from the example:</p>
+          <p class="quiet">Write one in the editor, or start from the example:</p>
           <pre>{'steppe job init\nsteppe job run example.nomad.hcl'}</pre>
         </div>
         <div class={hasNodes ? undefined : 'first'}>

@@ -26,7 +26,7 @@ async function withWorst<T>(
   return [...worst.flat(), ...page.value];
 }
 
-const foundIn = (page: Page<unknown>, problems: readonly Problem[]): Page<Found> => ({
+const foundIn = (page: Page, problems: readonly Problem[]): Page<Found> => ({
   ...page,
   value: { problems, isComplete: page.nextToken === undefined },
 });

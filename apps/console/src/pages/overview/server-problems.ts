@@ -3,7 +3,7 @@ import type { Problem } from './problem.js';
 import { timeOf } from './problem.js';
 
 /** What is known about the servers. A token may allow only some of it. */
-export interface ServerFacts {
+interface ServerFacts {
   readonly autopilot?: OperatorHealthReply | undefined;
   readonly members?: readonly AgentMember[] | undefined;
   /** Of the agent that serves the page. It has the warnings about its certificates, clock and limits. */
@@ -67,7 +67,7 @@ export function serverProblems(facts: ServerFacts): readonly Problem[] {
   const clocks = facts.autopilot?.ClockWarnings ?? [];
   const ofClocks = clocks.map((text) => problem('warning', /of server (\S+)/.exec(text)?.[1] ?? 'Leader', text));
   const ofAgent = [facts.agent?.server, facts.agent?.client].flatMap((role) =>
-    role === undefined || role.message === 'ok' || clocks.includes(role.message)
+    role === undefined || role.message === 'ok' || role.message.split('. ').every((text) => clocks.includes(text))
       ? []
       : { ...problem(role.ok ? 'warning' : 'unhealthy', 'This agent', role.message), href: '/agent' },
   );

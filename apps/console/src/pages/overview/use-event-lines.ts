@@ -40,6 +40,7 @@ async function follow(show: (update: (last: Lines) => Lines) => void, signal: Ab
       for await (const { Events: batch = [] } of eventsOf(signal)) {
         show(({ value = [] }) => ({ value: withEvents(value, batch) }));
       }
+      show(({ value = [] }) => ({ value }));
     } catch (error) {
       if (signal.aborted) return;
       show(({ value }) => ({ value: isDenied(error) ? undefined : value, ...failureOf(error) }));

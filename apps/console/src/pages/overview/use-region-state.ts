@@ -1,6 +1,5 @@
 import type { JobCount } from '@steppe/api';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { client } from '../../data/client.js';
 import { homeRegion, region } from '../../data/region.js';
 import { token } from '../../data/session.js';
 import { hasAcl } from '../../data/use-allowed.js';
@@ -38,17 +37,15 @@ const allowed = <T>(live: Live<T>): Live<T> => (live.status === 403 ? { ...live,
 function useSeesAll(): boolean | undefined {
   const secret = token();
   const [answer, setAnswer] = useState<readonly [secret: string, isManagement: boolean]>();
+  const isKnown = answer?.[0] === secret;
+  // The type of a token never changes, so it is read only until it is known.
+  const own = useLive(hasAcl && secret !== '' && !isKnown ? '/v1/acl/token/self' : undefined);
   useEffect(() => {
-    if (!hasAcl || secret === '') return;
-    const leave = new AbortController();
-    void client
-      .get('/v1/acl/token/self', {}, { signal: leave.signal })
-      .catch(() => undefined)
-      .then((own) => leave.signal.aborted || setAnswer([secret, own?.Type === 'management']));
-    return () => leave.abort();
-  }, [secret]);
+    if (own.value !== undefined) setAnswer([secret, own.value.Type === 'management']);
+  }, [own.value]);
   if (!hasAcl || secret === '') return !hasAcl;
-  return answer?.[0] === secret ? answer[1] : undefined;
+  if (isKnown) return answer[1];
+  return own.problem === undefined ? undefined : false;
 }
 
 /** @returns `undefined` if the list is incomplete and nothing has counted the rest */
@@ -67,7 +64,7 @@ export const sumOf = (counts: Counts): number => counts.reduce((sum, { Count }) 
 const countsOf = (statuses: readonly string[]): Counts =>
   [...new Set(statuses)].map((Status) => ({ Status, Count: statuses.filter((each) => each === Status).length }));
 
-const TROUBLED_NODES = ['down', 'disconnected', 'draining', 'unhealthy', 'ineligible'];
+const TROUBLED_CONDITIONS = ['down', 'disconnected', 'draining', 'unhealthy', 'ineligible'];
 
 /** Everything on which the verdict of the overview rests. */
 export function useRegionState(): RegionState {
@@ -88,15 +85,17 @@ export function useRegionState(): RegionState {
   const problems = [...ofServers, ...ofNodes, ...ofJobs];
   const shown = shownOf(problems);
   const jobTotal = totalOf(jobs.value, jobCounts.value, TROUBLED);
-  const nodeTotal = totalOf(nodes.value, nodeCounts.value, TROUBLED_NODES);
+  const nodeTotal = totalOf(nodes.value, nodeCounts.value, TROUBLED_CONDITIONS);
   const totals = { job: jobTotal ?? ofJobs.length, node: nodeTotal ?? ofNodes.length, server: ofServers.length };
+  // Only servers know the members of the gossip pool.
+  const serverSources = [autopilot, ...(members.status === 501 ? [] : [members]), ...(isHome ? [agent] : [])];
   const verdict = verdictOf({
     sources: [
       { ...jobs, kind: 'job' },
       { ...nodes, kind: 'node' },
       // Servers of earlier releases do not count nodes.
       ...(nodeCounts.status === 404 ? [] : [{ ...nodeCounts, kind: 'node' } as const]),
-      ...[autopilot, members, ...(isHome ? [agent] : [])].map((live) => ({ ...live, kind: 'server' }) as const),
+      ...serverSources.map((live) => ({ ...live, kind: 'server' }) as const),
     ],
     totals,
     isAtLeast: jobTotal === undefined || nodeTotal === undefined,

@@ -25,7 +25,7 @@ test('all is well if everything is known and in order', () => {
 test.each<[string, Partial<Findings>]>([
   ['Checking', { sources: sources({ value: undefined }) }],
   ['Checking', { seesAll: undefined }],
-  ['last known state', { hasOutage: true }],
+  ['during the outage', { hasOutage: true }],
   ['jobs cannot be read. No leader', { sources: sources({ problem: 'No leader' }) }],
   ['too old', { sources: sources({ ...DENIED, status: 404 }) }],
   ['may not see every namespace', { seesAll: false }],
@@ -34,7 +34,7 @@ test.each<[string, Partial<Findings>]>([
   ['no nodes', { hasNoNodes: true }],
   ['1 problem needs attention', { totals: { job: 1, node: 0, server: 0 }, worst: 'warning' }],
   [
-    'At least 50 problems need attention This page',
+    'At least 50 problems need attention Problems may',
     { totals: { job: 0, node: 50, server: 0 }, worst: 'danger', isAtLeast: true, hasOutage: true },
   ],
 ])('otherwise it says "%s"', (text, changes) => {

@@ -41,7 +41,7 @@ const isLoading = ({ value, problem }: Source): boolean => value === undefined &
 /** Why the problems that were found may not be all; `undefined` if they are. */
 function doubtOf({ sources, hasOutage, seesAll }: Findings): Verdict | undefined {
   const unknown = { tone: 'neutral', title: 'The current state is unknown' } as const;
-  if (hasOutage) return { ...unknown, detail: 'This page shows the last known state.' };
+  if (hasOutage) return { ...unknown, detail: 'Problems may be missing or out of date during the outage.' };
   const failed = sources.filter(({ problem, status }) => problem !== undefined && status !== DENIED);
   if (failed[0] !== undefined) {
     const why = failed[0].status === NOT_FOUND ? 'The servers are too old to report it.' : failed[0].problem;
