@@ -52,7 +52,7 @@ test('counts the jobs that the caller may list by health, and a parent for its l
   const counts = (query: string, token = 'root') => agent.get(`/v1/jobs/counts?${query}`, token);
   expect(await counts('by=health&namespace=*', 'lister')).toEqual([{ Status: 'blocked', Count: 2 }]);
   expect(await counts('by=health&namespace=*')).toHaveLength(2);
-  expect(await counts('by=status')).toEqual([{ Status: 'pending', Count: 2 }]);
+  expect(await counts('by=status')).toEqual([{ Status: 'running', Count: 2 }]);
   expect(await agent.request('/v1/jobs/counts?by=mood', { token: 'root' })).toMatchObject({ status: 400 });
   await agent.put('/v1/namespace/launches', { Name: 'launches' }, 'root');
   const Job = { ...PICKY, Namespace: 'launches', Type: 'batch', ParameterizedJob: {} };
@@ -73,7 +73,7 @@ test('gives reasons only to readers of the job', async () => {
   expect(await list('prefix=clash', 'lister')).toEqual([
     {
       ID: 'clash',
-      JobStatus: 'pending',
+      JobStatus: 'running',
       Name: 'clash',
       Namespace: 'default',
       ParameterizedJob: false,
