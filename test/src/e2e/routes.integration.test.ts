@@ -373,6 +373,7 @@ const rows: readonly Row[] = [
   { path: '/v1/service/', status: 400, type: TEXT, shows: /./ },
   { path: '/v1/volumes/claims', type: JSON_TYPE, shows: [] },
   { method: 'DELETE', path: '/v1/volumes/claim/none', status: 500, type: TEXT, shows: /./ },
+  { path: '/v1/nodes/counts', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/jobs/counts', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/jobs/health', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/jobs/statuses', type: JSON_TYPE, shows: /^\[/ },

@@ -1474,13 +1474,21 @@ export interface JobHealth {
   EvalID?: string;
   Group?: string;
   ID: string;
+  /** The `Status` of the job itself. */
+  JobStatus?: 'pending' | 'running' | 'dead';
+  Name?: string;
   Namespace: string;
+  ParameterizedJob?: boolean;
   ParentID: string;
-  /** One line; empty without read-job, which the optional fields need too. */
+  Periodic?: boolean;
+  Priority?: number;
+  /** One line. Without read-job it is empty, and its details are absent. */
   Reason: string;
   Running?: number;
   Since?: string;
   Status: 'healthy' | 'deploying' | 'degraded' | 'failing' | 'blocked' | 'complete' | 'stopped';
+  /** Unix time in nanoseconds. */
+  SubmitTime?: number;
   Task?: string;
   Type: string;
 }
@@ -2049,6 +2057,12 @@ export interface NodeChange {
   EvalIDs: readonly string[] | null;
   Index: number;
   NodeModifyIndex: number;
+}
+
+export interface NodeCount {
+  Count: number;
+  /** The first of these that applies. An `unhealthy` node has an unhealthy driver. */
+  Status: 'down' | 'disconnected' | 'initializing' | 'draining' | 'ineligible' | 'unhealthy' | 'ready';
 }
 
 export interface NodeDrainRequest {
@@ -5183,6 +5197,8 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** By `health`, launched jobs do not count. Default: `status`. */
+        by?: 'status' | 'health';
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -5600,6 +5616,21 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly NodeListStub[];
+    };
+  };
+  '/v1/nodes/counts': {
+    /** Count the client nodes in each condition. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly NodeCount[];
     };
   };
   '/v1/openapi.json': {
