@@ -1,9 +1,83 @@
+import type { UsageHistory } from '@steppe/api';
+import { useId } from 'preact/hooks';
+import { client } from '../../data/client.js';
+import { Card } from '../card.js';
+import { Label } from '../label.js';
+import { Loading } from '../loading.js';
+import { absenceOf } from './absence.js';
+import type { Resource } from './amounts.js';
+import { Chart } from './chart.js';
+import { currentAmounts, peakOf } from './history.js';
+import { Legend } from './legend.js';
+import { usePolled } from './use-polled.js';
+
 export type UsageSource =
   | { readonly kind: 'region' }
   | { readonly kind: 'node'; readonly id: string }
   | { readonly kind: 'job'; readonly id: string; readonly namespace: string }
   | { readonly kind: 'allocation'; readonly id: string; readonly namespace: string; readonly task?: string };
 
-export function UsageCharts(_: { readonly of: UsageSource }) {
-  return null;
+const PAUSE_MS = 5_000;
+
+function readHistory(of: UsageSource, signal: AbortSignal): Promise<UsageHistory> {
+  switch (of.kind) {
+    case 'region':
+      return client.get('/v1/usage/history', {}, { signal });
+    case 'node':
+      return client.get('/v1/client/stats/history', { node_id: of.id }, { signal });
+    case 'job':
+      return client.get('/v1/job/{id}/usage/history', { id: of.id, namespace: of.namespace }, { signal });
+    case 'allocation': {
+      const task = of.task === undefined ? {} : { task: of.task };
+      return client.get('/v1/client/allocation/{id}/stats/history', { id: of.id, ...task }, { signal });
+    }
+  }
+}
+
+/** CPU and memory over the last hour, in two cards. */
+export function UsageCharts({ of }: { readonly of: UsageSource }) {
+  // The key discards the history of another source.
+  return <Charts key={JSON.stringify(of)} of={of} />;
+}
+
+function Charts({ of }: { readonly of: UsageSource }) {
+  const cursorKey = useId();
+  const { value: history, error } = usePolled('history', (signal) => readHistory(of, signal), PAUSE_MS);
+  const problem = error === undefined ? undefined : absenceOf(error);
+  const totalName = of.kind === 'region' || of.kind === 'node' ? 'total' : 'limit';
+  const card = (resource: Resource) => {
+    const series = history?.[resource];
+    if (history === undefined || series === undefined || peakOf([...series.Used, ...series.Reserved]) === undefined) {
+      const text = problem ?? (history === undefined ? undefined : 'No samples yet.');
+      return (
+        <Card title={resource}>
+          {text === undefined ? (
+            <div class="usage-chart">
+              <Loading />
+            </div>
+          ) : (
+            <p class={problem === undefined ? 'usage-absent' : 'usage-absent short'}>{text}</p>
+          )}
+        </Card>
+      );
+    }
+    const isStale = problem !== undefined;
+    const summary = isStale ? (
+      <Label status="stale" tone="warning" />
+    ) : (
+      <Legend resource={resource} amounts={currentAmounts(series)} totalName={totalName} />
+    );
+    return (
+      <Card title={resource} actions={summary}>
+        <Chart {...{ resource, series, totalName, cursorKey, isStale }} times={history.Times} />
+        {isStale ? <p class="usage-stale">{problem}</p> : null}
+      </Card>
+    );
+  };
+  return (
+    <div class="usage-charts">
+      {card('CPU')}
+      {card('Memory')}
+    </div>
+  );
 }

@@ -1,0 +1,59 @@
+import { UnexpectedResponse } from '@steppe/api';
+import { useEffect, useState } from 'preact/hooks';
+import { onSession } from '../../data/session.js';
+import { whileVisible } from '../../data/while-visible.js';
+
+const TIMEOUT_MS = 15_000;
+/** After a refusal, which only another token or an upgrade of the servers changes. */
+const REFUSED_PAUSE_MS = 60_000;
+
+export interface Polled<T> {
+  /** The last value that was read, perhaps for an earlier key. */
+  readonly value?: T | undefined;
+  /** Why the latest read failed. */
+  readonly error?: unknown;
+}
+
+/**
+ * Polls a value that changes with time, so that a blocking query cannot wait for it.
+ * @param key - changes with what is read; `undefined` for nothing
+ */
+export function usePolled<T>(
+  key: string | undefined,
+  read: (signal: AbortSignal) => Promise<T>,
+  pauseMs: number,
+): Polled<T> {
+  const [polled, setPolled] = useState<Polled<T>>({});
+  const [session, setSession] = useState(0);
+  useEffect(
+    () =>
+      onSession(() => {
+        setPolled({});
+        setSession((count) => count + 1);
+      }),
+    [],
+  );
+  useEffect(() => {
+    if (key === undefined) return;
+    const leave = new AbortController();
+    whileVisible((signal) => {
+      let timer: number | undefined;
+      const poll = async (): Promise<void> => {
+        const result: Polled<T> = await read(AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])).then(
+          (value) => ({ value }),
+          (error: unknown) => ({ error }),
+        );
+        if (signal.aborted) return;
+        setPolled(({ value }) => ({ value, ...result }));
+        timer = setTimeout(() => void poll(), isRefused(result.error) ? REFUSED_PAUSE_MS : pauseMs);
+      };
+      signal.addEventListener('abort', () => clearTimeout(timer));
+      void poll();
+    }, leave.signal);
+    return () => leave.abort();
+  }, [key, session]);
+  return polled;
+}
+
+const isRefused = (error: unknown): boolean =>
+  error instanceof UnexpectedResponse && (error.status === 403 || error.code === 'ROUTE_UNKNOWN');
