@@ -1,26 +1,123 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { startBuiltAgent } from '../e2e/built-agent.js';
-import { serviceJob } from './console-jobs.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
-import { confirm, heading, press } from './page-actions.js';
+import { heading, press } from './page-actions.js';
+
+/** Keeps a drain going, because batch allocations stay until its deadline. */
+const LONG_BATCH = `
+job "reindex" {
+  type = "batch"
+  group "work" {
+    task "program" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sleep"
+        args    = ["1000"]
+      }
+      resources {
+        cpu    = 20
+        memory = 32
+      }
+    }
+  }
+}`;
+
+const card = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
+
+/** A script that tells whether a chart has a pixel in the colour of the used amount. */
+const HAS_USED_PIXEL = `(() => {
+  const canvas = document.querySelector('.usage-plot canvas');
+  if (canvas === null || canvas.width === 0) return false;
+  const colour = Number.parseInt(getComputedStyle(canvas).getPropertyValue('--used').slice(1), 16);
+  const pixels = new DataView(canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer);
+  for (let at = 0; at < pixels.byteLength; at += 4) if (pixels.getUint32(at) >>> 8 === colour) return true;
+  return false;
+})()`;
+
+const REVISIT = `for (const value of [true, false]) {
+  Object.defineProperty(document, 'hidden', { value, configurable: true });
+  document.dispatchEvent(new Event('visibilitychange'));
+}`;
 
 describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () => {
   let cluster: ConsoleCluster;
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start();
+    cluster = await ConsoleCluster.start({ jobs: [LONG_BATCH] });
+    await cluster.runningAllocation('reindex');
   });
   afterAll(() => cluster.stop());
 
-  test('drain a node, and cancel it', () =>
+  test('drain a node, follow its progress, and cancel it', () =>
     cluster.visit(
       'clients',
       async (page) => {
         await page.getByRole('link', { name: 'alder' }).click();
-        expect(await confirm(page, 'Drain')).toContain('All allocations will migrate to other nodes.');
-        await press(page, 'Cancel the drain');
+        await press(page, 'Drain');
+        const dialog = page.getByRole('dialog', { name: 'Drain' });
+        await dialog.getByLabel('Minutes').fill('-5');
+        await dialog.getByText('The deadline must be a positive number').waitFor();
+        await dialog.getByLabel('Minutes').fill('90');
+        await dialog.getByLabel('Message').fill('new <b>kernel</b>');
+        await dialog.getByText('Any that remain after 90 minutes will be stopped.').waitFor();
+        await press(dialog, 'Drain');
+        await page.getByText('The node is draining: new <b>kernel</b>').waitFor();
+        await page.getByText('0 of 1 allocation stopped. Waiting for 1 batch allocation').waitFor();
+
+        await page.goto(`${cluster.agent.url}/ui/clients?status=ready`);
+        await page.getByText('No node matches these filters.').waitFor();
+        await page.getByLabel('Status').selectOption('draining');
+        await page
+          .getByRole('row', { name: /draining new <b>kernel/ })
+          .getByRole('link')
+          .click();
+        await press(page, 'Cancel and stay ineligible');
+        await page.getByText('The node is ineligible').waitFor();
+        await press(page, 'Mark eligible');
         await page.getByRole('button', { name: 'Mark ineligible' }).waitFor();
       },
       PHONE,
+    ));
+
+  test('show capacity and reservations', () =>
+    cluster.visit('topology', async (page) => {
+      await card(page, 'Capacity')
+        .getByRole('img', { name: /32 MiB reserved, .+ total/ })
+        .waitFor();
+      const row = card(page, 'Reservations').getByRole('row', { name: /^alder .* 20 MHz of / });
+      await row.getByRole('link', { name: 'reindex.work[0]: running' }).waitFor();
+    }));
+
+  test('chart the usage of a node, and say when it is stale', () =>
+    cluster.visit(
+      'clients',
+      async (page) => {
+        await page.getByRole('link', { name: 'alder' }).click();
+        await heading(page, 'alder').waitFor();
+        await page.getByRole('img', { name: /^CPU, now [\d.]+ .Hz used, .+ reserved, .+Hz total/ }).waitFor();
+        await page.getByRole('img', { name: /^Memory, now [\d.]+ .iB used, .+ reserved, .+iB total/ }).waitFor();
+        await eventually(20_000, async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
+        await page.emulateMedia({ colorScheme: 'dark' });
+        await eventually(20_000, async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
+
+        // The newest sample is at the right edge, and the other chart follows the cursor.
+        const plot = card(page, 'CPU').locator('.u-over');
+        await eventually(20_000, async () => {
+          const { width = 0 } = (await plot.boundingBox()) ?? {};
+          await plot.hover({ position: { x: width - 2, y: 20 } });
+          expect(await card(page, 'Memory').locator('.usage-tooltip').allInnerTexts()).toEqual([
+            expect.stringMatching(/^\d\d:\d\d:\d\d.*total$/s),
+          ]);
+        });
+
+        const headers = { 'X-Steppe-Error': 'NODE_UNREACHABLE' };
+        await page.route('**/v1/client/stats/history*', (route) => route.fulfill({ status: 404, headers }));
+        // A page that becomes visible reads at once.
+        await page.evaluate(REVISIT);
+        await page.getByRole('img', { name: /^CPU, now unknown\. Last known: / }).waitFor();
+        await card(page, 'CPU').getByText('The node is unreachable').waitFor();
+      },
+      { expected: /404.*stats\/history/ },
     ));
 });

@@ -1,75 +1,103 @@
 import type { NodeListStub } from '@steppe/api';
+import { Cpu } from 'lucide-preact';
 import { Link } from 'wouter-preact';
-import { all, contains, equals } from '../data/filter.js';
 import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
-import { Choice } from '../parts/choice.js';
+import type { Column } from '../parts/data-table.js';
 import { DataTable } from '../parts/data-table.js';
-import { Label } from '../parts/label.js';
 import { Page } from '../parts/page.js';
+import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
+import type { Resource } from '../parts/usage/amounts.js';
+import { UsageBar } from '../parts/usage/usage-bar.js';
+import { useNodeUsage } from '../parts/usage/use-usage.js';
+import { Clipped } from './node/clipped.js';
+import { NodeFilters, useNodeFilter } from './node/node-filters.js';
+import { NodeLabel } from './node/node-label.js';
+import { nodeStatus, urgencyOf } from './node/node-status.js';
 
-const STATUSES = ['ready', 'down', 'disconnected', 'initializing', 'draining'];
+const PAGE_SIZE = 100;
+
+const urgentFirst = (a: NodeListStub, b: NodeListStub): number =>
+  urgencyOf(a) - urgencyOf(b) || a.Name.localeCompare(b.Name, 'en', { numeric: true });
+
+const textColumn = (name: string, by: (node: NodeListStub) => string): Column<NodeListStub> => ({
+  name,
+  by,
+  show: (node) => <Clipped>{by(node)}</Clipped>,
+  isMinor: true,
+});
 
 /** The client nodes of the region. */
 export function Nodes() {
-  const [{ name = '', status = '', pool = '' }, change] = useQuery();
-  const pools = useLive('/v1/node/pools');
-  const filter = all(
-    name === '' ? undefined : contains('Name', name),
-    status === '' ? undefined : status === 'draining' ? 'Drain == true' : equals('Status', status),
-    pool === '' ? undefined : equals('NodePool', pool),
-  );
-  const nodes = useLive('/v1/nodes', filter === '' ? {} : { filter });
+  const [{ from = '' }] = useQuery();
+  const filter = useNodeFilter();
+  const nodes = useLive('/v1/nodes', {
+    per_page: PAGE_SIZE,
+    ...(filter === '' ? {} : { filter }),
+    ...(from === '' ? {} : { next_token: from }),
+  });
+  const usageOf = useNodeUsage((nodes.value ?? []).map(({ ID }) => ID));
+  const usageColumn = (resource: Resource): Column<NodeListStub> => ({
+    name: `${resource} used`,
+    by: ({ ID }) => -(usageOf(ID)?.[resource].Used ?? -1),
+    show: ({ ID }) => <UsageBar of={usageOf(ID)} resource={resource} />,
+  });
+  const columns: readonly Column<NodeListStub>[] = [
+    {
+      name: 'Node',
+      by: ({ Name }) => Name,
+      show: ({ ID, Name }) => (
+        <Link href={`/clients/${ID}`}>
+          <Clipped>{Name}</Clipped>
+        </Link>
+      ),
+    },
+    {
+      name: 'Status',
+      by: urgencyOf,
+      show: (node) => {
+        const status = nodeStatus(node);
+        return (
+          <>
+            <NodeLabel of={status} isStale={nodes.problem !== undefined} />{' '}
+            <span class="quiet">
+              <Clipped>{status.reason}</Clipped>
+            </span>
+          </>
+        );
+      },
+    },
+    usageColumn('CPU'),
+    usageColumn('Memory'),
+    textColumn('Datacenter', ({ Datacenter }) => Datacenter),
+    textColumn('Pool', ({ NodePool }) => NodePool),
+    textColumn('Address', ({ Address }) => Address),
+    textColumn('Version', ({ Version }) => Version),
+  ];
+  const isFiltered = filter !== '' || from !== '';
   return (
     <Page title="Nodes">
-      <form class="filters" onSubmit={(event) => event.preventDefault()}>
-        <label>
-          Name{' '}
-          <input
-            type="search"
-            value={name}
-            onInput={({ currentTarget }) => change({ name: currentTarget.value }, { replace: true })}
-          />
-        </label>
-        <Choice
-          name="Status"
-          options={STATUSES}
-          chosen={status}
-          choose={(value) => change({ status: value }, { replace: true })}
-        />
-        <Choice
-          name="Pool"
-          options={(pools.value ?? []).map(({ Name }) => Name)}
-          chosen={pool}
-          choose={(value) => change({ pool: value }, { replace: true })}
-        />
-      </form>
+      <NodeFilters datacenters={(nodes.value ?? []).map(({ Datacenter }) => Datacenter)} />
       <Shown live={nodes}>
         {(rows) => (
-          <DataTable<NodeListStub>
-            caption="Nodes"
-            nothing={filter === '' ? 'No node has registered yet.' : 'No node matches these filters.'}
-            rows={rows}
-            keyOf={({ ID }) => ID}
-            columns={[
-              {
-                name: 'Node',
-                by: ({ Name }) => Name,
-                show: ({ ID, Name }) => <Link href={`/clients/${ID}`}>{Name}</Link>,
-              },
-              { name: 'Status', by: ({ Status }) => Status, show: ({ Status }) => <Label status={Status} /> },
-              {
-                name: 'Eligibility',
-                by: ({ SchedulingEligibility }) => SchedulingEligibility,
-                show: ({ Drain, SchedulingEligibility }) => (Drain ? 'draining' : SchedulingEligibility),
-              },
-              { name: 'Datacenter', by: ({ Datacenter }) => Datacenter, show: ({ Datacenter }) => Datacenter },
-              { name: 'Pool', by: ({ NodePool }) => NodePool, show: ({ NodePool }) => NodePool },
-              { name: 'Address', show: ({ Address }) => Address },
-              { name: 'Version', by: ({ Version }) => Version, show: ({ Version }) => Version },
-            ]}
-          />
+          <>
+            {from === '' && nodes.nextToken === undefined ? null : (
+              <p class="quiet">
+                Nodes are listed {PAGE_SIZE} at a time, and sorted within each page. The filters search all of them.
+              </p>
+            )}
+            <DataTable<NodeListStub>
+              caption="Nodes"
+              icon={Cpu}
+              nothing={isFiltered ? 'No node matches these filters.' : 'No node has registered yet.'}
+              hint={isFiltered ? undefined : <p>Start a client agent with the address of a server.</p>}
+              rows={rows.toSorted(urgentFirst)}
+              keyOf={({ ID }) => ID}
+              columns={columns}
+            />
+            <Paging next={nodes.nextToken} />
+          </>
         )}
       </Shown>
     </Page>

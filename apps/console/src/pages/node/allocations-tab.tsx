@@ -1,0 +1,61 @@
+import type { Allocation, AllocationListStub } from '@steppe/api';
+import { Boxes } from 'lucide-preact';
+import { Link } from 'wouter-preact';
+import { jobLink } from '../../data/job-link.js';
+import { ALLOCATION_COLUMNS, isTerminal } from '../../parts/allocation-columns.js';
+import type { Column } from '../../parts/data-table.js';
+import { DataTable } from '../../parts/data-table.js';
+import { Moment, msOf } from '../../parts/moment.js';
+import type { Resource } from '../../parts/usage/amounts.js';
+import { formatAmount } from '../../parts/usage/amounts.js';
+import { Clipped } from './clipped.js';
+import { reservationOf } from './reservation.js';
+
+/** What runs comes before what has ended, and newer allocations before older ones. */
+const presentFirst = (a: AllocationListStub, b: AllocationListStub): number =>
+  Number(isTerminal(a)) - Number(isTerminal(b)) || b.CreateIndex - a.CreateIndex;
+
+function reservedColumn(name: string, resource: Resource): Column<AllocationListStub> {
+  return {
+    name,
+    isNumber: true,
+    isMinor: true,
+    by: (allocation) => (isTerminal(allocation) ? 0 : -reservationOf(allocation, resource)),
+    show: (allocation) => (isTerminal(allocation) ? null : formatAmount(resource, reservationOf(allocation, resource))),
+  };
+}
+
+const COLUMNS: readonly Column<AllocationListStub>[] = [
+  ...ALLOCATION_COLUMNS,
+  {
+    name: 'Job',
+    by: ({ JobID }) => JobID,
+    show: ({ JobID, Namespace }) => (
+      <Link href={jobLink({ ID: JobID, Namespace })}>
+        <Clipped>{Namespace === 'default' ? JobID : `${JobID}@${Namespace}`}</Clipped>
+      </Link>
+    ),
+  },
+  reservedColumn('Reserved CPU', 'CPU'),
+  reservedColumn('Reserved memory', 'Memory'),
+  {
+    name: 'Modified',
+    isMinor: true,
+    by: ({ ModifyTime }) => -ModifyTime,
+    show: ({ ModifyTime }) => <Moment at={msOf(ModifyTime)} />,
+  },
+];
+
+/** The allocations of a node. */
+export function AllocationsTab({ allocations }: { readonly allocations: readonly Allocation[] }) {
+  return (
+    <DataTable<AllocationListStub>
+      caption="Allocations"
+      icon={Boxes}
+      nothing="No allocations on this node."
+      rows={(allocations as readonly AllocationListStub[]).toSorted(presentFirst)}
+      keyOf={({ ID }) => ID}
+      columns={COLUMNS}
+    />
+  );
+}
