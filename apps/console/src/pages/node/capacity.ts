@@ -1,6 +1,6 @@
-import type { NodeListStub } from '@steppe/api';
+import type { NodeListStub, Usage } from '@steppe/api';
 import type { Resource } from '../../parts/usage/amounts.js';
-import type { CurrentUsage, Usage } from '../../parts/usage/use-usage.js';
+import type { CurrentUsage } from '../../parts/usage/use-usage.js';
 import { sum } from './reservation.js';
 
 type Member = Pick<NodeListStub, 'ID' | 'NodePool' | 'Datacenter' | 'Status' | 'SchedulingEligibility'>;

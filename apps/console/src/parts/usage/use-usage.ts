@@ -1,20 +1,11 @@
+import type { JobUsage, NodeUsage } from '@steppe/api';
 import { useMemo } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { batchesOf } from './batches.js';
 import { usePolled } from './use-polled.js';
 
-export interface Usage {
-  readonly Used: number | null;
-  readonly Reserved: number;
-  readonly Total: number | null;
-}
-
-export interface CurrentUsage {
-  readonly CPU: Usage;
-  readonly Memory: Usage;
-  /** Only for jobs, whose `Total` is a limit. */
-  readonly Namespace?: string;
-}
+/** Only jobs have a namespace; their `Total` is a limit. */
+export type CurrentUsage = Pick<NodeUsage, 'CPU' | 'Memory'> & Partial<Pick<JobUsage, 'Namespace'>>;
 
 interface JobName {
   readonly ID: string;
