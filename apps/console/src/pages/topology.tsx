@@ -49,8 +49,12 @@ export function Topology() {
       ...(await client.page('/v1/nodes', { ...filtered, per_page: MAX_SUMMED }, { signal })),
     }),
     SUM_PAUSE_MS,
-  ).value;
-  const summed = isComplete ? nodes : more?.filter === filter ? more : undefined;
+  );
+  const summed = isComplete
+    ? nodes
+    : more.error === undefined && more.value?.filter === filter
+      ? more.value
+      : undefined;
   return (
     <Page title="Topology">
       <NodeFilters datacenters={(summed?.value ?? []).map(({ Datacenter }) => Datacenter)} />

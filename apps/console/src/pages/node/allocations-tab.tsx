@@ -1,7 +1,5 @@
 import type { Allocation, AllocationListStub } from '@steppe/api';
 import { Boxes } from 'lucide-preact';
-import { Link } from 'wouter-preact';
-import { jobLink } from '../../data/job-link.js';
 import { ALLOCATION_COLUMNS, isTerminal } from '../../parts/allocation-columns.js';
 import type { Column } from '../../parts/data-table.js';
 import { DataTable } from '../../parts/data-table.js';
@@ -15,29 +13,23 @@ import { reservationOf } from './reservation.js';
 const presentFirst = (a: AllocationListStub, b: AllocationListStub): number =>
   Number(isTerminal(a)) - Number(isTerminal(b)) || b.CreateIndex - a.CreateIndex;
 
-function reservedColumn(name: string, resource: Resource): Column<AllocationListStub> {
-  return {
-    name,
-    isNumber: true,
-    isMinor: true,
-    by: (allocation) => (isTerminal(allocation) ? 0 : -reservationOf(allocation, resource)),
-    show: (allocation) => (isTerminal(allocation) ? null : formatAmount(resource, reservationOf(allocation, resource))),
-  };
-}
+const reserved = (allocation: AllocationListStub, resource: Resource): string =>
+  formatAmount(resource, reservationOf(allocation, resource));
 
 const COLUMNS: readonly Column<AllocationListStub>[] = [
   ...ALLOCATION_COLUMNS,
   {
-    name: 'Job',
-    by: ({ JobID }) => JobID,
-    show: ({ JobID, Namespace }) => (
-      <Link href={jobLink({ ID: JobID, Namespace })}>
-        <Clipped>{Namespace === 'default' ? JobID : `${JobID}@${Namespace}`}</Clipped>
-      </Link>
-    ),
+    name: 'Namespace',
+    isMinor: true,
+    by: ({ Namespace }) => Namespace,
+    show: ({ Namespace }) => <Clipped>{Namespace}</Clipped>,
   },
-  reservedColumn('Reserved CPU', 'CPU'),
-  reservedColumn('Reserved memory', 'Memory'),
+  {
+    name: 'Reserved',
+    isMinor: true,
+    by: (each) => (isTerminal(each) ? 0 : -reservationOf(each, 'Memory')),
+    show: (each) => (isTerminal(each) ? null : `${reserved(each, 'CPU')}, ${reserved(each, 'Memory')}`),
+  },
   {
     name: 'Modified',
     isMinor: true,

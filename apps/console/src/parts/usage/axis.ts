@@ -8,7 +8,7 @@ const MAX_STEPS = 4;
 /** Keeps the highest line clear of the edge. */
 const HEADROOM = 1.06;
 
-export interface ValueAxis {
+interface ValueAxis {
   readonly top: number;
   readonly ticks: readonly number[];
 }

@@ -4,7 +4,7 @@ import type { Resource, TotalName } from './amounts.js';
 import { formatAmount } from './amounts.js';
 import { apart, valueAxis } from './axis.js';
 import type { Series } from './history.js';
-import { amountsAt, currentAmounts, dottedIndexes } from './history.js';
+import { currentAmounts, dottedIndexes } from './history.js';
 
 // The content security policy allows constructed style sheets. The layer lets the console's own rules win.
 const sheet = new CSSStyleSheet();
@@ -130,33 +130,29 @@ export class Plot {
         },
       ],
       hooks: {
-        draw: [(chart) => this.#extendBounds(chart, theme), (chart) => this.#labelBounds(chart, theme)],
+        draw: [(chart) => this.#drawGuide(chart, theme), (chart) => this.#labelBounds(chart, theme)],
         setCursor: [(chart) => onHover(hoverOf(chart))],
       },
     };
     return new UPlot(options, columnsOf(this.#data), this.#parent);
   }
 
-  /** Continues the total and the reservation faintly to the left of a young history, where they would be too short to see. */
-  #extendBounds(chart: UPlot, theme: Theme): void {
+  /** A faint guide at the limit, or else the reservation, to the left of a young history, whose lines are short. */
+  #drawGuide(chart: UPlot, theme: Theme): void {
     const { ctx, bbox } = chart;
-    const { times, series } = this.#data;
-    const extend = (amount: number | null, colour: string, dash: number[]): void => {
-      if (amount === null) return;
-      const y = Math.round(chart.valToPos(amount, 'y', true)) + 0.5;
-      ctx.strokeStyle = colour;
-      ctx.setLineDash(dash);
-      ctx.beginPath();
-      ctx.moveTo(bbox.left, y);
-      ctx.lineTo(chart.valToPos(times[0] ?? 0, 'x', true), y);
-      ctx.stroke();
-    };
-    const { Total, Reserved } = amountsAt(series, 0);
+    const { Total, Reserved } = currentAmounts(this.#data.series);
+    const amount = Total ?? Reserved ?? 0;
+    if (amount === 0) return;
+    const y = Math.round(chart.valToPos(amount, 'y', true)) + 0.5;
     ctx.save();
     ctx.globalAlpha = 0.4;
     ctx.lineWidth = devicePixelRatio;
-    extend(Total, theme.total, []);
-    if (Reserved !== 0) extend(Reserved, theme.reserved, dashes());
+    ctx.strokeStyle = Total === null ? theme.reserved : theme.total;
+    ctx.setLineDash(Total === null ? dashes() : []);
+    ctx.beginPath();
+    ctx.moveTo(bbox.left, y);
+    ctx.lineTo(chart.valToPos(this.#data.times[0] ?? 0, 'x', true), y);
+    ctx.stroke();
     ctx.restore();
   }
 

@@ -1,10 +1,9 @@
-import { UnexpectedResponse } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { onSession } from '../../data/session.js';
 import { whileVisible } from '../../data/while-visible.js';
+import { isRefused } from './absence.js';
 
 const TIMEOUT_MS = 15_000;
-/** After a refusal, which only another token or an upgrade of the servers changes. */
 const REFUSED_PAUSE_MS = 60_000;
 
 export interface Polled<T> {
@@ -54,6 +53,3 @@ export function usePolled<T>(
   }, [key, session]);
   return polled;
 }
-
-const isRefused = (error: unknown): boolean =>
-  error instanceof UnexpectedResponse && (error.status === 403 || error.code === 'ROUTE_UNKNOWN');
