@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
-
-const PAUSE_MS = 3_000;
+import { nextPoll } from './live-query.js';
+import { whileVisible } from './while-visible.js';
 
 /**
- * Polls something that takes one request per object. The requests are sequential.
+ * Polls something that takes one request per object, while the page is visible. The requests are sequential.
  * @param read - returns what the object has; rejects if that is unknown at the moment
  */
 export function useEach<T>(
@@ -13,18 +13,17 @@ export function useEach<T>(
   const [values, setValues] = useState<ReadonlyMap<string, T>>(new Map());
   useEffect(() => {
     const leave = new AbortController();
-    const { signal } = leave;
-    const follow = async (): Promise<void> => {
+    const follow = async (signal: AbortSignal): Promise<void> => {
       while (!signal.aborted) {
         for (const id of ids) {
           const value = await read(id, signal).catch(() => undefined);
           if (signal.aborted) return;
           if (value !== undefined) setValues((before) => new Map(before).set(id, value));
         }
-        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+        await nextPoll(signal);
       }
     };
-    void follow();
+    whileVisible((signal) => void follow(signal), leave.signal);
     return () => leave.abort();
   }, [ids.join()]);
   return values;

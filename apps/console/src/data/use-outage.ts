@@ -1,6 +1,6 @@
-export interface Outage {
-  readonly title: string;
-}
+import type { Outage } from './outage/diagnose.js';
+import { currentOutage } from './outage/watch-outage.js';
+import { useStore } from './store.js';
 
-/** Why the console's data is not current; `undefined` if it is. */
-export const useOutage = (): Outage | undefined => undefined;
+/** What is wrong with the whole region, or with the way to it; `undefined` if nothing is. The frame shows it. */
+export const useOutage = (): Outage | undefined => useStore(currentOutage);

@@ -1,5 +1,5 @@
 /**
- * Runs an activity while the page is visible. A browser's tabs share six connections per server, so hidden tabs release theirs.
+ * Runs an activity while the page is visible. A stream, which holds a connection, needs `whileConnected` instead.
  * @param run - starts it; called again whenever the page becomes visible. Its signal aborts when the page is hidden
  * @param end - ends it for good
  */

@@ -1,146 +1,125 @@
-import type { AgentMember } from '@steppe/api';
-import { client } from '../data/client.js';
+import { Server } from 'lucide-preact';
+import { useAllowed } from '../data/use-allowed.js';
 import { useLive } from '../data/use-live.js';
 import { useMembers } from '../data/use-members.js';
-import { Action } from '../parts/action.js';
+import { useOutage } from '../data/use-outage.js';
+import { Card } from '../parts/card.js';
+import type { Column } from '../parts/data-table.js';
 import { DataTable } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
-import { Moment } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
+import { Gossip } from './servers/gossip.js';
+import { QuorumSummary } from './servers/quorum-summary.js';
+import { isRemovable, ServerActions } from './servers/server-actions.js';
+import type { ServerFacts, ServerRow } from './servers/server-rows.js';
+import { serverRows, shortDuration, summaryOf } from './servers/server-rows.js';
 
 const MS_PER_NS = 1e-6;
+const PEERS = '/v1/operator/raft/configuration';
+const AUTOPILOT = '/v1/operator/autopilot/health';
 
-function Suspicions() {
-  const gossip = useLive('/v1/agent/gossip');
-  return (
-    <section class="wide" aria-labelledby="suspicions">
-      <h2 id="suspicions">Suspected members</h2>
-      <Shown live={gossip}>
-        {({ Members }) => {
-          const rows = Members.flatMap(({ Name, Suspicions: all }) => all.map((each) => ({ ...each, Name })));
-          return (
-            <DataTable
-              caption="Suspected members"
-              nothing="No member has missed a probe."
-              rows={rows}
-              keyOf={({ Name, Since }) => `${Name} ${Since}`}
-              columns={[
-                { name: 'Member', by: ({ Name }) => Name, show: ({ Name }) => Name },
-                { name: 'Since', by: ({ Since }) => Since, show: ({ Since }) => <Moment at={Date.parse(Since)} /> },
-                { name: 'Suspected by', show: ({ Accusers }) => Accusers.map(({ Name }) => Name).join(', ') },
-                { name: 'Outcome', show: ({ Outcome }) => Outcome },
-              ]}
-            />
-          );
-        }}
-      </Shown>
-    </section>
-  );
-}
+const tag = (name: string, key: string): Column<ServerRow> => ({
+  name,
+  isMinor: true,
+  by: ({ member }) => member?.Tags?.[key] ?? '',
+  show: ({ member }) => member?.Tags?.[key],
+});
 
-function Encryption({ isOn }: { readonly isOn: boolean }) {
-  return (
-    <section aria-labelledby="keys">
-      <h2 id="keys">Gossip encryption</h2>
-      {isOn ? <Keys /> : <p>Gossip is not encrypted: anyone on the network can read it.</p>}
-    </section>
-  );
-}
-
-/** Gossip health and the keyring, which only servers report. */
-function Gossip() {
-  const self = useLive('/v1/agent/self');
-  return (
-    <Shown live={self}>
-      {({ stats: { serf } }) =>
-        serf === undefined ? (
-          <p class="quiet">
-            The agent that serves this page is not a server. On a server, this page also shows gossip health and
-            encryption keys.
-          </p>
-        ) : (
-          <div class="cards">
-            <Encryption isOn={serf['encrypted'] === 'true'} />
-            <Suspicions />
-          </div>
-        )
-      }
-    </Shown>
-  );
-}
-
-function Keys() {
-  const keys = useLive('/v1/agent/keyring/{rest}', { rest: 'list' });
-  const rotate = async (): Promise<string> => {
-    const bytes = crypto.getRandomValues(new Uint8Array(32));
-    await client.put('/v1/agent/keyring/{rest}', { rest: 'rotate' }, { Key: btoa(String.fromCodePoint(...bytes)) });
-    return 'All servers use the new key.';
-  };
-  return (
-    <Shown live={keys}>
-      {({ Keys: all, NumNodes }) => (
-        <>
-          <ul class="plain">
-            {Object.entries(all).map(([key, count]) => (
-              <li key={key}>
-                <code>{key.slice(0, 6)}…</code> on {count} of {NumNodes} servers
-              </li>
-            ))}
-          </ul>
-          <Action
-            needs="PUT /v1/agent/keyring/rotate"
-            run={rotate}
-            consequence="The servers will install a new random key, switch to it, and remove the old one."
-          >
-            Rotate the key
-          </Action>
-        </>
-      )}
-    </Shown>
-  );
-}
-
-/** The servers of the gossip pool. */
-export function Servers() {
-  const members = useMembers();
-  const leader = useLive('/v1/status/leader');
+function ServerTable({ rows, hasLeader }: { readonly rows: readonly ServerRow[]; readonly hasLeader: boolean }) {
   const gossip = useLive('/v1/agent/gossip');
   const distances = new Map((gossip.value?.Members ?? []).map(({ Name, RTT }) => [Name, RTT ?? undefined]));
-  const isLeader = ({ Addr, Tags }: AgentMember): boolean => leader.value === `${Addr}:${Tags?.['port'] ?? ''}`;
+  const distanceOf = ({ name, member }: ServerRow): number | undefined =>
+    member?.Status === 'alive' ? distances.get(name) : undefined;
+  const ifAny = (has: (row: ServerRow) => boolean, column: Column<ServerRow>): readonly Column<ServerRow>[] =>
+    rows.some(has) ? [column] : [];
   return (
-    <Page title="Servers">
-      <Shown live={members}>
-        {(rows) => (
-          <DataTable<AgentMember>
-            caption="Servers"
-            nothing="There are no servers."
-            rows={rows}
-            keyOf={({ Name }) => Name}
-            columns={[
-              {
-                name: 'Server',
-                by: ({ Name }) => Name,
-                show: (member) => `${member.Name}${isLeader(member) ? ' (leader)' : ''}`,
-              },
-              { name: 'Status', by: ({ Status }) => Status, show: ({ Status }) => <Label status={Status} /> },
-              { name: 'Address', show: ({ Addr, Port }) => `${Addr}:${Port}` },
-              {
-                name: 'Round trip',
-                isNumber: true,
-                by: ({ Name }) => distances.get(Name) ?? 0,
-                show: ({ Name }) => {
-                  const distance = distances.get(Name);
-                  return distance === undefined ? '' : `${(distance * MS_PER_NS).toFixed(1)} ms`;
-                },
-              },
-              { name: 'Datacenter', by: ({ Tags }) => Tags?.['dc'] ?? '', show: ({ Tags }) => Tags?.['dc'] },
-              { name: 'Version', by: ({ Tags }) => Tags?.['build'] ?? '', show: ({ Tags }) => Tags?.['build'] },
-            ]}
-          />
-        )}
-      </Shown>
-      <Gossip />
+    <DataTable<ServerRow>
+      caption="Servers"
+      icon={Server}
+      nothing="No server of this region is known."
+      rows={rows}
+      keyOf={({ name }) => name}
+      columns={[
+        {
+          name: 'Name',
+          by: ({ name }) => name,
+          show: ({ name }) => (
+            <span class="server-name" title={name}>
+              {name}
+            </span>
+          ),
+        },
+        {
+          name: 'Status',
+          by: ({ status }) => status,
+          show: ({ status, tone }) => <Label status={status} tone={tone} />,
+        },
+        ...ifAny(({ role }) => role !== '', { name: 'Role', by: ({ role }) => role, show: ({ role }) => role || null }),
+        {
+          name: 'RPC address',
+          show: ({ address, member }) => (
+            <span title={member && `Gossip: ${member.Addr ?? ''}, port ${member.Port}`}>{address}</span>
+          ),
+        },
+        tag('Datacenter', 'dc'),
+        tag('Version', 'build'),
+        ...ifAny(({ lastContact }) => lastContact !== undefined, {
+          name: 'Last contact',
+          isNumber: true,
+          show: ({ lastContact }) => (lastContact === undefined ? null : shortDuration(lastContact)),
+        }),
+        ...ifAny((row) => distanceOf(row) !== undefined, {
+          name: 'Round trip',
+          isNumber: true,
+          isMinor: true,
+          by: (row) => distanceOf(row) ?? 0,
+          show: (row) => {
+            const distance = distanceOf(row);
+            return distance === undefined ? null : `${(distance * MS_PER_NS).toFixed(1)} ms`;
+          },
+        }),
+        ...ifAny(isRemovable, {
+          name: 'Actions',
+          show: (row) => (isRemovable(row) ? <ServerActions row={row} hasLeader={hasLeader} /> : null),
+        }),
+      ]}
+    />
+  );
+}
+
+/** The servers of the region, and their quorum. */
+export function Servers() {
+  const members = useMembers();
+  const outage = useOutage();
+  const named = useLive('/v1/status/leader', { stale: true });
+  // A leader that is still named but does not work, or was named before the connection broke, proves nothing.
+  const isUnsure = named.problem !== undefined || outage?.isStale === true;
+  const leader = isUnsure && named.value !== '' ? undefined : named.value;
+  const hasLeader = Boolean(leader);
+  const active = useLive('/v1/status/peers', { stale: true });
+  const peers = useLive(useAllowed(`GET ${PEERS}`) ? PEERS : undefined, { stale: true });
+  const autopilot = useLive(useAllowed(`GET ${AUTOPILOT}`) && hasLeader ? AUTOPILOT : undefined);
+  const facts: ServerFacts = {
+    members: members.value ?? [],
+    leader,
+    active: active.value,
+    peers: peers.value?.Servers ?? undefined,
+    autopilot: autopilot.problem === undefined ? autopilot.value : undefined,
+  };
+  const [rows, summary] = [serverRows(facts), summaryOf(facts)];
+  const hasServers = facts.members.length > 0;
+  const leading = rows.find(({ role }) => role === 'leader') ?? (leader ? { name: leader, address: '' } : undefined);
+  const status = hasServers ? <Label status={summary.status} tone={summary.tone} /> : undefined;
+  return (
+    <Page title="Servers" status={status} facts={!hasServers && hasLeader ? [['Leader', leader]] : undefined}>
+      <div class="stack">
+        {hasServers ? <QuorumSummary summary={summary} leader={leading} /> : null}
+        <Card title="Members">
+          <Shown live={members}>{() => <ServerTable rows={rows} hasLeader={hasLeader} />}</Shown>
+        </Card>
+        <Gossip />
+      </div>
     </Page>
   );
 }

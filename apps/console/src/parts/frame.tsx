@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { Logo } from './logo.js';
+import { OutageBanner, useIsStale } from './outage-banner.js';
 import { RegionChoice } from './region-choice.js';
 import { SearchBox } from './search-box.js';
 import { Sections } from './sections.js';
@@ -16,6 +17,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
   const [isOpen, setOpen] = useState(false);
   useEffect(() => setOpen(false), [path]);
   useScrollPosition(path);
+  const isStale = useIsStale();
   return (
     <>
       <a class="skip" href="#content">
@@ -37,7 +39,10 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           <User />
         </div>
       </header>
-      <main id="content">{children}</main>
+      <main id="content" class={isStale ? 'stale' : undefined}>
+        <OutageBanner />
+        {children}
+      </main>
       <Toasts />
     </>
   );

@@ -1,0 +1,148 @@
+import type { Page } from '@steppe/api';
+import { reportIn } from '@steppe/api';
+import { QueryConnection } from './connections/query-connection.js';
+import { currentOutage } from './outage/watch-outage.js';
+import { pause } from './pause.js';
+import { failureOf } from './problem-of.js';
+import { NOT_RESPONDING, readWithTimeout } from './read-with-timeout.js';
+import { onSession } from './session.js';
+import { Store } from './store.js';
+import { whileVisible } from './while-visible.js';
+
+/** A value that blocking queries keep up to date. A failed read keeps the last value. */
+export interface Live<T> {
+  readonly value: T | undefined;
+  /** Why the value may be out of date; absent if it is not. */
+  readonly problem?: string;
+  /** Status of the error response, such as 403. */
+  readonly status?: number;
+  /** When a value that is out of date was read, Unix milliseconds. */
+  readonly readAt?: number;
+  /** Where the next page starts; absent on the last one. */
+  readonly nextToken?: string;
+}
+
+/**
+ * Reads a value.
+ * @param change - parameters of a blocking query; empty for the current value
+ */
+export type Read<T> = (
+  change: { readonly index?: number; readonly wait?: string },
+  signal: AbortSignal,
+) => Promise<Page<T>>;
+
+/** Wait time of a blocking query, seconds. A longer one would hide a frozen connection for longer. */
+const WAIT_S = 10;
+/** Pause after each change, milliseconds: nobody can read faster, and a busy region changes all the time. */
+const REST_MS = 500;
+/** Polling interval when no connection is free for a blocking query, milliseconds. */
+const PAUSE_MS = 3_000;
+/** Status with which a client agent refuses a server-only route. Retrying is pointless. */
+const NOT_IMPLEMENTED = 501;
+
+export const NOTHING_YET: Live<never> = { value: undefined };
+
+const changes = new EventTarget();
+/** Refreshes all polled values, so that users see their own changes immediately. */
+export const refreshAll = (): void => void changes.dispatchEvent(new Event('wake'));
+/** Waits for the next poll, at most until the user changes something or leaves. */
+export const nextPoll = (signal: AbortSignal): Promise<void> => pause(PAUSE_MS, signal, changes);
+
+const running = new Set<LiveQuery<unknown>>();
+/** The oldest value on the page that is out of date. */
+export const stalest = new Store<Live<unknown> | undefined>(undefined);
+
+function findStalest(): void {
+  const all = [...running].map(({ live }) => live.value).filter(({ readAt }) => readAt !== undefined);
+  stalest.set(all.toSorted((a, b) => (a.readAt ?? 0) - (b.readAt ?? 0))[0]);
+}
+
+onSession(() => {
+  for (const query of running) query.restart({ keepsValue: false });
+});
+
+let wasStale = false;
+currentOutage.onChange(() => {
+  const isStale = currentOutage.value?.isStale === true;
+  // The problems of an outage end with it, and requests from that time may hang.
+  if (wasStale && !isStale) for (const query of running) query.restart({ keepsValue: true });
+  wasStale = isStale;
+});
+
+/** Follows a value while the page is visible: with blocking queries if a connection is free, otherwise by polling. */
+export class LiveQuery<T> {
+  readonly live = new Store<Live<T>>(NOTHING_YET);
+  readonly #read: Read<T>;
+  #run = new AbortController();
+  #readAt = 0;
+
+  constructor(read: Read<T>) {
+    this.#read = read;
+    running.add(this);
+    this.restart({ keepsValue: false });
+  }
+
+  restart({ keepsValue }: { readonly keepsValue: boolean }): void {
+    this.#run.abort();
+    this.#run = new AbortController();
+    if (!keepsValue || this.live.value.value === undefined) this.#show(NOTHING_YET);
+    whileVisible((signal) => void this.#follow(signal), this.#run.signal);
+  }
+
+  stop(): void {
+    this.#run.abort();
+    running.delete(this);
+    findStalest();
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    let index = 0;
+    const connection = new QueryConnection(signal);
+    while (!signal.aborted) {
+      connection.setWanted(index > 0);
+      if (index > 0 && connection.turn === undefined) await nextPoll(signal);
+      const { turn } = connection;
+      if (signal.aborted) return;
+      try {
+        const page = await this.#readOnce(turn === undefined ? {} : { index, wait: `${WAIT_S}s` }, turn ?? signal);
+        if (signal.aborted) return;
+        const { value, nextToken } = page;
+        this.#readAt = Date.now();
+        this.#show({ value, ...(nextToken === undefined ? {} : { nextToken }) });
+        index = page.index ?? 0;
+        await pause(index === 0 ? PAUSE_MS : REST_MS, signal, changes);
+      } catch (error) {
+        // Another tab or a stream needs the connection.
+        if (signal.aborted || turn?.aborted === true) continue;
+        const failure = failureOf(error);
+        // The last state of a deleted object is of no use.
+        if (failure.status === 404) this.#show({ value: undefined, ...failure });
+        else this.#fail(failure);
+        connection.setWanted(false);
+        if (failure.status === NOT_IMPLEMENTED) return;
+        index = 0;
+        await nextPoll(signal);
+      }
+    }
+  }
+
+  #readOnce(change: Parameters<Read<T>>[0], signal: AbortSignal): Promise<Page<T>> {
+    // Health routes report an unhealthy state with an error status.
+    const reported = (error: unknown): Page<T> => ({ value: reportIn(error) as T });
+    return readWithTimeout((attempt) => this.#read(change, attempt).catch(reported), {
+      signal,
+      expectedMs: change.wait === undefined ? 0 : WAIT_S * 1_000,
+      onSilence: () => this.#fail({ problem: NOT_RESPONDING }),
+    });
+  }
+
+  #fail(failure: Pick<Live<T>, 'problem' | 'status'>): void {
+    const { value } = this.live.value;
+    this.#show({ value, ...failure, ...(value === undefined || value === null ? {} : { readAt: this.#readAt }) });
+  }
+
+  #show(live: Live<T>): void {
+    this.live.set(live);
+    findStalest();
+  }
+}

@@ -1,0 +1,164 @@
+import type { AgentMember, ApiClient } from '@steppe/api';
+import { ConnectionFailed, reportIn, UnexpectedResponse } from '@steppe/api';
+import type { Evidence } from './diagnose.js';
+import { isStarting } from './diagnose.js';
+import type { Quorum } from './quorum.js';
+import { quorumOf } from './quorum.js';
+
+export interface ProbeOptions {
+  /** Both clients are for the region that the page shows, and do not retry. Public routes need no valid token. */
+  readonly anonymous: ApiClient;
+  readonly signedIn: ApiClient;
+  /** The region that the page shows, and that of the agent. */
+  readonly region: string;
+  readonly homeRegion: string;
+  /** A signal that aborts after a time. */
+  readonly timeout: (ms: number) => AbortSignal;
+  /** Called as soon as that is known, before the cause. */
+  readonly onNoLeader: () => void;
+}
+
+/** An agent answers these questions from its memory. */
+const PATIENCE_MS = 5_000;
+const SECOND_CHANCE_MS = 3_000;
+/** A server tries for five seconds to reach the leader. */
+const FORWARDING_MS = 8_000;
+/** Statuses of a proxy that does not reach the agent. */
+const OF_GATEWAY: ReadonlySet<number> = new Set([502, 503, 504]);
+/** Codes of requests that did not reach a leader. */
+export const LEADER_ERRORS: ReadonlySet<string> = new Set(['NO_LEADER', 'LEADER_UNREACHABLE', 'RPC_UNREACHABLE']);
+
+const isUnreachable = (error: unknown): boolean =>
+  error instanceof ConnectionFailed ||
+  (error instanceof UnexpectedResponse && error.code === '' && OF_GATEWAY.has(error.status));
+
+const isTimeout = (error: unknown): boolean => error instanceof Error && /^(Timeout|Abort)Error$/.test(error.name);
+
+function reasonOf(error: unknown): string {
+  if (isTimeout(error)) return 'no response in time';
+  // The body of another server's error is a whole page.
+  if (error instanceof UnexpectedResponse && !error.body.trimStart().startsWith('<')) {
+    return error.body.trim() || `status ${error.status}`;
+  }
+  return error instanceof Error ? error.message : String(error);
+}
+
+type Health = { readonly server?: { readonly ok: boolean; readonly message: string } };
+
+const troubleIn = ({ server }: Health): string | undefined => (server?.ok === false ? server.message : undefined);
+const asReport = (error: unknown): Health => reportIn(error) as Health;
+/** The health message of an agent that is not a server. */
+const NO_SERVER = 'server not enabled';
+
+/** Finds out whether the region works, with requests that never wait for a leader. An instance is for one token. */
+export class Probe {
+  readonly #options: ProbeOptions;
+  /** Questions that the token may not ask. */
+  readonly #denied = new Set<string>();
+  #isClientAgent = false;
+
+  constructor(options: ProbeOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * @param doubtsLeader - whether requests have failed to reach the leader
+   * @returns `undefined` if the responses prove nothing
+   */
+  async run(doubtsLeader: boolean): Promise<Evidence | undefined> {
+    const { anonymous, timeout, onNoLeader, region, homeRegion } = this.#options;
+    let address: string;
+    try {
+      address = await anonymous.get('/v1/status/leader', { stale: true }, { signal: timeout(PATIENCE_MS) });
+    } catch (error) {
+      return this.#explain(error);
+    }
+    const ownTrouble = async (): Promise<string | undefined> =>
+      region === homeRegion && !this.#isClientAgent ? this.#ownTrouble().catch(() => undefined) : undefined;
+    if (address === '') {
+      onNoLeader();
+      const trouble = await ownTrouble();
+      // A starting server cannot check tokens, and keeps such requests waiting.
+      return { state: 'no-leader', trouble, quorum: isStarting(trouble) ? undefined : await this.#quorum(false) };
+    }
+    if (doubtsLeader && !(await this.#reachesLeader())) return { state: 'leader', address, isReachable: false };
+    const quorum = await this.#quorum(true);
+    const health = await this.#leaderHealth();
+    const trouble = health === undefined ? await ownTrouble() : troubleIn(health);
+    return { state: 'leader', address, isReachable: true, quorum, trouble };
+  }
+
+  /** Tells a failure of the agent from one behind it. The second request also rules out a single lost connection. */
+  async #explain(error: unknown): Promise<Evidence | undefined> {
+    const { region, homeRegion } = this.#options;
+    try {
+      await this.#ownTrouble();
+    } catch (second) {
+      if (isUnreachable(second)) return { state: 'unreachable' };
+      return isTimeout(second) ? { state: 'silent' } : { state: 'error', reason: reasonOf(second) };
+    }
+    if (isUnreachable(error)) return undefined;
+    const reason = reasonOf(error);
+    const code = error instanceof UnexpectedResponse ? error.code : undefined;
+    // Errors that a server has sent have a code.
+    const isFromClient = region === homeRegion || code === '' || code === 'NO_SERVERS';
+    if (this.#isClientAgent && isFromClient) return { state: 'no-servers', reason };
+    if (region !== homeRegion) return { state: 'no-region', reason };
+    return isTimeout(error) ? undefined : { state: 'error', reason };
+  }
+
+  /** Why the server that serves the page is unhealthy. @throws if the agent does not tell */
+  async #ownTrouble(): Promise<string | undefined> {
+    const { anonymous, timeout, homeRegion } = this.#options;
+    const asked = { type: ['server'], stale: true, region: homeRegion } as const;
+    const signal = timeout(SECOND_CHANCE_MS);
+    const trouble = troubleIn(await anonymous.get('/v1/agent/health', asked, { signal }).catch(asReport));
+    this.#isClientAgent = trouble === NO_SERVER;
+    return this.#isClientAgent ? undefined : trouble;
+  }
+
+  /** Only the leader writes, so only it notices some faults of the storage. */
+  #leaderHealth(): Promise<Health | undefined> {
+    return this.#ifAllowed('health', (client, signal) =>
+      client
+        .get('/v1/agent/health', { type: ['server'], server_id: 'leader', stale: true }, { signal })
+        .catch(asReport),
+    );
+  }
+
+  /** Sends a small read that is forwarded to the leader. A refusal is a response, too. */
+  #reachesLeader(): Promise<boolean> {
+    const { signedIn, timeout } = this.#options;
+    return signedIn.get('/v1/namespaces', { prefix: 'default' }, { signal: timeout(FORWARDING_MS) }).then(
+      () => true,
+      (error: unknown) => !isTimeout(error) && !(error instanceof UnexpectedResponse && LEADER_ERRORS.has(error.code)),
+    );
+  }
+
+  async #quorum(hasLeader: boolean): Promise<Quorum | undefined> {
+    const pool = await this.#ifAllowed('members', (client, signal) => client.get('/v1/agent/members', {}, { signal }));
+    if (pool === undefined) return undefined;
+    const members: readonly AgentMember[] = pool.Members.filter(
+      ({ Tags }) => Tags?.['region'] === this.#options.region,
+    );
+    const seen = quorumOf(members);
+    if (hasLeader && seen.failed.length === 0 && seen.total >= seen.expected) return seen;
+    const raft = await this.#ifAllowed('peers', (client, signal) =>
+      client.get('/v1/operator/raft/configuration', { stale: true }, { signal }),
+    );
+    return quorumOf(members, raft?.Servers ?? undefined);
+  }
+
+  /** `undefined` if the token may not ask, or if there is no answer. */
+  async #ifAllowed<T>(
+    name: string,
+    ask: (client: ApiClient, signal: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const { signedIn, timeout } = this.#options;
+    if (this.#denied.has(name)) return undefined;
+    return ask(signedIn, timeout(PATIENCE_MS)).catch((error: unknown) => {
+      if (error instanceof UnexpectedResponse && error.status === 403) this.#denied.add(name);
+      return undefined;
+    });
+  }
+}

@@ -1,0 +1,32 @@
+import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { token } from './session.js';
+import { hasAcl } from './use-allowed.js';
+
+/** Reasons whose text is that of Nomad's API, by their code. */
+const KNOWN: Readonly<Record<string, string>> = {
+  NODE_UNREACHABLE: 'The node is not connected to the servers.',
+  SERVER_ONLY: 'The agent that serves this page is not a server.',
+  RPC_UNREACHABLE: 'The request could not be forwarded: the target agent is unreachable.',
+  NO_LEADER: 'The region has no leader.',
+  REGION_UNKNOWN: 'No server of this region can be reached.',
+};
+
+/** Why a read failed. */
+export const failureOf = (error: unknown): { readonly problem: string; readonly status?: number } => ({
+  problem: problemOf(error),
+  ...(error instanceof UnexpectedResponse ? { status: error.status } : {}),
+});
+
+/** A message for users, for any error. */
+export function problemOf(error: unknown): string {
+  if (error instanceof ConnectionFailed) return 'The agent cannot be reached.';
+  if (error instanceof UnexpectedResponse) {
+    const known = KNOWN[error.code];
+    if (known !== undefined) return known;
+    const text = error.body.trim();
+    if (text === 'Permission denied' && hasAcl)
+      return token() === '' ? 'A token is required.' : 'Your token does not allow this.';
+    return text || `The agent responded with status ${error.status}.`;
+  }
+  return error instanceof Error && error.message !== '' ? error.message : 'The agent cannot be reached.';
+}
