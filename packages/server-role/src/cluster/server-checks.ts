@@ -28,6 +28,7 @@ export class LeaderCheck implements HealthCheck {
     // The report shows one failed check, and the cause is more useful than its effect.
     if (trouble?.needsOperator === true) return { ok: false, message: trouble.message };
     if (isStarting) return { ok: false, message: this.#startup.message };
+    if (stale && trouble?.isWritable === false) return { ok: false, message: `no leader: ${trouble.message}` };
     // Differs from Nomad: without `stale`, Nomad waits for a leader first; the text is the one after that wait.
     return { ok: false, message: stale ? 'no leader' : 'No cluster leader' };
   }

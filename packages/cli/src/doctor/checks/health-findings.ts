@@ -18,7 +18,7 @@ export const healthFinding = (
 
 /** Whether a result only repeats that the region has no leader. */
 export const repeatsOutage = ({ leader }: RegionFacts, { message }: CheckResult): boolean =>
-  valueOf(leader)?.address === '' && /^no (cluster )?leader$/i.test(message);
+  valueOf(leader)?.address === '' && /^no (cluster )?leader(:|$)/i.test(message);
 
 /** Whether an agent's diagnostics have this result, so that another check reports it. */
 export const isDiagnosed = ({ agents }: RegionFacts, { message }: CheckResult): boolean =>
