@@ -1,15 +1,27 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { StateStore } from '@steppe/state';
 import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import { eventually } from '@steppe/testing';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import { gzipSync } from 'node:zlib';
+import type { BrowserContext, Page, Request } from 'playwright-core';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { jobOf, startSchedulingAgent } from '../api/scheduling-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { ConsoleBrowser } from './console-page.js';
+import { heading } from './page-actions.js';
 import { PrefixProxy } from './prefix-proxy.js';
 
+const consoleFolder = join(root, 'apps/server/dist/bundle/console');
+const STEP_MS = 30_000;
+/** As many as a browser has connections. */
+const TABS = 6;
+/** All those tabs are slow on a busy machine. */
+const TABS_MS = 240_000;
+/** Of the browser's six connections. */
+const MAX_HELD = 4;
 const JOB_COUNT = 10_000;
 const MAX_FIRST_PAGE_BYTES = 300_000;
 /** A phone far from the next mast. */
@@ -30,15 +42,45 @@ async function copyJob(state: StateStore, id: string): Promise<void> {
   });
 }
 
-/** Counts what a page loads from now on, as it was sent. */
-async function countBytes(page: Page): Promise<() => number> {
+/** Counts what a page loads from now on, as it was sent. @returns the bytes of each finished request, by its address */
+async function countBytes(page: Page): Promise<ReadonlyMap<string, number>> {
   const session = await page.context().newCDPSession(page);
-  let total = 0;
-  session.on('Network.loadingFinished', ({ encodedDataLength }) => void (total += encodedDataLength));
+  const [addresses, bytes] = [new Map<string, string>(), new Map<string, number>()];
+  session.on('Network.requestWillBeSent', ({ requestId, request }) => void addresses.set(requestId, request.url));
+  session.on('Network.loadingFinished', ({ requestId, encodedDataLength }) => {
+    bytes.set(addresses.get(requestId) ?? requestId, encodedDataLength);
+  });
   await session.send('Network.enable');
+  await session.send('Network.setCacheDisabled', { cacheDisabled: true });
   await session.send('Network.emulateNetworkConditions', SLOW);
-  return () => total;
+  return bytes;
 }
+
+/** Resolves when the page has all its data, scripts and fonts. */
+async function loaded(page: Page): Promise<void> {
+  await heading(page, 'Overview').waitFor();
+  await eventually(STEP_MS, async () => expect(await page.locator('[aria-busy=true]').count()).toBe(0));
+  await page.evaluate('document.fonts.ready.then(() => true)');
+}
+
+/** The requests of some pages that hold a connection at the moment. */
+function heldBy(context: BrowserContext): ReadonlySet<Request> {
+  const held = new Set<Request>();
+  context.on('request', (request) => void (/[?&]wait=|event\/stream/.test(request.url()) && held.add(request)));
+  context.on('requestfinished', (request) => void held.delete(request));
+  context.on('requestfailed', (request) => void held.delete(request));
+  return held;
+}
+
+/** The scripts that the console needs to draw a chart, although a region without usage draws none. */
+const chartBytes = (folder: string): ReadonlyMap<string, number> =>
+  new Map(
+    readdirSync(folder)
+      .filter((name) => name.endsWith('.js'))
+      .map((name) => [name, readFileSync(join(folder, name))] as const)
+      .filter(([, content]) => content.includes('"uplot"'))
+      .map(([name, content]) => [name, gzipSync(content).length]),
+  );
 
 /** A script that shows or hides a page, as another tab does. */
 const seen = (isSeen: boolean): string =>
@@ -49,7 +91,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   let agent: SchedulingAgent;
   let browser: ConsoleBrowser;
   beforeAll(async () => {
-    const consoleFolder = join(root, 'apps/server/dist/bundle/console');
     [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
     await agent.put('/v1/jobs', { Job: jobOf('job-0000', { Type: 'batch' }) });
     await copyJob(agent.state, 'job-0000');
@@ -63,9 +104,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     browser.visit(`${agent.url}/ui/nothing`, async (page) => {
       const bytes = await countBytes(page);
       await page.goto(`${agent.url}/ui/`);
-      await page.getByText('10000 pending').waitFor();
-      await page.getByText('No blocked evaluations.').waitFor();
-      expect(bytes()).toBeLessThan(MAX_FIRST_PAGE_BYTES);
+      await loaded(page);
+      await eventually(STEP_MS, () => expect([...bytes.keys()].join()).toContain('.woff2'));
+      const charts = [...chartBytes(consoleFolder)].filter(([name]) => !bytes.has(`${agent.url}/ui/${name}`));
+      expect([...bytes, ...charts].reduce((sum, [, size]) => sum + size, 0)).toBeLessThan(MAX_FIRST_PAGE_BYTES);
     }));
 
   test('finds one of the jobs', () =>
@@ -79,8 +121,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     }));
 
   test('leaves its connections to other tabs while nobody sees it', () =>
-    browser.visit(`${agent.url}/ui/`, async (page) => {
-      await page.getByText('No blocked evaluations.').waitFor();
+    browser.visit(`${agent.url}/ui/nothing`, async (page) => {
+      await Promise.all([page.waitForRequest(/event\/stream/), page.goto(`${agent.url}/ui/`)]);
       const left = page.waitForEvent('requestfailed', (request) => request.url().includes('/v1/event/stream'));
       await page.evaluate(seen(false));
       await left;
@@ -89,18 +131,37 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       await back;
     }));
 
-  test('says that the agent does not answer, until it does', () =>
+  test('says once that the agent is unreachable, until it is back', () =>
+    browser.visit(
+      `${agent.url}/ui/jobs`,
+      async (page) => {
+        const banner = page.getByRole('complementary', { name: 'Outage' });
+        await page.getByRole('link', { name: 'job-0001' }).waitFor();
+        await page.route('**/v1/**', (route) => route.abort('connectionrefused'));
+        await banner.getByText('The browser cannot reach the agent').waitFor();
+        await banner.getByText(/Last updated \d+ seconds ago/).waitFor();
+        await page.getByRole('link', { name: 'job-0001' }).waitFor();
+        expect(await page.locator('main .problem').allInnerTexts()).toEqual([]);
+        await page.unrouteAll();
+        await banner.waitFor({ state: 'detached' });
+      },
+      { expected: /ERR_CONNECTION_REFUSED/ },
+    ));
+
+  test('marks a value as stale if only its requests hang', () =>
     browser.visit(`${agent.url}/ui/nothing`, async (page) => {
       await page.clock.install();
-      await page.route('**/v1/nodes*', () => undefined);
-      const asked = page.waitForRequest(/v1\/nodes/);
-      await page.goto(`${agent.url}/ui/clients`);
-      await asked;
-      await page.clock.runFor(10_000);
-      await page.getByText('The agent is not responding.').waitFor();
+      await page.goto(`${agent.url}/ui/servers`);
+      await page.getByRole('table', { name: 'Servers' }).waitFor();
+      await page.route('**/v1/agent/self*', () => undefined);
+      const note = page.getByRole('complementary', { name: 'Stale data' });
+      await eventually(STEP_MS, async () => {
+        await page.clock.runFor(4_000);
+        expect(await note.allInnerTexts()).toEqual([expect.stringContaining('The agent is not responding.')]);
+      });
       await page.unrouteAll();
-      await page.clock.runFor(40_000);
-      await page.getByText('The agent is not responding.').waitFor({ state: 'detached' });
+      await page.clock.fastForward(40_000);
+      await note.waitFor({ state: 'detached' });
     }));
 
   test('works behind a proxy, below a path of it', async () => {
@@ -112,10 +173,48 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
         await page.getByRole('heading', { name: 'job-0042' }).waitFor();
         expect(page.url()).toBe(`${proxy.url}/ui/jobs/job-0042@default`);
         await page.reload();
-        await page.getByText('batch job in the namespace default').waitFor();
+        await heading(page, 'job-0042').waitFor();
       });
     } finally {
       await proxy.stop();
     }
   });
+});
+
+describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
+  let agent: SchedulingAgent;
+  let browser: ConsoleBrowser;
+  beforeAll(async () => {
+    [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
+    await agent.put('/v1/jobs', { Job: jobOf('first', { Type: 'batch' }) });
+  });
+  afterAll(async () => {
+    await browser.stop();
+    await agent.stop();
+  });
+
+  test(
+    'share the connections of the browser, and all of them stay current',
+    () =>
+      browser.visit(`${agent.url}/ui/nothing`, async (page) => {
+        const held = heldBy(page.context());
+        const open = async (path: string): Promise<Page> => {
+          const tab = await page.context().newPage();
+          tab.setDefaultTimeout(TABS_MS / 4);
+          await tab.goto(`${agent.url}/ui/${path}`);
+          await tab.getByRole('heading', { level: 1 }).waitFor();
+          return tab;
+        };
+        // Each overview has a stream of events, which never ends by itself.
+        for (let count = 0; count < TABS; count += 1) await open('');
+        const list = await open('jobs');
+        await list.getByRole('link', { name: 'first', exact: true }).waitFor();
+        await eventually(STEP_MS, () => expect(held.size).toBe(MAX_HELD));
+        await agent.put('/v1/jobs', { Job: jobOf('second', { Type: 'batch' }) });
+        for (const tab of page.context().pages().slice(1)) {
+          await tab.getByRole('link', { name: 'second' }).first().waitFor();
+        }
+      }),
+    TABS_MS,
+  );
 });

@@ -1,0 +1,103 @@
+import { afterAll, describe, expect, jest, test } from '@jest/globals';
+import { HAS_ETCD } from '@steppe/state/testing';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { jobOf } from '../api/scheduling-agent.js';
+import type { RunningAgent } from '../e2e/cluster-agents.js';
+import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
+import { killTasksIn } from '../e2e/kill-tasks.js';
+import { CHROMIUM } from '../interop/describe-with-program.js';
+import { ConsoleBrowser } from './console-page.js';
+import { heading } from './page-actions.js';
+
+jest.setTimeout(300_000);
+
+/** Elections and the detection of a failed server are slow on a busy machine. */
+const REGION_MS = 90_000;
+const viewport = { width: 1280, height: 720 };
+const NAMES = ['alder', 'birch', 'cedar'];
+
+/** Texts of the elements that have the colour of success. */
+const GREEN = `(() => {
+  const green = getComputedStyle(document.documentElement).getPropertyValue('--success');
+  return [...document.querySelectorAll('main .tone-success')]
+    .filter((element) => getComputedStyle(element).getPropertyValue('--tone') === green)
+    .map((element) => element.textContent);
+})()`;
+
+const open = (page: Page, name: string): Promise<void> =>
+  page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
+
+/** Waits until the table of servers shows these statuses. */
+const showsServers = (page: Page, statuses: readonly string[]): Promise<void> =>
+  eventually(REGION_MS, async () => {
+    expect(await page.locator('td[data-name=Status]').allInnerTexts()).toEqual(statuses);
+  });
+
+const canRun = HAS_ETCD && CHROMIUM !== undefined;
+skipUnless(
+  describe,
+  canRun,
+  'etcd or chromium is not installed',
+)('the console of three servers', () => {
+  const agents = new ClusterAgents();
+  let browser: ConsoleBrowser | undefined;
+  afterAll(async () => {
+    await browser?.stop();
+    await agents.killAll();
+    agents.removeFiles();
+  });
+
+  test('names a lost quorum, shows stale data as stale, and recovers', async () => {
+    const seeds = NAMES.map(() => ownLoopbackHost());
+    const server = 'bootstrap_expect = 3 raft_multiplier = 2';
+    const start = (name: string): Promise<RunningAgent> =>
+      agents.server({ name, host: seeds[NAMES.indexOf(name)] ?? '', seeds, region: 'one', server });
+    browser = await ConsoleBrowser.start();
+    const [{ url }, ...others] = await Promise.all([start('alder'), start('birch'), start('cedar')]);
+    await eventually(REGION_MS, async () => {
+      const body = { Job: jobOf('report', { Type: 'batch' }) };
+      expect((await request(`${url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200);
+      // The server that survives has the job in its own copy.
+      await getJson(`${url}/v1/job/report?stale`);
+    });
+
+    const visit = async (page: Page): Promise<void> => {
+      page.setDefaultTimeout(REGION_MS);
+      const banner = page.getByRole('complementary', { name: 'Outage' });
+      await showsServers(page, ['healthy', 'healthy', 'healthy']);
+      expect(await page.evaluate(GREEN)).toContain('healthy');
+      await open(page, 'Overview');
+
+      for (const agent of others) {
+        await agents.end(agent, 'SIGKILL');
+        // Otherwise, its etcd member would keep voting for minutes.
+        killTasksIn(join(agents.folder, agent.name));
+      }
+      const cause = banner.filter({ hasText: 'The region has lost its quorum' });
+      const count = '1 of 3 servers is alive, and 2 are needed. Failed: birch.one, cedar.one. Tasks keep running';
+      await cause.getByText(count).waitFor();
+      const { y, height } = (await banner.boundingBox()) ?? { y: Infinity, height: 0 };
+      expect(y + height).toBeLessThan(viewport.height);
+      expect(await page.evaluate(GREEN)).toEqual([]);
+
+      await page.goto(`${url}/ui/jobs`);
+      await page.getByRole('link', { name: 'report', exact: true }).waitFor();
+      await cause.getByText(/The data below is stale. Last updated \d+ \w+ ago/).waitFor();
+      expect(await page.locator('main .problem').allInnerTexts()).toEqual([]);
+
+      await open(page, 'Servers');
+      await heading(page, 'Servers').waitFor();
+      await showsServers(page, ['alive', 'failed', 'failed']);
+      await page.getByText('no quorum', { exact: true }).waitFor();
+      expect(await page.evaluate(GREEN)).toEqual([]);
+
+      await start('birch');
+      await showsServers(page, ['healthy', 'healthy', 'failed']);
+      await banner.waitFor({ state: 'detached' });
+      await page.getByRole('row', { name: 'cedar.one' }).getByRole('button', { name: 'Force leave' }).waitFor();
+    };
+    await browser.visit(`${url}/ui/servers`, visit, { viewport, expected: /status of (429|500)/ });
+  });
+});
