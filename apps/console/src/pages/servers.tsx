@@ -69,7 +69,8 @@ function ServerTable({ rows, hasLeader }: { readonly rows: readonly ServerRow[];
           isNumber: true,
           show: ({ lastContact }) => (lastContact === undefined ? null : shortDuration(lastContact)),
         }),
-        ...ifAny((row) => distanceOf(row) !== undefined, {
+        // The actions need its room.
+        ...ifAny((row) => distanceOf(row) !== undefined && !rows.some(isRemovable), {
           name: 'Round trip',
           isNumber: true,
           isMinor: true,

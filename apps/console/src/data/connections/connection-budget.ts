@@ -11,7 +11,7 @@ export interface Demand {
   readonly usedAt: number;
 }
 
-export interface ConnectionBudgetOptions {
+interface ConnectionBudgetOptions {
   /** Unique among all tabs. */
   readonly tab: string;
   /** How many connections all tabs together may hold. */

@@ -5,7 +5,7 @@ import { isStarting } from './diagnose.js';
 import type { Quorum } from './quorum.js';
 import { quorumOf } from './quorum.js';
 
-export interface ProbeOptions {
+interface ProbeOptions {
   /** Both clients are for the region that the page shows, and do not retry. Public routes need no valid token. */
   readonly anonymous: ApiClient;
   readonly signedIn: ApiClient;

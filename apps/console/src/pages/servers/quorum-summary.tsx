@@ -30,7 +30,7 @@ export function QuorumSummary({
   readonly summary: RegionSummary;
   readonly leader: { readonly name: string; readonly address: string } | undefined;
 }) {
-  const { working, total, needed, tolerance, status } = summary;
+  const { working, total, needed, expected, tolerance, status } = summary;
   const isUnknown = status === 'unknown';
   return (
     <section aria-label="Quorum">
@@ -38,7 +38,7 @@ export function QuorumSummary({
         <Figure
           name={tolerance === undefined ? 'Alive servers' : 'Healthy servers'}
           value={`${working} of ${total}`}
-          note={`The quorum is ${counted(needed, 'server')}.`}
+          note={`The quorum is ${counted(needed, 'server')}.${total < expected ? ` ${expected} are expected.` : ''}`}
         />
         <Figure name="Failure tolerance" value={String(tolerance ?? '–')} note={toleranceNote(summary)} />
         <Figure

@@ -7,7 +7,7 @@ const addressOf = (index: number): string => `10.0.0.${index}:4647`;
 
 const factsOf = (statuses: readonly string[], more: Partial<ServerFacts> = {}): ServerFacts => ({
   members: statuses.map((Status, index) => {
-    const Tags: Record<string, string> = { port: '4647', etcd_port: '4649' };
+    const Tags: Record<string, string> = { port: '4647', etcd_port: '4649', expect: '3' };
     return { Name: `s${index}`, Addr: `10.0.0.${index}`, Status, Tags } as AgentMember;
   }),
   leader: addressOf(0),
@@ -31,6 +31,10 @@ test('a stopped server is not healthy, although gossip has not noticed', () => {
   expect(statusesOf(facts)).toEqual(['healthy', 'healthy', 'unhealthy']);
   expect(summaryOf(facts)).toMatchObject({ status: 'degraded', tolerance: 0 });
   expect(summaryOf({ ...facts, active: [addressOf(0)] }).status).toBe('quorum at risk');
+});
+
+test('a region with fewer servers than expected needs attention', () => {
+  expect(summaryOf(factsOf(['alive', 'alive'])).status).toBe('degraded');
 });
 
 test('no server is healthy without a leader', () => {

@@ -38,6 +38,8 @@ export interface RegionSummary {
   /** Healthy voters; without a leader, those that appear alive. */
   readonly working: number;
   readonly needed: number;
+  /** The servers' `bootstrap_expect`. */
+  readonly expected: number;
   /** How many more servers may fail; `undefined` without a leader. */
   readonly tolerance: number | undefined;
 }
@@ -102,8 +104,8 @@ export function serverRows(facts: ServerFacts): readonly ServerRow[] {
 /** The quorum of the region, from the same facts as its rows. */
 export function summaryOf(facts: ServerFacts): RegionSummary {
   const { members, peers, leader } = facts;
-  const { total, alive, needed } = quorumOf(members, peers);
-  const counts = { total, needed, working: alive, tolerance: undefined };
+  const { total, alive, needed, expected } = quorumOf(members, peers);
+  const counts = { total, needed, expected, working: alive, tolerance: undefined };
   if (leader === undefined) return { ...counts, status: 'unknown', tone: 'neutral' };
   if (leader === '') return { ...counts, status: alive < needed ? 'no quorum' : 'no leader', tone: 'danger' };
   const rows = serverRows(facts);
@@ -114,7 +116,7 @@ export function summaryOf(facts: ServerFacts): RegionSummary {
   );
   const numbers = { ...counts, working, tolerance: Math.max(0, working - needed) };
   if (working < needed) return { ...numbers, status: 'quorum at risk', tone: 'danger' };
-  return rows.some(({ tone }) => tone === 'danger' || tone === 'warning')
+  return total < expected || rows.some(({ tone }) => tone === 'danger' || tone === 'warning')
     ? { ...numbers, status: 'degraded', tone: 'warning' }
     : { ...numbers, status: 'healthy', tone: 'success' };
 }
