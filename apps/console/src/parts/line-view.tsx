@@ -1,7 +1,7 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { problemOf } from '../data/use-live.js';
-import { whileVisible } from '../data/while-visible.js';
+import { whileConnected } from '../data/while-connected.js';
 
 /** Enough to look back; older lines are dropped, so that memory stays bounded. */
 const MAX_LINES = 5_000;
@@ -69,7 +69,7 @@ export function LineView({ name, open, source }: LineViewProps) {
         setProblem(problemOf(error));
         if (canPass(error)) again = window.setTimeout(() => signal.aborted || follow(signal), PAUSE_MS);
       });
-    whileVisible(follow, leave.signal);
+    whileConnected(follow, leave.signal);
     return () => {
       leave.abort();
       window.clearTimeout(timer);

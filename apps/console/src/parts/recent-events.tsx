@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { problemOf } from '../data/use-live.js';
-import { whileVisible } from '../data/while-visible.js';
+import { whileConnected } from '../data/while-connected.js';
 import { jobLink } from '../data/job-link.js';
 
 const MAX_EVENTS = 12;
@@ -81,7 +81,7 @@ export function RecentEvents() {
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       }
     };
-    whileVisible((signal) => void again(signal), leave.signal);
+    whileConnected((signal) => void again(signal), leave.signal);
     return () => leave.abort();
   }, []);
   return (
