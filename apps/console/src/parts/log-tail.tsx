@@ -1,3 +1,19 @@
+import { useEffect, useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import { useAllowed } from '../data/use-allowed.js';
+import { whileVisible } from '../data/while-visible.js';
+import type { Line } from './logs/line-buffer.js';
+import { LineBuffer } from './logs/line-buffer.js';
+import { LineText } from './logs/line-text.js';
+import { LogCursor } from './logs/log-cursor.js';
+import { logsLink } from './logs/logs-link.js';
+import type { LogType } from './logs/read-log.js';
+import { readLogEnd } from './logs/read-log.js';
+
+const TAIL_BYTES = 8 * 1_024;
+/** A task that restarts writes more, milliseconds. */
+const REFRESH_MS = 10_000;
+
 interface LogTailProps {
   readonly allocationId: string;
   readonly namespace: string;
@@ -6,6 +22,49 @@ interface LogTailProps {
   readonly lines?: number;
 }
 
-export function LogTail(_: LogTailProps) {
-  return null;
+async function readTail(allocationId: string, task: string, signal: AbortSignal): Promise<readonly Line<LogType>[]> {
+  for (const type of ['stderr', 'stdout'] as const) {
+    const cursor = new LogCursor(TAIL_BYTES);
+    const { text } = await cursor.advance((bytes) => readLogEnd({ allocationId, task, type }, bytes, signal));
+    const buffer = new LineBuffer<LogType>();
+    buffer.write(type, text);
+    const lines = buffer.lines.filter((line) => line.text.trim() !== '');
+    if (lines.length > 0) return lines;
+  }
+  return [];
+}
+
+/** The last lines of a task's stderr, or else of its stdout. Nothing if there are none, or if they cannot be read. */
+export function LogTail({ allocationId, namespace, task, lines: count = 8 }: LogTailProps) {
+  const isAllowed = useAllowed(`NsOpAnyOf ${namespace} read-logs read-fs`);
+  const [lines, setLines] = useState<readonly Line<LogType>[]>([]);
+  useEffect(() => {
+    setLines([]);
+    if (!isAllowed || task === '') return;
+    const leave = new AbortController();
+    const refresh = async (signal: AbortSignal): Promise<void> => {
+      while (!signal.aborted) {
+        const tail = await readTail(allocationId, task, signal).catch(() => undefined);
+        if (tail !== undefined && !signal.aborted) setLines(tail);
+        await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
+      }
+    };
+    whileVisible((signal) => void refresh(signal), leave.signal);
+    return () => leave.abort();
+  }, [allocationId, task, isAllowed]);
+  const type = lines[0]?.origin;
+  if (type === undefined) return null;
+  return (
+    <figure class="log-tail">
+      <figcaption>
+        <span>{`${type} of ${task}`}</span>
+        <Link href={logsLink(allocationId, task)}>View logs</Link>
+      </figcaption>
+      <pre tabIndex={0}>
+        {lines.slice(-count).map((line, at) => (
+          <LineText key={at} of={line} />
+        ))}
+      </pre>
+    </figure>
+  );
 }
