@@ -1,7 +1,8 @@
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, encodeTimestamp, JOB_WIRE } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { jobOfAllocation } from '@steppe/region';
+import { allocationProblem } from '@steppe/region/internal';
 
 /** Fields of a list entry, in the order of the reply. */
 const STUB_FIELDS: readonly string[] = [
@@ -47,6 +48,15 @@ export interface StubOptions {
   readonly resources: boolean;
 }
 
+/** The field `Problem`, which only allocations with one have. */
+function problemField(allocation: Allocation): object {
+  const problem = allocationProblem(allocation);
+  if (problem === undefined) return {};
+  const { logsHelp, reason, status, task, untilMs } = problem;
+  const until = untilMs === undefined ? {} : { Until: encodeTimestamp(untilMs) };
+  return { Problem: { LogsHelp: logsHelp, Reason: reason, Status: status, Task: task, ...until } };
+}
+
 /** Encodes an allocation for lists. */
 export function encodeAllocationStub(allocation: Allocation, { taskStates, resources }: StubOptions) {
   const wire = ALLOCATION_WIRE.encode(allocation);
@@ -55,7 +65,7 @@ export function encodeAllocationStub(allocation: Allocation, { taskStates, resou
   wire['TaskStates'] = taskStates ? encodeTaskStates(allocation.taskStates) : null;
   const stub: Record<string, unknown> = {};
   for (const name of STUB_FIELDS) if (resources || name !== 'AllocatedResources') stub[name] = wire[name] ?? null;
-  return stub;
+  return taskStates ? Object.assign(stub, problemField(allocation)) : stub;
 }
 
 /** Encodes the fields of an allocation that a filter refers to, and those that Steppe never sets. */
@@ -73,5 +83,9 @@ export function encodeForFilter(reader: StateReader, allocation: Allocation, fie
 /** Encodes an allocation for `GET /v1/allocation/:id`, with its job, which Nomad's command line requires. */
 export function fullAllocation(reader: StateReader, allocation: Allocation): object {
   const job = jobOfAllocation(reader, allocation);
-  return { ...encodeAllocation(allocation), ...(job === undefined ? {} : { Job: JOB_WIRE.encode(job) }) };
+  return {
+    ...encodeAllocation(allocation),
+    ...(job === undefined ? {} : { Job: JOB_WIRE.encode(job) }),
+    ...problemField(allocation),
+  };
 }

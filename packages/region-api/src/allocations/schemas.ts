@@ -11,6 +11,7 @@ import {
   oneOf,
   orNull,
   TEXT,
+  TIME,
   withFields,
   withoutFields,
   written,
@@ -68,12 +69,25 @@ const ALLOCATED_RESOURCES = written(
   ),
 );
 
+const PROBLEM = named(
+  'AllocationProblem',
+  objectOf(
+    {
+      LogsHelp: { ...FLAG, description: 'Whether the task has run, so that its output may say more.' },
+      Reason: TEXT,
+      Status: oneOf('failed', 'restarting', 'restarted', 'unhealthy', 'waiting', 'starting'),
+      Task: { ...TEXT, description: 'Empty if the problem concerns the whole allocation.' },
+    },
+    { Until: { ...TIME, description: 'When the problem is over, unless the allocation changes before.' } },
+  ),
+);
+
 /** An allocation in lists. */
 export const ALLOCATION_STUB = written(ALLOCATION_WIRE, (schema) =>
   withFields(
     'AllocationListStub',
     { ...STATUSES, DesiredTransition: TRANSITION, PreemptedByAllocation: TEXT },
-    { AllocatedResources: orNull(ALLOCATED_RESOURCES) },
+    { AllocatedResources: orNull(ALLOCATED_RESOURCES), Problem: PROBLEM },
   )(
     withoutFields(
       '',
@@ -122,7 +136,7 @@ const fullAllocation = (title: string, more: Readonly<Record<string, Shape>>) =>
   );
 
 /** `GET /v1/allocation/:id`. */
-export const ALLOCATION = fullAllocation('Allocation', { Job: written(JOB_WIRE) });
+export const ALLOCATION = fullAllocation('Allocation', { Job: written(JOB_WIRE), Problem: PROBLEM });
 
 /** The reply to a request to stop an allocation. */
 export const ALLOCATION_STOPPED = named('AllocStopResponse', objectOf({ EvalID: TEXT, Index: INTEGER }));
