@@ -1,58 +1,140 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { startBuiltAgent } from '../e2e/built-agent.js';
-import { serviceJob } from './console-jobs.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
-import { confirm, heading, press } from './page-actions.js';
+import { press } from './page-actions.js';
+
+/** A service whose one task runs a shell script. */
+const scriptJob = (name: string, script: string, group: string): string => `
+job "${name}" {
+  group "app" {
+    ${group}
+    task "program" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", ${JSON.stringify(script)}]
+      }
+      resources {
+        cpu    = 20
+        memory = 32
+      }
+    }
+  }
+}`;
+
+const LOOPING = scriptJob(
+  'looping',
+  String.raw`printf '\033[31mno database\033[0m\n' >&2; exit 7`,
+  'restart {\n delay = "1h"\n interval = "24h"\n }',
+);
+const TICKING = scriptJob(
+  'ticking',
+  'echo "warning $NOMAD_ALLOC_INDEX" >&2; n=0; while sleep 0.5; do n=$((n + 1)); echo "tick $NOMAD_ALLOC_INDEX.$n"; done',
+  'count = 2',
+);
 
 describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in the console', () => {
   let cluster: ConsoleCluster;
   beforeAll(async () => {
     cluster = await ConsoleCluster.start();
+    for (const job of [LOOPING, TICKING]) await cluster.run(job);
   });
   afterAll(() => cluster.stop());
 
-  test('read logs and files of an allocation, and see its usage', async () => {
+  test('read logs and files of an allocation', async () => {
     const id = await cluster.runningAllocation('web');
     await cluster.visit(
-      `allocations/${id}`,
+      `allocations/${id}?log=program`,
       async (page) => {
         const log = page.getByRole('log');
         await log.getByText('hello').waitFor();
-        await page.getByLabel('Output').selectOption('stderr');
         await log.getByText('careful').waitFor();
+        await page.getByLabel('Output').selectOption('stderr');
+        await log.getByText('hello').waitFor({ state: 'detached' });
+        await log.getByText('careful').waitFor();
+        await page.getByRole('link', { name: 'Files' }).click();
         for (const name of ['program/', 'local/', 'notes.txt']) await press(page, name);
         await page.getByText('kept').waitFor();
         await page.reload();
         await page.getByText('kept').waitFor();
-        await page.getByRole('img', { name: /^Memory, now / }).waitFor();
       },
       PHONE,
     );
   });
 
-  test('find the healthy instances of a service, and run an action beside one', () =>
+  test('see first why an allocation restarts, when it will, and its stderr', async () => {
+    const id = await eventually(20_000, async () => {
+      const [allocation] = await cluster.request<readonly { ID: string }[]>('GET', '/v1/job/looping/allocations');
+      expect(allocation).toMatchObject({ Problem: { Status: 'restarting', Task: 'program', Reason: 'Exit Code: 7' } });
+      return allocation?.ID;
+    });
+    await cluster.visit(`allocations/${id}`, async (page) => {
+      const callout = page.locator('.callout').filter({ hasText: 'Task "program" is restarting' });
+      await callout.getByText('Exit Code: 7').waitFor();
+      await callout.getByText(/The next attempt is in/).waitFor();
+      await callout.getByText('no database', { exact: true }).waitFor();
+      await callout.getByRole('link', { name: 'View logs' }).click();
+      await page.getByRole('log').getByText('no database').waitFor();
+    });
+  });
+
+  test('follow, search and pause the logs of all allocations of a job', () =>
+    cluster.visit('jobs/ticking@default?tab=logs', async (page) => {
+      const log = page.getByRole('log');
+      for (const text of ['warning 0', 'warning 1', 'New output, in order of arrival']) {
+        await log.getByText(text, { exact: true }).waitFor();
+      }
+      await log
+        .getByText(/^tick 0/)
+        .last()
+        .waitFor();
+      await press(page, 'Pause');
+      const last = await log
+        .getByText(/^tick 0/)
+        .last()
+        .innerText();
+      await press(page, 'Follow');
+      await log.getByText(`tick 0.${Number(last.split('.')[1]) + 1}`, { exact: true }).waitFor();
+      await page.getByRole('searchbox', { name: 'Search the lines' }).fill('WARNING 1');
+      await log.getByText('warning 0').waitFor({ state: 'detached' });
+      await log.getByRole('link').click();
+      await page.getByRole('heading', { level: 1, name: 'ticking.app[1]' }).waitFor();
+    }));
+
+  test('see the checks of an allocation, and run an action from a link', async () => {
+    const id = await cluster.runningAllocation('shop');
+    await cluster.visit(`allocations/${id}?terminal=program&action=greet`, async (page) => {
+      await page.getByRole('button', { name: 'greet' }).and(page.locator(':focus')).press('Enter');
+      await page.getByText('The command has exited.').waitFor();
+      await page.getByRole('group', { name: 'Tabs' }).getByRole('link', { name: 'Overview' }).click();
+      await page.getByRole('region', { name: 'Network' }).getByText('success').waitFor();
+      await page.getByRole('link', { name: 'Terminal' }).click();
+      await page.locator('.xterm-rows').filter({ hasText: 'good day' }).waitFor();
+    });
+  });
+
+  test('find the healthy instances of a service, and the notes of their job', () =>
     cluster.visit('services', async (page) => {
-      await page.getByRole('link', { name: 'shop' }).click();
-      const instance = page.getByRole('row', { name: /healthy green shop/ });
-      await instance.waitFor();
-      await instance.getByRole('link', { name: 'shop' }).click();
+      await page.getByRole('link', { name: 'shop' }).first().click();
+      await page
+        .getByRole('row', { name: /healthy.*green/ })
+        .getByRole('link', { name: 'shop' })
+        .first()
+        .click();
       await page.getByText('Sells <b>tea</b>.').waitFor();
       await page.getByRole('link', { name: 'Handbook' }).waitFor();
       expect(await page.getByRole('link', { name: 'Trap' }).count()).toBe(0);
-      await page.getByRole('link', { name: 'greet' }).click();
-      await page.getByRole('region', { name: 'Network' }).getByText('success').waitFor();
-      await page.getByRole('button', { name: 'greet' }).and(page.locator(':focus')).press('Enter');
-      await page.getByText('The command has exited.').waitFor();
-      await page.locator('.xterm-rows').filter({ hasText: 'good day' }).waitFor();
     }));
 
   test('take a profile of an agent, and change its scheduler workers', () =>
     cluster.visit('agent', async (page) => {
       await page.getByRole('log').getByText('nomad').first().waitFor();
+      await page.getByRole('link', { name: 'Settings' }).click();
       await page.getByRole('spinbutton', { name: 'Workers' }).fill('1');
       await press(page, 'Change');
       await page.getByText('1 worker is running.').waitFor();
+      await page.getByRole('link', { name: 'Profile' }).click();
       // An idle agent has nothing to show.
       const over = new AbortController();
       const asked = cluster.askUntil(over.signal);

@@ -40,7 +40,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console',
   afterAll(() => cluster.stop());
 
   test('runs a shell beside a task, follows the size of the window, and can be left with the keyboard', () =>
-    cluster.visit(path, async (page) => {
+    cluster.visit(`${path}?tab=terminal`, async (page) => {
       await page.getByRole('button', { name: 'Open terminal' }).click();
       await shows(page, PROMPT);
       await enter(page, 'echo "$NOMAD_TASK_NAME is $((6 * 7))"; size=$(stty size)');
@@ -78,7 +78,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console',
 
   test('interrupts endless output, and ends the program with the page', async () => {
     let pid = 0;
-    await cluster.visit(path, async (page) => {
+    await cluster.visit(`${path}?tab=terminal`, async (page) => {
       await page.getByRole('button', { name: 'Open terminal' }).click();
       await shows(page, PROMPT);
       await enter(page, 'yes "number $((6 * 7))"');

@@ -1,159 +1,77 @@
-import { UnexpectedResponse } from '@steppe/api';
-import { useState } from 'preact/hooks';
-import { client } from '../data/client.js';
-import { readText } from '../data/read-text.js';
 import { region } from '../data/region.js';
-import { hasAcl } from '../data/use-allowed.js';
 import { useLive } from '../data/use-live.js';
-import { useMembers } from '../data/use-members.js';
 import { useQuery } from '../data/use-query.js';
-import { Action } from '../parts/action.js';
-import { FlameGraph } from '../parts/flame-graph.js';
-import { framesOf } from '../parts/frames.js';
-import { LineView, textOf } from '../parts/line-view.js';
+import { Card } from '../parts/card.js';
+import { CopyButton } from '../parts/copy-button.js';
+import type { Fact } from '../parts/facts.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
+import { Tabs, useTab } from '../parts/tabs.js';
+import { AgentChoice } from './agent/agent-choice.js';
+import { AgentLog } from './agent/agent-log.js';
+import { Profiles } from './agent/profiles.js';
+import { Schedulers } from './agent/schedulers.js';
+import type { Target } from './agent/target.js';
 
-const LEVELS = ['trace', 'debug', 'info', 'warn', 'error'] as const;
-const HISTORY_LINES = 500;
-const PROFILE_SECONDS = 3;
-
-/** The agent that answers, as a parameter of requests. */
-type Target = { readonly node_id?: string; readonly server_id?: string };
-/** Which agent of another region would answer is left to chance. */
+/** Without a name, any server of another region might answer. */
 const UNNAMED: Target = region === '' ? {} : { server_id: 'leader' };
 
-function Log({ target }: { readonly target: Target }) {
-  const [level, setLevel] = useState<(typeof LEVELS)[number]>('info');
-  const open = async function* (signal: AbortSignal): AsyncGenerator<string> {
-    const asked = { ...target, log_level: level, tail: HISTORY_LINES } as never;
-    yield* textOf(client.stream('/v1/agent/monitor', asked, { signal }));
-    throw new Error('The agent has stopped.');
-  };
-  return (
-    <>
-      <label>
-        Level{' '}
-        <select value={level} onChange={({ currentTarget }) => setLevel(currentTarget.value as typeof level)}>
-          {LEVELS.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
-      </label>
-      <LineView name="Agent log" source={JSON.stringify([target, level])} open={open} />
-    </>
-  );
+const TABS = [
+  { name: 'logs', title: 'Logs' },
+  { name: 'profile', title: 'Profile' },
+  { name: 'settings', title: 'Settings' },
+];
+
+const textOf = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
+
+function factsOf(config: Readonly<Record<string, unknown>>): readonly Fact[] {
+  const part = (name: string) => (config[name] ?? {}) as Readonly<Record<string, unknown>>;
+  const roles = ['Server', 'Client'].filter((name) => part(name)['Enabled'] === true);
+  return [
+    ['Name', textOf(config['NodeName'])],
+    ['Role', textOf(roles.join(' and ').toLowerCase())],
+    ['Region', textOf(config['Region'])],
+    ['Datacenter', textOf(config['Datacenter'])],
+    ['Version', textOf(part('Version')['Version'])],
+  ];
 }
 
-/** @param props - `cpus`: how many the machine of the agent has; it runs no more workers than that */
-function Schedulers({ target, cpus }: { readonly target: Target; readonly cpus: number | undefined }) {
-  const live = useLive('/v1/agent/schedulers/config', target);
-  const [count, setCount] = useState<number>();
-  return (
-    <Shown live={live}>
-      {({ num_schedulers, enabled_schedulers }) => (
-        <form class="filters" onSubmit={(event) => event.preventDefault()}>
-          <label>
-            Workers{' '}
-            <input
-              type="number"
-              min={0}
-              {...(cpus === undefined ? {} : { max: cpus })}
-              value={count ?? num_schedulers}
-              onInput={({ currentTarget }) => setCount(currentTarget.valueAsNumber)}
-            />
-          </label>
-          <Action
-            needs="PUT /v1/agent/schedulers/config"
-            isDisabled={count === undefined || !(count >= 0 && count <= (cpus ?? count))}
-            run={async () => {
-              const body = { num_schedulers: count ?? num_schedulers, enabled_schedulers };
-              const { num_schedulers: now } = await client.put('/v1/agent/schedulers/config', target, body);
-              return now === 1 ? '1 worker is running.' : `${now} workers are running.`;
-            }}
-          >
-            Change
-          </Action>
-          <span class="quiet">
-            {cpus === undefined ? '' : `at most ${cpus}, one for each CPU, `}for {enabled_schedulers.join(', ')}
-          </span>
-        </form>
-      )}
-    </Shown>
-  );
-}
-
-function Profiles({ target }: { readonly target: Target }) {
-  const [profiles, setProfiles] = useState<readonly ReturnType<typeof framesOf>[]>([]);
-  const [latest, before] = profiles;
-  const capture = async (): Promise<undefined> => {
-    const asked = { ...target, rest: 'profile', seconds: PROFILE_SECONDS, format: 'collapsed' };
-    const text = await readText('/v1/agent/pprof/{rest}', asked).catch((error: unknown) => {
-      if (hasAcl || !(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
-      throw new Error('Profiling requires "enable_debug = true" in the agent configuration.');
-    });
-    setProfiles((earlier) => [framesOf(text), ...earlier].slice(0, 2));
-    return undefined;
-  };
-  return (
-    <>
-      <Action
-        needs="GET /v1/agent/pprof/profile"
-        run={capture}
-      >{`Profile the CPU for ${PROFILE_SECONDS} seconds`}</Action>
-      {before === undefined ? null : (
-        <p class="quiet">
-          Compared with the previous profile: red functions take a larger share of the time, blue ones a smaller share.
-        </p>
-      )}
-      {latest === undefined ? null : <FlameGraph profile={latest} {...(before === undefined ? {} : { before })} />}
-    </>
-  );
-}
-
-/** What an agent does at the moment. The agent is in the address, so that a view can be shared. */
+/** The log, CPU profile and settings of an agent. The agent is in the address, so that a view can be shared. */
 export function Agent() {
-  const members = useMembers();
-  const nodes = useLive('/v1/nodes');
   const [{ of: chosen = '' }, change] = useQuery();
   const [kind, name = ''] = chosen.split(':');
   const target: Target = name === '' ? UNNAMED : kind === 'node' ? { node_id: name } : { server_id: name };
   const self = useLive('/v1/agent/self', target);
+  const tab = useTab(TABS);
   const cpus = self.value?.stats['runtime']?.['cpu_count'];
+  const configuration = self.value && JSON.stringify(self.value.config, undefined, 2);
   return (
-    <Page title="Agent">
-      <label>
-        Agent{' '}
-        <select value={chosen} onChange={({ currentTarget }) => change({ of: currentTarget.value }, { replace: true })}>
-          <option value="">{region === '' ? 'this agent' : 'the leader'}</option>
-          {(members.value ?? []).map(({ Name }) => (
-            <option key={Name} value={`server:${Name}`}>{`server ${Name}`}</option>
-          ))}
-          {(nodes.value ?? []).map(({ ID, Name }) => (
-            <option key={ID} value={`node:${ID}`}>{`node ${Name}`}</option>
-          ))}
-        </select>
-      </label>
-      <div class="cards">
-        <section class="wide" aria-labelledby="log">
-          <h2 id="log">Log</h2>
-          <Log target={target} />
-        </section>
-        <section class="wide" aria-labelledby="profile">
-          <h2 id="profile">Profile</h2>
-          <Profiles target={target} />
-        </section>
-        {kind === 'node' ? null : (
-          <section aria-labelledby="schedulers">
-            <h2 id="schedulers">Scheduler workers</h2>
-            <Schedulers key={chosen} target={target} cpus={cpus === undefined ? undefined : Number(cpus)} />
-          </section>
-        )}
-        <section class="wide" aria-labelledby="configuration">
-          <h2 id="configuration">Configuration</h2>
-          <Shown live={self}>{({ config }) => <pre tabIndex={0}>{JSON.stringify(config, undefined, 2)}</pre>}</Shown>
-        </section>
+    <Page
+      title="Agent"
+      facts={self.value && factsOf(self.value.config)}
+      actions={<AgentChoice chosen={chosen} choose={(of) => change({ of }, { replace: true })} />}
+    >
+      <Tabs tabs={TABS} />
+      {tab === 'logs' ? <AgentLog target={target} /> : null}
+      {/* Profiles stay while the user looks at another tab. */}
+      <div hidden={tab !== 'profile'}>
+        <Profiles key={chosen} target={target} />
       </div>
+      {tab === 'settings' ? (
+        <div class="stack">
+          {kind === 'node' ? null : (
+            <Card title="Scheduler workers">
+              <Schedulers key={chosen} target={target} cpus={cpus === undefined ? undefined : Number(cpus)} />
+            </Card>
+          )}
+          <Card
+            title="Configuration"
+            actions={configuration && <CopyButton text={configuration} what="the configuration" />}
+          >
+            <Shown live={self}>{() => <pre tabIndex={0}>{configuration}</pre>}</Shown>
+          </Card>
+        </div>
+      ) : null}
     </Page>
   );
 }

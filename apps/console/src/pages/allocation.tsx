@@ -1,65 +1,72 @@
-import type { Allocation as AllocationObject, AllocResourceUsage } from '@steppe/api';
+import type { Allocation as AllocationObject } from '@steppe/api';
+import { CircleStop, Hourglass, Lock, RotateCw } from 'lucide-preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Link, useParams } from 'wouter-preact';
-import { reasonOf } from '../data/allocation-reason.js';
 import { client } from '../data/client.js';
-import { actionsOf } from '../data/task-actions.js';
-import { useLive } from '../data/use-live.js';
-import { useSamples } from '../data/use-samples.js';
-import { Action } from '../parts/action.js';
-import { CopyButton } from '../parts/copy-button.js';
-import { Files } from '../parts/files.js';
-import { IfAllowed } from '../parts/if-allowed.js';
-import { Label } from '../parts/label.js';
-import { Page } from '../parts/page.js';
 import { jobLink } from '../data/job-link.js';
+import { actionsOf } from '../data/task-actions.js';
+import { useAllowed } from '../data/use-allowed.js';
+import { useLive } from '../data/use-live.js';
+import { useQuery } from '../data/use-query.js';
+import { Action } from '../parts/action.js';
+import { allocationStatus, isTerminal } from '../parts/allocation-columns.js';
+import { Card } from '../parts/card.js';
+import { Empty } from '../parts/empty.js';
+import type { Fact } from '../parts/facts.js';
+import { Files } from '../parts/files.js';
+import { Label } from '../parts/label.js';
+import { Moment, msOf } from '../parts/moment.js';
+import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
+import { Tabs, useTab } from '../parts/tabs.js';
 import { TerminalPart } from '../parts/terminal.js';
-import { formatBytes } from '../data/units.js';
-import { Trend } from '../parts/trend.js';
+import { UsageCharts } from '../parts/usage/usage-charts.js';
+import { Details } from './allocation/details.js';
 import { groupOf } from './allocation/group-of.js';
 import { History } from './allocation/history.js';
+import { impliedTab } from './allocation/implied-tab.js';
 import { Logs } from './allocation/logs.js';
 import { Network } from './allocation/network.js';
+import { Problem } from './allocation/problem.js';
 import { TaskPart } from './allocation/task-part.js';
 
-const BYTES_PER_MB = 1_048_576;
-
-interface UsageProps {
+interface Props {
   readonly of: AllocationObject;
-  readonly samples: readonly AllocResourceUsage[];
 }
 
-/** An allocation's resource usage and reservation. */
-function Usage({ of: { AllocatedResources }, samples }: UsageProps) {
-  const reserved = Object.values(AllocatedResources?.Tasks ?? {});
-  const sum = (amounts: readonly number[]): number => amounts.reduce((total, each) => total + each, 0);
-  if (samples.length === 0) return <p class="quiet">No samples yet.</p>;
+const TABS = [
+  { name: 'overview', title: 'Overview' },
+  { name: 'logs', title: 'Logs' },
+  { name: 'files', title: 'Files' },
+  { name: 'terminal', title: 'Terminal' },
+];
+
+const factsOf = (allocation: AllocationObject): readonly Fact[] => [
+  ['ID', allocation.ID.slice(0, 8)],
+  ['Namespace', allocation.Namespace],
+  ['Task group', allocation.TaskGroup],
+  ['Version', allocation.JobVersion ?? 0],
+  [
+    'Node',
+    <Link key="node" href={`/clients/${allocation.NodeID}`}>
+      {allocation.NodeName ?? allocation.NodeID.slice(0, 8)}
+    </Link>,
+  ],
+  ['Created', <Moment key="created" at={msOf(allocation.CreateTime ?? 0)} />],
+];
+
+function Status({ of: allocation }: Props) {
+  const { label, tone } = allocationStatus(allocation);
   return (
-    <div class="trends">
-      <Trend
-        name="CPU"
-        values={samples.map(({ ResourceUsage }) => ResourceUsage.CpuStats.TotalTicks)}
-        limit={sum(reserved.map(({ Cpu }) => Cpu.CpuShares))}
-        format={(mhz) => `${Math.round(mhz)} MHz`}
-      />
-      <Trend
-        name="Memory"
-        values={samples.map(({ ResourceUsage: { MemoryStats } }) => MemoryStats.Usage || MemoryStats.RSS)}
-        limit={sum(reserved.map(({ Memory }) => Memory.MemoryMB)) * BYTES_PER_MB}
-        format={formatBytes}
-      />
-    </div>
+    <>
+      <Label status={label} tone={tone} />
+      {allocation.DeploymentStatus?.Canary ? <span class="canary-mark">canary</span> : null}
+    </>
   );
 }
 
-/** An allocation with its tasks, their usage, output and files. */
-export function Allocation() {
-  const { id } = useParams<{ id: string }>();
-  const live = useLive('/v1/allocation/{id}', { id });
-  const isRunning = live.value?.ClientStatus === 'running';
-  const samples = useSamples(isRunning ? id : undefined, (signal) =>
-    client.get('/v1/client/allocation/{id}/stats', { id }, { signal }),
-  );
+function Actions({ of: { ID: id, Namespace, ClientStatus } }: Props) {
+  const needs = `NsOpAnyOf ${Namespace} alloc-lifecycle` as const;
   const stop = async (): Promise<string> => {
     await client.put('/v1/allocation/{id}/stop', { id });
     return 'Stopping.';
@@ -69,84 +76,111 @@ export function Allocation() {
     return 'Restarted.';
   };
   return (
+    <>
+      {ClientStatus === 'running' ? (
+        <Action needs={needs} icon={RotateCw} run={restart} consequence="All tasks will restart on the same node.">
+          Restart
+        </Action>
+      ) : null}
+      <Action
+        needs={needs}
+        kind="destructive"
+        icon={CircleStop}
+        run={stop}
+        consequence="The allocation will stop. The scheduler will replace it if the job still needs it."
+      >
+        Stop
+      </Action>
+    </>
+  );
+}
+
+function Overview({ of: allocation }: Props) {
+  const { ID: id, Namespace: namespace, TaskStates } = allocation;
+  const suspect = allocationStatus(allocation).problem?.Task;
+  const tasks = Object.entries(TaskStates ?? {}).toSorted(([a], [b]) => Number(b === suspect) - Number(a === suspect));
+  const usage = isTerminal(allocation) ? null : <UsageCharts of={{ kind: 'allocation', id, namespace }} />;
+  return (
+    <div class="stack">
+      {usage}
+      <div class="split">
+        <div class="stack">
+          {tasks.map(([name, state]) => (
+            <TaskPart key={name} of={allocation} name={name} state={state} />
+          ))}
+          {tasks.length > 0 ? null : (
+            <Card title="Tasks">
+              <Empty icon={Hourglass} title="The node has not reported on any task." />
+            </Card>
+          )}
+          <History of={allocation} />
+        </div>
+        <div class="stack">
+          <Network of={allocation} />
+          <Details of={allocation} />
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function Views({ of: allocation }: Props) {
+  const { ID: id, JobID, Namespace, TaskStates } = allocation;
+  const [query, change] = useQuery();
+  const implied = impliedTab(query);
+  useLayoutEffect(() => {
+    if (implied !== undefined && query['tab'] === undefined) change({ tab: implied }, { replace: true });
+  });
+  const named = useTab(TABS);
+  const tab = query['tab'] === undefined ? (implied ?? named) : named;
+  const mayExec = useAllowed(`NsOpAnyOf ${Namespace} alloc-exec`);
+  // A terminal stays open while the user looks at another tab.
+  const hasTerminal = useRef(false);
+  hasTerminal.current ||= tab === 'terminal';
+  const running = Object.entries(TaskStates ?? {}).filter(([, { State }]) => State === 'running');
+  return (
+    <>
+      <Problem of={allocation} showsLog={tab === 'overview'} />
+      <Tabs tabs={TABS.filter(({ name }) => name !== 'terminal' || mayExec || tab === name)} />
+      {tab === 'overview' ? <Overview of={allocation} /> : null}
+      {tab === 'logs' ? <Logs of={allocation} /> : null}
+      {tab === 'files' ? <Files id={id} /> : null}
+      {hasTerminal.current ? (
+        <div hidden={tab !== 'terminal'}>
+          <Card title="Terminal">
+            {mayExec ? (
+              <TerminalPart
+                id={id}
+                tasks={isTerminal(allocation) ? [] : running.map(([name]) => name)}
+                job={JobID}
+                actions={actionsOf(groupOf(allocation))}
+              />
+            ) : (
+              <Empty icon={Lock} title="A terminal needs the capability alloc-exec." />
+            )}
+          </Card>
+        </div>
+      ) : null}
+    </>
+  );
+}
+
+/** An allocation: what is wrong with it, then its tasks, logs and files. */
+export function Allocation() {
+  const { id } = useParams<{ id: string }>();
+  const live = useLive('/v1/allocation/{id}', { id });
+  const { value } = live;
+  const job = value && ([value.JobID, jobLink({ ID: value.JobID, Namespace: value.Namespace })] as const);
+  const canStop = value !== undefined && !isTerminal(value) && value.DesiredStatus === 'run';
+  return (
     <Page
-      title={live.value?.Name ?? 'Allocation'}
-      actions={
-        isRunning ? (
-          <>
-            <Action
-              needs={`NsOpAnyOf ${live.value.Namespace} alloc-lifecycle`}
-              run={restart}
-              consequence="All tasks will restart on the same node."
-            >
-              Restart
-            </Action>
-            <Action
-              needs={`NsOpAnyOf ${live.value.Namespace} alloc-lifecycle`}
-              run={stop}
-              consequence="The allocation will stop. The scheduler will replace it if the job still needs it."
-            >
-              Stop
-            </Action>
-          </>
-        ) : undefined
-      }
+      title={value?.Name ?? 'Allocation'}
+      parents={[['Jobs', '/jobs'], ...(job === undefined ? [] : [job])]}
+      status={value && <Status of={value} />}
+      facts={value && factsOf(value)}
+      actions={canStop ? <Actions of={value} /> : undefined}
     >
-      <Shown live={live}>
-        {(allocation) => {
-          const { ClientStatus, JobID, Namespace, NodeID, NodeName, TaskStates } = allocation;
-          const tasks = Object.entries(TaskStates ?? {});
-          return (
-            <>
-              <p>
-                <Label status={ClientStatus} /> {reasonOf(allocation)}
-              </p>
-              <p>
-                Of the job <Link href={jobLink({ ID: JobID, Namespace })}>{JobID}</Link>, on the node{' '}
-                <Link href={`/clients/${NodeID}`}>{NodeName}</Link>, version {allocation.JobVersion ?? 0}, ID{' '}
-                <code>{id}</code> <CopyButton text={id} what="the ID" />
-              </p>
-              <History of={allocation} />
-              <div class="cards">
-                <section aria-labelledby="usage">
-                  <h2 id="usage">Usage</h2>
-                  <Usage of={allocation} samples={samples} />
-                </section>
-                <Network of={allocation} />
-                <section class="wide" aria-labelledby="tasks">
-                  <h2 id="tasks">Tasks</h2>
-                  <ul class="plain">
-                    {tasks.map(([name, state]) => (
-                      <TaskPart key={name} id={id} namespace={Namespace} name={name} state={state} />
-                    ))}
-                  </ul>
-                </section>
-                {tasks.length === 0 ? null : (
-                  <section class="wide" aria-labelledby="logs">
-                    <h2 id="logs">Logs</h2>
-                    <Logs id={id} tasks={tasks.map(([name]) => name)} />
-                  </section>
-                )}
-                <IfAllowed needs={`NsOpAnyOf ${Namespace} alloc-exec`}>
-                  <section class="wide" aria-labelledby="terminal">
-                    <h2 id="terminal">Terminal</h2>
-                    <TerminalPart
-                      id={id}
-                      tasks={tasks.filter(([, { State }]) => State === 'running').map(([name]) => name)}
-                      job={JobID}
-                      actions={actionsOf(groupOf(allocation))}
-                    />
-                  </section>
-                </IfAllowed>
-                <section class="wide" aria-labelledby="files">
-                  <h2 id="files">Files</h2>
-                  <Files id={id} />
-                </section>
-              </div>
-            </>
-          );
-        }}
-      </Shown>
+      <Shown live={live}>{(allocation) => <Views key={allocation.ID} of={allocation} />}</Shown>
     </Page>
   );
 }

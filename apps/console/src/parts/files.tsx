@@ -1,27 +1,38 @@
 import type { AllocFileInfo } from '@steppe/api';
+import { Download, File, Folder, Lock } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from '../data/client.js';
 import { readText } from '../data/read-text.js';
 import { saveFile } from '../data/save-file.js';
-import { problemOf } from '../data/use-live.js';
+import { failureOf } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from './action.js';
+import { Card } from './card.js';
+import type { Column } from './data-table.js';
 import { DataTable } from './data-table.js';
+import { Empty } from './empty.js';
+import { Loading } from './loading.js';
 import { Moment } from './moment.js';
 import { formatBytes } from '../data/units.js';
 
 /** Files are shown up to this size. */
 const MAX_SHOWN = 256 * 1_024;
 
+interface Outcome<T> {
+  readonly value?: T;
+  readonly problem?: string;
+  readonly status?: number;
+}
+
 /** Reads something, and again when its key changes. */
-function useOnce<T>(key: string, read: () => Promise<T>): { readonly value?: T; readonly problem?: string } {
-  const [outcome, setOutcome] = useState<{ readonly value?: T; readonly problem?: string }>({});
+function useOnce<T>(key: string, read: () => Promise<T>): Outcome<T> {
+  const [outcome, setOutcome] = useState<Outcome<T>>({});
   useEffect(() => {
     let isLatest = true;
     setOutcome({});
     read().then(
       (value) => isLatest && setOutcome({ value }),
-      (error: unknown) => isLatest && setOutcome({ problem: problemOf(error) }),
+      (error: unknown) => isLatest && setOutcome(failureOf(error)),
     );
     return () => {
       isLatest = false;
@@ -30,81 +41,119 @@ function useOnce<T>(key: string, read: () => Promise<T>): { readonly value?: T; 
   return outcome;
 }
 
-/** The beginning of a file. @param size - its size in bytes; 0 if that is unknown */
-function FileView({ id, path, size }: { readonly id: string; readonly path: string; readonly size: number }) {
-  const { value: text, problem } = useOnce(`${id} ${path}`, () =>
-    readText('/v1/client/fs/readat/{id}', { id, path, offset: 0, limit: MAX_SHOWN }),
-  );
-  const save = async (): Promise<undefined> => {
-    await saveFile(path.slice(path.lastIndexOf('/') + 1), '/v1/client/fs/cat/{id}', { id, path });
-    return undefined;
-  };
-  return (
-    <figure>
-      <figcaption>
-        {path}
-        {size > MAX_SHOWN ? `, the first ${formatBytes(MAX_SHOWN)}` : ''} <Action run={save}>Save</Action>
-      </figcaption>
-      <Problem text={problem} />
-      {text === undefined ? null : <pre tabIndex={0}>{text || <span class="quiet">The file is empty.</span>}</pre>}
-    </figure>
-  );
-}
-
-const Problem = ({ text }: { readonly text: string | undefined }) =>
-  text === undefined ? null : (
+/** Why something cannot be read. A restricted token is normal, so a refusal is not an alert. */
+const Failure = ({ problem, status }: Outcome<unknown>) =>
+  status === 403 ? (
+    <Empty icon={Lock} title={problem} />
+  ) : (
     <p class="problem" role="alert">
-      {text}
+      {problem}
     </p>
   );
+
+/** The beginning of a file. @param size - its size in bytes; 0 if that is unknown */
+function FileView({ id, path, size }: { readonly id: string; readonly path: string; readonly size: number }) {
+  const outcome = useOnce(`${id} ${path}`, () =>
+    readText('/v1/client/fs/readat/{id}', { id, path, offset: 0, limit: MAX_SHOWN }),
+  );
+  const { value: text, problem } = outcome;
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  const save = async (): Promise<undefined> => {
+    await saveFile(name, '/v1/client/fs/cat/{id}', { id, path });
+    return undefined;
+  };
+  const actions = (
+    <>
+      {size > MAX_SHOWN ? (
+        <span class="quiet">{`The first ${formatBytes(MAX_SHOWN)} of ${formatBytes(size)}`}</span>
+      ) : null}
+      <Action icon={Download} run={save}>
+        Download
+      </Action>
+    </>
+  );
+  const content = () => {
+    if (problem !== undefined) return <Failure {...outcome} />;
+    if (text === undefined) return <Loading />;
+    if (text === '') return <Empty icon={File} title="The file is empty." />;
+    if (text.includes('\0')) return <Empty icon={File} title="This is not a text file." />;
+    return <pre tabIndex={0}>{text}</pre>;
+  };
+  return (
+    <Card title={name} actions={problem === undefined ? actions : undefined}>
+      {content()}
+    </Card>
+  );
+}
 
 /** The directories and files of an allocation. What is open is in the address: the path of a directory ends with a slash. */
 export function Files({ id }: { readonly id: string }) {
   const [{ path = '/' }, change] = useQuery();
   const directory = path.slice(0, path.lastIndexOf('/') + 1) || '/';
-  const { value: files, problem } = useOnce(`${id} ${directory}`, () =>
-    client.get('/v1/client/fs/ls/{id}', { id, path: directory }),
-  );
+  const listing = useOnce(`${id} ${directory}`, () => client.get('/v1/client/fs/ls/{id}', { id, path: directory }));
+  const { value: files, problem } = listing;
   const steps = directory.split('/').filter((name) => name !== '');
   const open = (wanted: string): void => change({ path: wanted === '/' ? '' : wanted });
+  const columns: readonly Column<AllocFileInfo>[] = [
+    {
+      name: 'Name',
+      by: ({ Name }) => Name,
+      show: ({ Name, IsDir }) => (
+        <button
+          class="file-name"
+          title={Name}
+          aria-current={`${directory}${Name}` === path}
+          onClick={() => open(`${directory}${Name}${IsDir ? '/' : ''}`)}
+        >
+          {IsDir ? <Folder /> : <File />}
+          <span>{`${Name}${IsDir ? '/' : ''}`}</span>
+        </button>
+      ),
+    },
+    {
+      name: 'Size',
+      by: ({ Size }) => Size,
+      show: ({ Size, IsDir }) => (IsDir ? null : formatBytes(Size)),
+      isNumber: true,
+    },
+    {
+      name: 'Modified',
+      by: ({ ModTime }) => Date.parse(ModTime),
+      show: ({ ModTime }) => <Moment at={Date.parse(ModTime)} />,
+      isNumber: true,
+      isMinor: true,
+    },
+  ];
+  const isFileOpen = !path.endsWith('/');
   return (
-    <>
-      <p class="path">
-        <button onClick={() => open('/')}>allocation</button>
-        {steps.map((name, index) => (
-          <button key={`${index} ${name}`} onClick={() => open(`/${steps.slice(0, index + 1).join('/')}/`)}>
-            {name}
-          </button>
-        ))}
-      </p>
-      <Problem text={problem} />
-      <DataTable<AllocFileInfo>
-        caption="Files"
-        nothing={files === undefined ? (problem === undefined ? 'Loading…' : '') : 'The directory is empty.'}
-        rows={files ?? []}
-        keyOf={({ Name }) => Name}
-        columns={[
-          {
-            name: 'Name',
-            by: ({ Name }) => Name,
-            show: ({ Name, IsDir }) => (
-              <button
-                onClick={() => open(`${directory}${Name}${IsDir ? '/' : ''}`)}
-              >{`${Name}${IsDir ? '/' : ''}`}</button>
-            ),
-          },
-          {
-            name: 'Size',
-            by: ({ Size }) => Size,
-            show: ({ Size, IsDir }) => (IsDir ? '' : formatBytes(Size)),
-            isNumber: true,
-          },
-          { name: 'Changed', by: ({ ModTime }) => ModTime, show: ({ ModTime }) => <Moment at={Date.parse(ModTime)} /> },
-        ]}
-      />
-      {path.endsWith('/') ? null : (
+    <div class={isFileOpen ? 'files with-file' : 'files'}>
+      <Card title="Files">
+        <p class="path" role="group" aria-label="Path">
+          <button onClick={() => open('/')}>allocation</button>
+          {steps.map((name, index) => (
+            <button key={`${index} ${name}`} onClick={() => open(`/${steps.slice(0, index + 1).join('/')}/`)}>
+              {name}
+            </button>
+          ))}
+        </p>
+        {problem !== undefined ? (
+          <Failure {...listing} />
+        ) : files === undefined ? (
+          <Loading />
+        ) : (
+          <DataTable
+            caption="Directory"
+            nothing="The directory is empty."
+            icon={Folder}
+            rows={files.toSorted((a, b) => Number(b.IsDir) - Number(a.IsDir))}
+            keyOf={({ Name }) => Name}
+            columns={columns}
+          />
+        )}
+      </Card>
+      {isFileOpen ? (
         <FileView id={id} path={path} size={files?.find(({ Name }) => `${directory}${Name}` === path)?.Size ?? 0} />
-      )}
-    </>
+      ) : null}
+    </div>
   );
 }

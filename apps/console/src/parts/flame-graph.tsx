@@ -42,7 +42,13 @@ export function FlameGraph({ profile, before }: FlameGraphProps) {
   };
   return (
     <div class="flames">
-      {chosen.length === 0 ? null : <button onClick={() => setChosen([])}>Reset zoom</button>}
+      <p class="actions">
+        <span class="quiet">
+          The width of a function is its share of the time; below it are those that it calls. Click one to zoom in.
+          {before === undefined ? '' : ' Red ones have grown since the previous profile, and blue ones have shrunk.'}
+        </span>
+        {chosen.length === 0 ? null : <button onClick={() => setChosen([])}>Reset zoom</button>}
+      </p>
       {profile.count === 0 ? <p class="quiet">The profile has no samples.</p> : <ul>{draw(top, chosen)}</ul>}
     </div>
   );

@@ -1,107 +1,130 @@
-import { UnexpectedResponse } from '@steppe/api';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { problemOf } from '../data/use-live.js';
-import { whileVisible } from '../data/while-visible.js';
+import { ArrowDownToLine, Pause } from 'lucide-preact';
+import type { ComponentChildren, ComponentType, VNode } from 'preact';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { counted } from '../data/units.js';
+import { fold } from './logs/fold.js';
+import type { Line } from './logs/line-buffer.js';
+import { LIVE } from './logs/line-buffer.js';
+import { LineText } from './logs/line-text.js';
 
-/** Enough to look back; older lines are dropped, so that memory stays bounded. */
-const MAX_LINES = 5_000;
-/** Of longer lines, the end is shown: some programs print for days without a newline. */
-const MAX_LENGTH = 100_000;
-/** ANSI escape sequences. */
-const FOR_TERMINALS = new RegExp(String.raw`${'\u001B'}\[[\d;?]*[A-Za-z]`, 'g');
-/** Lines are drawn at most this often, milliseconds. */
-const DRAW_MS = 100;
 /** Distance from the end that counts as the end, pixels. */
 const NEAR = 30;
-/** Delay before reconnecting, milliseconds. */
-const PAUSE_MS = 3_000;
+/** More lines make each update slow. The search covers all that are kept. */
+const PAGE = 1_000;
 
-interface LineViewProps {
+const LiveRule = () => <div class="line-rule">New output, in order of arrival</div>;
+
+interface LineViewProps<O> {
   /** What the lines are, for screen readers. */
   readonly name: string;
-  /** Opens the stream of text. Called again when `source` changes. */
-  readonly open: (signal: AbortSignal) => AsyncIterable<string>;
-  readonly source: string;
+  /** Another value ends a pause. */
+  readonly view: string;
+  readonly lines: readonly Line<O>[];
+  /** Shown before each line, with its origin as props. */
+  readonly prefix?: ComponentType<O>;
+  /** Whether a rule separates earlier output from what has arrived since. */
+  readonly marksLive?: boolean;
+  /** Whether each writer's earlier output is shortened until the user asks for it. */
+  readonly folds?: boolean;
+  /** Why lines may be missing. */
+  readonly problems: readonly string[];
+  /** Shown without lines. */
+  readonly nothing: string;
+  /** Controls before the search field. */
+  readonly filters: ComponentChildren;
 }
 
-/** Whether an error is transient. A refusal would be repeated, but an unreachable node may return. */
-const canPass = (error: unknown): boolean =>
-  !(error instanceof UnexpectedResponse) || error.status >= 500 || error.status === 404;
-
 /** Live text with search and pause. It follows the end until the user scrolls up, and then stays as it is. */
-export function LineView({ name, open, source }: LineViewProps) {
-  const [lines, setLines] = useState<readonly string[]>([]);
-  const [problem, setProblem] = useState<string>();
+export function LineView<O extends object>(props: LineViewProps<O>) {
+  const { name, view, lines, prefix: Prefix, marksLive = false, folds = false, problems, nothing, filters } = props;
   const [isPaused, setPaused] = useState(false);
-  const [search, setSearch] = useState('');
-  const box = useRef<HTMLPreElement>(null);
   const [isAtEnd, setAtEnd] = useState(true);
+  const [search, setSearch] = useState('');
+  const [limit, setLimit] = useState(PAGE);
+  const [unfolded, setUnfolded] = useState<readonly O[]>([]);
+  const box = useRef<HTMLDivElement>(null);
   const lastTop = useRef(0);
-
-  useEffect(() => {
-    const leave = new AbortController();
-    const all: string[] = [''];
-    let timer: number | undefined;
-    const draw = (): void => {
-      timer = undefined;
-      setLines([...all]);
-    };
-    setLines([]);
-    setProblem(undefined);
-    // The source changed: reset the view.
+  const follow = (): void => {
     setPaused(false);
     setAtEnd(true);
-    const read = async (signal: AbortSignal): Promise<void> => {
-      // The agent sends the last lines again.
-      all.splice(0, all.length, '');
-      for await (const text of open(signal)) {
-        const added = `${all.pop() ?? ''}${text}`.split('\n');
-        all.push(...added.map((line) => line.replaceAll(FOR_TERMINALS, '').slice(-MAX_LENGTH)));
-        if (all.length > MAX_LINES) all.splice(0, all.length - MAX_LINES);
-        timer ??= window.setTimeout(draw, DRAW_MS);
-        setProblem(undefined);
-      }
-    };
-    let again: number | undefined;
-    const follow = (signal: AbortSignal): void =>
-      void read(signal).catch((error: unknown) => {
-        if (signal.aborted) return;
-        setProblem(problemOf(error));
-        if (canPass(error)) again = window.setTimeout(() => signal.aborted || follow(signal), PAUSE_MS);
-      });
-    whileVisible(follow, leave.signal);
-    return () => {
-      leave.abort();
-      window.clearTimeout(timer);
-      window.clearTimeout(again);
-    };
-  }, [source]);
-  const shown = useRef<readonly string[]>([]);
-  // Otherwise, the lines would move away while somebody reads them.
-  if (!isPaused && isAtEnd) shown.current = lines;
-  const found =
-    search === '' ? shown.current : shown.current.filter((line) => line.toLowerCase().includes(search.toLowerCase()));
+    setLimit(PAGE);
+  };
   useEffect(() => {
+    follow();
+    setUnfolded([]);
+  }, [view]);
+  const isFollowing = !isPaused && isAtEnd;
+  const kept = useRef(lines);
+  // Otherwise, the lines would move away while somebody reads them.
+  if (isFollowing) kept.current = lines;
+  const { lines: found, hidden } = useMemo(() => {
+    const wanted = search.toLowerCase();
+    const all = wanted === '' ? kept.current : kept.current.filter(({ text }) => text.toLowerCase().includes(wanted));
+    return fold(all, (origin) => folds && wanted === '' && !unfolded.includes(origin));
+  }, [kept.current, search, folds, unfolded]);
+  useLayoutEffect(() => {
     if (isAtEnd && box.current !== null) box.current.scrollTop = box.current.scrollHeight;
-  }, [found.length, lines, isAtEnd]);
+  }, [found, isAtEnd]);
+  // Preact skips an element that it has drawn before.
+  const drawn = useMemo(() => new WeakMap<Line<O>, VNode>(), [Prefix]);
+  const draw = (line: Line<O>): VNode => {
+    const element = drawn.get(line) ?? (
+      <div key={line.id} class="line">
+        {Prefix === undefined ? null : <Prefix {...line.origin} />}
+        <LineText of={line} />
+      </div>
+    );
+    drawn.set(line, element);
+    return element;
+  };
+  const shown = found.slice(-limit);
+  const unfold = (origin: O): void => {
+    setAtEnd(false);
+    setUnfolded([...unfolded, origin]);
+    // The button is about to disappear.
+    box.current?.focus({ preventScroll: true });
+  };
+  const firstLive = marksLive ? shown.findIndex(({ rank }) => rank === LIVE) : -1;
+  const rows = shown.flatMap((line, at) => {
+    const count = hidden.get(line);
+    if (count !== undefined) {
+      const button = (
+        <div key={`before ${line.id}`} class="line">
+          {Prefix === undefined ? null : <Prefix {...line.origin} />}
+          <button onClick={() => unfold(line.origin)}>Show {counted(count, 'earlier line')}</button>
+        </div>
+      );
+      return [button, draw(line)];
+    }
+    return at === firstLive && at > 0 ? [<LiveRule key="live" />, draw(line)] : [draw(line)];
+  });
 
   return (
     <div class="lines">
       <div class="filters">
-        <label>
-          Search <input type="search" value={search} onInput={({ currentTarget }) => setSearch(currentTarget.value)} />
-        </label>
-        <button aria-pressed={isPaused} onClick={() => setPaused(!isPaused)}>
-          Pause
+        {filters}
+        <input
+          type="search"
+          aria-label="Search the lines"
+          placeholder="Search"
+          value={search}
+          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
+        />
+        <button onClick={isFollowing ? () => setPaused(true) : follow}>
+          {isFollowing ? <Pause /> : <ArrowDownToLine />}
+          {isFollowing ? 'Pause' : 'Follow'}
         </button>
       </div>
-      {problem === undefined ? null : (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
-      <pre
+      <div role="status">
+        {problems.map((problem) => (
+          <p key={problem} class="note">
+            {problem}
+          </p>
+        ))}
+      </div>
+      <div
         ref={box}
+        class="line-box"
         tabIndex={0}
         role="log"
         aria-label={name}
@@ -113,23 +136,16 @@ export function LineView({ name, open, source }: LineViewProps) {
           lastTop.current = scrollTop;
         }}
       >
-        {found.length > 0 ? (
-          found.join('\n')
-        ) : problem === undefined ? (
-          <span class="quiet">{shown.current.length === 0 ? 'No output yet' : 'No line contains this text.'}</span>
+        {found.length > shown.length ? (
+          <button onClick={() => setLimit(limit + PAGE)}>
+            Show {counted(Math.min(PAGE, found.length - shown.length), 'earlier line')}
+          </button>
         ) : null}
-      </pre>
+        {rows}
+        {rows.length > 0 || (problems.length > 0 && kept.current.length === 0) ? null : (
+          <p class="line-nothing">{kept.current.length === 0 ? nothing : 'No line contains this text.'}</p>
+        )}
+      </div>
     </div>
   );
-}
-
-/** Decodes base64 frames, which may split a multi-byte character. */
-export async function* textOf(frames: AsyncIterable<{ readonly Data?: string }>): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
-  for await (const { Data = '' } of frames) {
-    yield decoder.decode(
-      Uint8Array.from(atob(Data), (character) => character.codePointAt(0) ?? 0),
-      { stream: true },
-    );
-  }
 }

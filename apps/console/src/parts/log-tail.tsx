@@ -6,8 +6,8 @@ import type { Line } from './logs/line-buffer.js';
 import { LineBuffer } from './logs/line-buffer.js';
 import { LineText } from './logs/line-text.js';
 import { LogCursor } from './logs/log-cursor.js';
+import type { LogType } from './logs/log-feed.js';
 import { logsLink } from './logs/logs-link.js';
-import type { LogType } from './logs/read-log.js';
 import { readLogEnd } from './logs/read-log.js';
 
 const TAIL_BYTES = 8 * 1_024;

@@ -3,7 +3,7 @@ import { Terminal } from '@xterm/xterm';
 import { allowStyles } from './allowed-styles.js';
 
 /** Programs choose their colours for a dark screen, so it is dark in the light mode, too. */
-const THEME = { background: '#141a16', foreground: '#e5ebe6', cursor: '#7fcf97', selectionBackground: '#3d5c48' };
+const THEME = { background: '#0c0c0e', foreground: '#ededf0', cursor: '#ededf0', selectionBackground: '#2f4a78' };
 /** Minimum accessible contrast ratio. */
 const CONTRAST = 4.5;
 
@@ -21,7 +21,7 @@ export function openScreen(parent: HTMLElement, { leave, signal }: ScreenOptions
     theme: THEME,
     minimumContrastRatio: CONTRAST,
     fontFamily: getComputedStyle(parent).fontFamily,
-    fontSize: 14,
+    fontSize: 13,
     // Less cuts off underscores in some fonts.
     lineHeight: 1.2,
     cursorBlink: false,
@@ -43,7 +43,8 @@ export function openScreen(parent: HTMLElement, { leave, signal }: ScreenOptions
   parent.addEventListener('copy', () => terminal.clearSelection(), { signal });
   terminal.open(parent);
   fit.fit();
-  const size = new ResizeObserver(() => fit.fit());
+  // It has no width while another tab of the page is shown.
+  const size = new ResizeObserver(() => parent.clientWidth > 0 && fit.fit());
   size.observe(parent);
   signal.addEventListener('abort', () => {
     size.disconnect();

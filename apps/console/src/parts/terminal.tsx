@@ -1,10 +1,12 @@
 import { ConnectionFailed } from '@steppe/api';
 import type { Terminal } from '@xterm/xterm';
+import { Play, SquareTerminal } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { problemOf } from '../data/use-live.js';
 import type { TaskAction } from '../data/task-actions.js';
 import { useQuery } from '../data/use-query.js';
 import { commandWords } from './command-words.js';
+import { Empty } from './empty.js';
 import type { Program } from './terminal-session.js';
 import { runInTerminal } from './terminal-session.js';
 
@@ -88,12 +90,6 @@ function Session({ program, onEnd, onClose }: SessionProps) {
   };
   return (
     <>
-      {end === undefined ? (
-        <p class="quiet" id="terminal-help">
-          <kbd>Ctrl</kbd>+<kbd>Shift</kbd>+<kbd>Enter</kbd> leaves the terminal. Closing the terminal or this page stops
-          the command.
-        </p>
-      ) : null}
       <div
         ref={box}
         class="screen"
@@ -108,7 +104,7 @@ function Session({ program, onEnd, onClose }: SessionProps) {
           </button>
         ))}
       </div>
-      <p class={end?.isProblem ? 'problem' : ''} role="status">
+      <p class={end?.isProblem ? 'problem' : 'terminal-end'} role="status">
         {end?.text}
       </p>
       <div class="actions">
@@ -123,6 +119,10 @@ function Session({ program, onEnd, onClose }: SessionProps) {
           />{' '}
           Screen reader
         </label>
+        <span class="quiet terminal-help" id="terminal-help" hidden={end !== undefined}>
+          <kbd>Ctrl</kbd>+<kbd>Shift</kbd>+<kbd>Enter</kbd> moves the focus out. Closing the terminal or this page stops
+          the command.
+        </span>
       </div>
     </>
   );
@@ -155,7 +155,13 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
     if (linked !== undefined || linkedAction !== undefined) setTimeout(() => button.current?.focus());
   }, []);
   const task = chosen ?? tasks[0];
-  if (tasks.length === 0 && session === undefined) return <p class="quiet">No task is running.</p>;
+  if (tasks.length === 0 && session === undefined) {
+    return (
+      <Empty icon={SquareTerminal} title="No task is running.">
+        <p>A terminal needs a running task. Logs and files stay until the allocation is garbage collected.</p>
+      </Empty>
+    );
+  }
   const isOpen = session?.isTerminal === false;
 
   const remember = (shown: Readonly<Partial<Record<'terminal' | 'program' | 'action', string>>>): void => {
@@ -203,19 +209,21 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
         <label>
           Program{' '}
           <input
+            class="terminal-program"
             required
             value={command}
             disabled={isOpen}
             onInput={({ currentTarget }) => setCommand(currentTarget.value)}
           />
         </label>
-        <button ref={linkedAction === undefined ? button : null} disabled={isOpen}>
+        <button class="primary" ref={linkedAction === undefined ? button : null} disabled={isOpen}>
+          <SquareTerminal />
           Open terminal
         </button>
       </form>
       {actions.length === 0 ? null : (
         <p class="actions">
-          Actions
+          <span class="quiet">Actions of the job</span>
           {actions.map((action) => (
             <button
               key={`${action.task} ${action.name}`}
@@ -226,6 +234,7 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
                 show({ id, task: action.task, job, action: action.name });
               }}
             >
+              <Play />
               {action.name}
             </button>
           ))}
@@ -236,7 +245,9 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
           {problem}
         </p>
       )}
-      {session === undefined ? null : (
+      {session === undefined ? (
+        <p class="terminal-idle">The program runs in the task, with its environment and files.</p>
+      ) : (
         <Session
           key={session.count}
           program={session.program}

@@ -1,38 +1,30 @@
 import type { Allocation } from '@steppe/api';
-import { Fragment } from 'preact';
 import { Link } from 'wouter-preact';
-import { useLive } from '../../data/use-live.js';
-import { Moment } from '../../parts/moment.js';
+import { Card } from '../../parts/card.js';
+import { DataTable } from '../../parts/data-table.js';
+import { Moment, msOf } from '../../parts/moment.js';
+import { AllocationLink } from './allocation-link.js';
 
-/** When a failed allocation will be rescheduled, if there is a delay. */
-function NextAttempt({ id }: { readonly id: string }) {
-  const { value } = useLive('/v1/evaluation/{id}', { id });
-  const at = Date.parse(value?.WaitUntil ?? '');
-  return value?.Status === 'pending' && at > Date.now() ? (
-    <>
-      It will be rescheduled <Moment at={at} />.{' '}
-    </>
-  ) : null;
-}
-
-/** Links to the allocations and the evaluation that are related to this one. */
-export function History({ of: allocation }: { readonly of: Allocation }) {
-  const others = [
-    ['It replaces', allocation.PreviousAllocation],
-    ['It was replaced by', allocation.NextAllocation],
-    ['It was preempted by', allocation.PreemptedByAllocation],
-  ] as const;
+/** The failed allocations that came before this one. */
+export function History({ of: { RescheduleTracker } }: { readonly of: Allocation }) {
+  const events = RescheduleTracker?.Events ?? [];
+  if (events.length === 0) return null;
   return (
-    <p>
-      {others.map(([what, id]) =>
-        id ? (
-          <Fragment key={what}>
-            {what} <Link href={`/allocations/${id}`}>{id.slice(0, 8)}</Link>.{' '}
-          </Fragment>
-        ) : null,
-      )}
-      {allocation.FollowupEvalID && !allocation.NextAllocation ? <NextAttempt id={allocation.FollowupEvalID} /> : null}
-      Placed by evaluation <Link href={`/evaluations/${allocation.EvalID}`}>{allocation.EvalID.slice(0, 8)}</Link>.
-    </p>
+    <Card title="Reschedule history">
+      <DataTable
+        caption="Earlier attempts"
+        nothing="No reschedules."
+        rows={events.toReversed()}
+        keyOf={({ PrevAllocID }) => PrevAllocID}
+        columns={[
+          { name: 'Allocation', show: ({ PrevAllocID }) => <AllocationLink id={PrevAllocID} /> },
+          {
+            name: 'Node',
+            show: ({ PrevNodeID }) => <Link href={`/clients/${PrevNodeID}`}>{PrevNodeID.slice(0, 8)}</Link>,
+          },
+          { name: 'Rescheduled', show: ({ RescheduleTime }) => <Moment at={msOf(RescheduleTime)} /> },
+        ]}
+      />
+    </Card>
   );
 }

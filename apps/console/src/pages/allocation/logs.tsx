@@ -1,55 +1,63 @@
-import { client } from '../../data/client.js';
+import type { Allocation } from '@steppe/api';
+import { Download } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import { saveFile } from '../../data/save-file.js';
 import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
-import { LineView, textOf } from '../../parts/line-view.js';
+import { allocationStatus } from '../../parts/allocation-columns.js';
+import { Card } from '../../parts/card.js';
+import { IfAllowed } from '../../parts/if-allowed.js';
+import { TaskLogs } from '../../parts/logs/task-logs.js';
 
-/** Start of a log: enough for the last few hundred lines. */
-const TAIL_BYTES = 64 * 1_024;
-
-/** Follows the logs of tasks. */
-export function Logs({ id, tasks }: { readonly id: string; readonly tasks: readonly string[] }) {
-  const [{ log: task = tasks[0] ?? '', output }, change] = useQuery();
-  const type = output === 'stderr' ? 'stderr' : 'stdout';
-  const open = (signal: AbortSignal): AsyncIterable<string> => {
-    const asked = { id, task, type, follow: true, origin: 'end', offset: TAIL_BYTES } as const;
-    return textOf(client.stream('/v1/client/fs/logs/{id}', asked, { signal }));
+/** Follows the logs of one task: at first, of the one that has a problem. */
+export function Logs({ of: allocation }: { readonly of: Allocation }) {
+  const { ID: id, Namespace, TaskStates } = allocation;
+  const tasks = Object.keys(TaskStates ?? {});
+  const [{ log, output }, change] = useQuery();
+  const [suspect] = useState(allocationStatus(allocation).problem?.Task);
+  const task = [log, suspect].find((name) => name !== undefined && tasks.includes(name)) ?? tasks[0];
+  // The view has only the end.
+  const save = async (type: string): Promise<undefined> => {
+    await saveFile(`${task}.${type}.txt`, '/v1/client/fs/logs/{id}', { id, task, type, plain: true });
+    return undefined;
   };
+  const downloads = (
+    <IfAllowed needs={`NsOpAnyOf ${Namespace} read-logs read-fs`}>
+      {['stdout', 'stderr'].map((type) => (
+        <Action key={type} icon={Download} run={() => save(type)}>{`Download ${type}`}</Action>
+      ))}
+    </IfAllowed>
+  );
   return (
-    <>
-      <div class="filters">
-        <label>
-          Task{' '}
-          <select
-            value={task}
-            onChange={({ currentTarget }) => change({ log: currentTarget.value }, { replace: true })}
-          >
-            {tasks.map((name) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
-        </label>
-        <label>
-          Output{' '}
-          <select
-            value={type}
-            onChange={({ currentTarget }) => change({ output: currentTarget.value }, { replace: true })}
-          >
-            <option>stdout</option>
-            <option>stderr</option>
-          </select>
-        </label>
-        <Action
-          run={async () => {
-            // What is shown is only the end.
-            await saveFile(`${task}.${type}.txt`, '/v1/client/fs/logs/{id}', { id, task, type, plain: true });
-            return undefined;
-          }}
-        >
-          Save all
-        </Action>
-      </div>
-      <LineView name={`${type} of ${task}`} source={`${id} ${task} ${type}`} open={open} />
-    </>
+    <Card title="Logs" actions={task === undefined ? undefined : downloads}>
+      <TaskLogs
+        name={`Logs of ${task ?? 'the allocation'}`}
+        view={`${id} ${task}`}
+        sources={task === undefined ? [] : [{ allocation, task }]}
+        nothing="No task has started yet."
+        filters={
+          task === undefined ? null : (
+            <label>
+              Task{' '}
+              <select
+                value={task}
+                onChange={({ currentTarget }) => change({ log: currentTarget.value }, { replace: true })}
+              >
+                {tasks.map((name) => (
+                  <option key={name}>{name}</option>
+                ))}
+              </select>
+            </label>
+          )
+        }
+      >
+        {output === 'stdout' || output === 'stderr' ? null : (
+          <p class="line-help">
+            Logs have no timestamps. Earlier stdout comes before earlier stderr, and new output follows in order of
+            arrival.
+          </p>
+        )}
+      </TaskLogs>
+    </Card>
   );
 }

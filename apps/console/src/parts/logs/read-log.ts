@@ -1,13 +1,6 @@
 import { client } from '../../data/client.js';
 import type { Chunk } from './log-cursor.js';
-
-export type LogType = 'stdout' | 'stderr';
-
-export interface LogAddress {
-  readonly allocationId: string;
-  readonly task: string;
-  readonly type: LogType;
-}
+import type { LogAddress } from './log-feed.js';
 
 /** A silent node must not hold one of the browser's few connections for long, milliseconds. */
 const TIMEOUT_MS = 10_000;

@@ -1,0 +1,121 @@
+import { UnexpectedResponse } from '@steppe/api';
+import { Lock } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { Link } from 'wouter-preact';
+import { counted } from '../../data/units.js';
+import { problemOf } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
+import { Empty } from '../empty.js';
+import { LineView } from '../line-view.js';
+import { SignInLink } from '../sign-in-link.js';
+import type { FedLog, FeedState } from './log-feed.js';
+import type { LogSource } from './log-sources.js';
+import { logsLink } from './logs-link.js';
+import { useLogs } from './use-logs.js';
+
+const COLOURS = 6;
+const MAX_NAMED = 3;
+
+interface TaskLogsProps {
+  /** What the lines are, for screen readers. */
+  readonly name: string;
+  /** Changes when the user chooses other sources. */
+  readonly view: string;
+  /** In the order of their earlier output. */
+  readonly sources: readonly LogSource[];
+  /** Whether each line names its allocation and task. */
+  readonly showsSources?: boolean;
+  readonly filters: ComponentChildren;
+  /** Shown without sources. */
+  readonly nothing: string;
+  /** A remark below the lines. */
+  readonly children?: ComponentChildren;
+}
+
+const Stream = ({ type }: FedLog) => <span class={`line-stream ${type}`}>{type}</span>;
+
+const SourceAndStream = (log: FedLog) => (
+  <>
+    {/* Thousands of tab stops would trap the keyboard. The filters lead to the same logs. */}
+    <Link
+      class={`line-source source-${log.taskNumber % COLOURS}`}
+      href={logsLink(log.allocationId, log.task)}
+      title={`Task ${log.task} of allocation ${log.allocationId}`}
+      tabIndex={-1}
+    >
+      {log.allocationId.slice(0, 8)}
+      <span> {log.task}</span>
+    </Link>
+    <Stream {...log} />
+  </>
+);
+
+const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof UnexpectedResponse && error.status === status;
+
+const reasonOf = (error: unknown): string =>
+  error instanceof UnexpectedResponse && /^unknown allocation/i.test(error.body)
+    ? 'The node no longer has the allocation.'
+    : problemOf(error);
+
+/** One sentence for each reason why logs are missing. */
+function problemsOf(failures: FeedState['failures']): readonly string[] {
+  const reasons = new Map<string, Set<string>>();
+  for (const { log, error } of failures) {
+    const reason = reasonOf(error);
+    reasons.set(reason, (reasons.get(reason) ?? new Set<string>()).add(log.allocationId.slice(0, 8)));
+  }
+  return [...reasons].map(([reason, ids]) => {
+    const whose = ids.size > MAX_NAMED ? counted(ids.size, 'allocation') : [...ids].join(', ');
+    return `Cannot read the logs of ${whose}. ${reason}`;
+  });
+}
+
+/** Follows the logs of tasks. `?output=` selects stdout or stderr. */
+export function TaskLogs({ name, view, sources, showsSources = false, filters, nothing, children }: TaskLogsProps) {
+  const [{ output: asked }, change] = useQuery();
+  const output = asked === 'stdout' || asked === 'stderr' ? asked : '';
+  const key = `${view} ${output}`;
+  const { lines, failures, isLoading } = useLogs(key, sources, output);
+  if (failures.some(({ error }) => hasStatus(error, 403))) {
+    return (
+      <Empty icon={Lock} title="Your token does not allow reading logs.">
+        <p>
+          It needs the capability <code>read-logs</code> in this namespace. <SignInLink />
+        </p>
+      </Empty>
+    );
+  }
+  const longestTask = Math.max(0, ...sources.map(({ task }) => task.length));
+  return (
+    <div style={{ '--task-length': longestTask }}>
+      <LineView
+        name={name}
+        view={key}
+        lines={lines}
+        prefix={showsSources ? SourceAndStream : Stream}
+        marksLive={showsSources || output === ''}
+        folds={sources.length > 1}
+        problems={problemsOf(failures)}
+        nothing={sources.length === 0 ? nothing : isLoading ? 'Loading…' : 'No output yet.'}
+        filters={
+          <>
+            {filters}
+            <label>
+              Output{' '}
+              <select
+                value={output}
+                onChange={({ currentTarget }) => change({ output: currentTarget.value }, { replace: true })}
+              >
+                <option value="">both</option>
+                <option>stdout</option>
+                <option>stderr</option>
+              </select>
+            </label>
+          </>
+        }
+      />
+      {children}
+    </div>
+  );
+}
