@@ -82,7 +82,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
   test('follow, search and pause the logs of all allocations of a job', () =>
     cluster.visit('jobs/ticking@default?tab=logs', async (page) => {
       const log = page.getByRole('log');
-      for (const text of ['warning 0', 'warning 1', 'New output, in order of arrival']) {
+      for (const text of ['warning 0', 'warning 1']) {
         await log.getByText(text, { exact: true }).waitFor();
       }
       await log

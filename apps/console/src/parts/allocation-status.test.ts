@@ -17,10 +17,11 @@ test.each<[string, string, string, object]>([
   ['pending', 'waiting', 'warning', problem('waiting')],
   ['complete', 'complete', 'neutral', {}],
   ['complete', 'failed', 'danger', problem('failed')],
+  ['complete', 'unhealthy', 'danger', { ...UNHEALTHY, ...problem('unhealthy') }],
   ['complete', 'stopped', 'warning', problem('waiting')],
   ['lost', 'lost', 'danger', problem('failed')],
   // Servers of the last release do not report problems.
-  ['complete', 'unhealthy', 'danger', UNHEALTHY],
+  ['complete', 'unhealthy', 'warning', UNHEALTHY],
   ['running', 'unhealthy', 'danger', UNHEALTHY],
   ['pending', 'restarting', 'danger', { TaskStates: { main: { Events } } }],
 ])('shows a %s allocation as %s, in the tone %s', (ClientStatus, label, tone, more) => {

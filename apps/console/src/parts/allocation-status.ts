@@ -65,6 +65,8 @@ export function statusAt(allocation: Reported, nowMs: number): AllocationStatus 
   if (problem === undefined) return isLive && DesiredStatus !== 'run' ? { label: 'stopping', tone: 'info' } : plain;
   if (ClientStatus === 'complete' && problem.Status === 'waiting')
     return { label: 'stopped', tone: 'warning', problem };
+  // An allocation that is stopped before its health is decided counts as unhealthy too.
+  if (ClientStatus === 'complete' && Problem === undefined) return { label: problem.Status, tone: 'warning', problem };
   if (isLive || ClientStatus === 'complete') {
     return { label: problem.Status, tone: PROBLEM_TONES[problem.Status], problem };
   }

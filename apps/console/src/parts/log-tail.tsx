@@ -61,9 +61,11 @@ export function LogTail({ allocationId, namespace, task, lines: count = 8 }: Log
         <Link href={logsLink(allocationId, task)}>View logs</Link>
       </figcaption>
       <pre tabIndex={0}>
-        {lines.slice(-count).map((line, at) => (
-          <LineText key={at} of={line} />
-        ))}
+        <code>
+          {lines.slice(-count).map((line, at) => (
+            <LineText key={at} of={line} />
+          ))}
+        </code>
       </pre>
     </figure>
   );
