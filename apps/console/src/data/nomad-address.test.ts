@@ -4,7 +4,7 @@ import { consolePathOf } from './nomad-address.js';
 test.each([
   ['/jobs/web@default/versions', '/jobs/web@default'],
   ['/jobs/mail%2Fdispatch-1@apps/work', '/jobs/mail%2Fdispatch-1@apps'],
-  ['/allocations/0a1b/fs/local/a.txt', '/allocations/0a1b'],
+  ['/allocations/0a1b/fs/local/a.txt', '/allocations/0a1b?tab=files'],
   ['/allocations/0a1b/server/logs', '/allocations/0a1b?log=server'],
   ['/clients/0a1b/monitor', '/agent?of=node:0a1b'],
   ['/servers/alder.global', '/servers'],

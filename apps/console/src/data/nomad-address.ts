@@ -1,7 +1,7 @@
 /** Addresses of Nomad's web interface whose contents are part of another page here. */
 const MOVED: readonly (readonly [from: RegExp, to: string])[] = [
   [/^\/jobs\/([^/]+)\/.+/, '/jobs/$1'],
-  [/^\/allocations\/([^/]+)\/fs(\/.*)?$/, '/allocations/$1'],
+  [/^\/allocations\/([^/]+)\/fs(\/.*)?$/, '/allocations/$1?tab=files'],
   [/^\/allocations\/([^/]+)\/([^/]+)(\/.*)?$/, '/allocations/$1?log=$2'],
   [/^\/clients\/([^/]+)\/monitor$/, '/agent?of=node:$1'],
   [/^\/servers\/([^/]+)\/monitor$/, '/agent?of=server:$1'],

@@ -390,6 +390,7 @@ export interface Allocation {
   PreemptedAllocations?: readonly string[];
   PreemptedByAllocation?: string;
   PreviousAllocation?: string;
+  Problem?: AllocationProblem;
   RescheduleTracker?: RescheduleTracker;
   Resources?: TotalResources;
   SharedResources?: TotalResources;
@@ -425,6 +426,7 @@ export interface AllocationListStub {
   NodeName: string;
   PreemptedAllocations: readonly string[] | null;
   PreemptedByAllocation: string;
+  Problem?: AllocationProblem;
   RescheduleTracker: RescheduleTracker | null;
   TaskGroup: string;
   TaskStates: Readonly<Record<string, TaskState>> | null;
@@ -450,6 +452,16 @@ export interface AllocationMetric {
   ScoreMetaData: readonly NodeScoreMeta[] | null;
   /** `null` in Steppe. */
   Scores: unknown;
+}
+
+export interface AllocationProblem {
+  /** Whether the task has run, so that its output may say more. */ LogsHelp: boolean;
+  Reason: string;
+  Status: 'failed' | 'restarting' | 'restarted' | 'unhealthy' | 'waiting' | 'starting';
+  /** Empty if the problem concerns the whole allocation. */
+  Task: string;
+  /** When the problem is over, unless the allocation changes before. */
+  Until?: string;
 }
 
 export interface AutopilotConfiguration {

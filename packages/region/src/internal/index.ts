@@ -6,6 +6,7 @@ export { JobAdmissions } from '../jobs/admission/job-admissions.js';
 export { EVENT_SOURCES } from '../events/built-in-sources.js';
 export { normalizeStoredJob } from '../jobs/admit-job.js';
 export type { ScaleRequest } from '../jobs/job-registry.js';
+export { allocationProblem } from '../jobs/health/allocation-problem.js';
 export { awaitHealth } from '../jobs/health/await-health.js';
 export type { JobHealth } from '../jobs/health/health.js';
 export { JobHealthCache } from '../jobs/health/job-health-cache.js';
