@@ -3,7 +3,7 @@ const MOVED: readonly (readonly [from: RegExp, to: string])[] = [
   [/^\/jobs\/([^/]+)\/(allocations|definition|deployments|evaluations|versions)\/?$/, '/jobs/$1?tab=$2'],
   [/^\/jobs\/([^/]+)\/clients\/?$/, '/jobs/$1?tab=allocations'],
   [/^\/jobs\/([^/]+)\/.+/, '/jobs/$1'],
-  [/^\/allocations\/([^/]+)\/fs(\/.*)?$/, '/allocations/$1'],
+  [/^\/allocations\/([^/]+)\/fs(\/.*)?$/, '/allocations/$1?tab=files'],
   [/^\/allocations\/([^/]+)\/([^/]+)(\/.*)?$/, '/allocations/$1?log=$2'],
   [/^\/clients\/([^/]+)\/monitor$/, '/agent?of=node:$1'],
   [/^\/servers\/([^/]+)\/monitor$/, '/agent?of=server:$1'],
