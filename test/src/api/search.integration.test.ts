@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, SCALING_WIRE } from '@steppe/domain';
-import { DEPLOYMENTS, NODES, SCALING_POLICIES } from '@steppe/state';
+import { DEPLOYMENT_WIRE, DYNAMIC_VOLUME_WIRE, SCALING_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { DEPLOYMENTS, HOST_VOLUMES, NODES, SCALING_POLICIES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
@@ -8,6 +8,7 @@ const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
   team: 'namespace "team" { capabilities = ["read-job"] }',
   lister: 'namespace "team" { capabilities = ["list-jobs"] }',
+  volumes: 'namespace "team" { capabilities = ["host-volume-read"] }',
   nodes: 'node { policy = "read" }',
   pools: 'node_pool "gpu*" { policy = "read" }',
 };
@@ -50,6 +51,20 @@ beforeAll(async () => {
       const id = uuidOf(n + 1);
       tx.put(DEPLOYMENTS, { ...DEPLOYMENT_WIRE.empty, id, namespace, jobId: 'web' });
       tx.put(SCALING_POLICIES, { ...SCALING_WIRE.empty, id, target: { Namespace: namespace, Job: 'web' } });
+      const service = { namespace, serviceName: 'web-http' };
+      const instance = { ...SERVICE_REGISTRATION_WIRE.empty, ...service, allocId: id, port: 80 };
+      tx.put(SERVICES, { ...service, instances: 1 });
+      tx.put(SERVICE_INSTANCES, { ...instance, id, address: n === 0 ? '10.0.0.1' : 'fd00::1', isDeleted: false });
+      tx.put(SERVICE_INSTANCES, { ...instance, id: `gone-${n}`, address: '10.0.0.2', isDeleted: true });
+      tx.put(HOST_VOLUMES, {
+        ...DYNAMIC_VOLUME_WIRE.empty,
+        id,
+        namespace,
+        name: 'web-data',
+        nodeId: uuidOf(9),
+        step: 'create',
+        problem: '',
+      });
     }
   });
 });
@@ -174,6 +189,9 @@ describe('permissions', () => {
     ['lister', { Context: 'deployment', Namespace: 'team' }],
     ['lister', { Context: 'jobs', Namespace: 'team' }],
     ['nodes', { Context: 'jobs' }],
+    ['nodes', { Context: 'services' }],
+    ['nodes', { Context: 'service_addresses' }],
+    ['team', { Context: 'host_volumes', Namespace: 'team' }],
     ['nodes', { Context: 'node_pools' }],
   ])('%j may not search for %j', async (token, body) => {
     for (const path of ['/v1/search', '/v1/search/fuzzy']) {
@@ -181,6 +199,22 @@ describe('permissions', () => {
       expect([reply.status, reply.text]).toEqual([403, 'Permission denied']);
     }
   });
+});
+
+test('services, their addresses and host volumes are found only if the request names them', async () => {
+  const ids = async (Context: string, Prefix: string, token: Token) =>
+    (await search({ Prefix, Context, Namespace: '*' }, token)).Matches[Context];
+  const names = async (Context: string, token: Token) =>
+    (await fuzzy({ Text: 'EB-', Context, Namespace: '*' }, token)).Matches[Context];
+  expect(await ids('services', 'web', 'reader')).toEqual(['web-http']);
+  expect(await names('services', 'team')).toEqual([{ ID: 'web-http', Scope: ['team'] }]);
+  expect(await ids('service_addresses', '10.0.', 'root')).toEqual(['10.0.0.1:80/default/web-http']);
+  expect(await ids('service_addresses', 'fd00:', 'team')).toEqual(['[fd00::1]:80/team/web-http']);
+  expect(await ids('service_addresses', '10.0.', 'team')).toBeNull();
+  expect(await ids('host_volumes', '', 'volumes')).toEqual([uuidOf(2)]);
+  expect(await names('host_volumes', 'volumes')).toEqual([{ ID: 'web-data', Scope: ['team', uuidOf(2)] }]);
+  const { Matches } = await search({ Prefix: '', Context: 'all' });
+  expect(Object.keys(Matches).filter((name) => /service|volume/.test(name))).toEqual([]);
 });
 
 describe('fuzzy search', () => {

@@ -11,6 +11,7 @@ import {
   SCALING_POLICIES,
   VARIABLES,
 } from '@steppe/state';
+import { EXTRA_CONTEXTS } from './extra-contexts.js';
 import { Scan } from './scan.js';
 import type { SearchContext } from './search-context.js';
 import { NAMES } from './search-names.js';
@@ -81,4 +82,5 @@ export const SEARCH_CONTEXTS = {
     isOpen: ({ hasVariables }) => hasVariables,
     ids: (reader, prefix, scope): Iterable<string> => Scan.of(scope.variables(reader, prefix), ({ path }) => path),
   },
+  ...EXTRA_CONTEXTS,
 } satisfies Readonly<Record<string, SearchContext>>;

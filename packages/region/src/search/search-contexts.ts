@@ -1,10 +1,12 @@
 import { regionError } from '../errors.js';
 import { SEARCH_CONTEXTS } from './built-in-contexts.js';
+import { EXTRA_CONTEXTS } from './extra-contexts.js';
 import type { SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
-/** Kinds that clients request but Steppe does not have. */
+/** Kinds that clients request, and that are empty unless a context has their name. */
 const UNSUPPORTED: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
+const EXTRA: readonly SearchContext[] = Object.values(EXTRA_CONTEXTS);
 
 /**
  * The contexts of a request that the caller may search; none for kinds that Steppe does not have.
@@ -15,10 +17,11 @@ export function searchContexts(
   scope: SearchScope,
   known: readonly SearchContext[] = Object.values(SEARCH_CONTEXTS),
 ): readonly SearchContext[] {
-  if (name === 'all' || name === '') return known.filter(({ isOpen }) => isOpen(scope));
+  if (name === 'all' || name === '') return known.filter((each) => !EXTRA.includes(each) && each.isOpen(scope));
   const wanted = known.filter((each) => each.name === name);
   if (wanted.length === 0 && !UNSUPPORTED.includes(name)) {
-    throw regionError('SEARCH_CONTEXT_UNKNOWN', [...known.map((each) => each.name), ...UNSUPPORTED].toSorted(), name);
+    const names = new Set([...known.map((each) => each.name), ...UNSUPPORTED]);
+    throw regionError('SEARCH_CONTEXT_UNKNOWN', [...names].toSorted(), name);
   }
   if (wanted.some(({ isOpen }) => !isOpen(scope))) throw regionError('PERMISSION_DENIED');
   return wanted;
