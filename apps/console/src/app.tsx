@@ -4,11 +4,16 @@ import { Suspense } from 'preact/compat';
 import { Link, Redirect, Route, Router, Switch, useLocation } from 'wouter-preact';
 import { consolePathOf } from './data/nomad-address.js';
 import { inRegion, useLocationInRegion } from './data/region.js';
+import { hasAcl } from './data/use-allowed.js';
+import { IdentityContext, useIdentity } from './data/use-identity.js';
 import { PAGES } from './navigation.js';
+import { SignIn } from './pages/sign-in.js';
 import { Empty } from './parts/empty.js';
 import { Frame } from './parts/frame.js';
 import { Loading } from './parts/loading.js';
 import { Page } from './parts/page.js';
+import { Shortcuts } from './parts/palette/shortcuts.js';
+import { SIGN_IN } from './parts/sign-in-link.js';
 
 /** Path of the console, perhaps below a path of another server. */
 const base = new URL(document.baseURI).pathname.replace(/\/$/, '');
@@ -28,24 +33,42 @@ function Elsewhere() {
   );
 }
 
-/** All pages, in their frame. */
-export function App() {
+/** The pages in their frame, or the sign-in form at any address if the user needs a token. */
+function Console() {
+  const [path] = useLocation();
+  const identity = useIdentity(path);
+  const { state } = identity;
+  if (state === 'pending') return null;
+  if (state === 'signed-out' || state === 'refused' || (hasAcl && path === SIGN_IN))
+    return <SignIn identity={identity} />;
   return (
-    <Router base={base} hook={useLocationInRegion} hrefs={inRegion}>
+    <IdentityContext.Provider value={identity}>
       <Frame>
         <Suspense fallback={<Loading />}>
           <Switch>
-            {PAGES.map(([path, component]) => (
-              <Route key={path} path={path}>
+            {PAGES.map(([pattern, component]) => (
+              <Route key={pattern} path={pattern}>
                 {h(component, {})}
               </Route>
             ))}
+            <Route path={SIGN_IN}>
+              <Redirect to="/" replace />
+            </Route>
             <Route>
               <Elsewhere />
             </Route>
           </Switch>
         </Suspense>
       </Frame>
+      <Shortcuts />
+    </IdentityContext.Provider>
+  );
+}
+
+export function App() {
+  return (
+    <Router base={base} hook={useLocationInRegion} hrefs={inRegion}>
+      <Console />
     </Router>
   );
 }

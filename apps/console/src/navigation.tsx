@@ -20,6 +20,7 @@ import type { ComponentType } from 'preact';
 import { lazy } from 'preact/compat';
 import { Jobs } from './pages/jobs.js';
 import { Overview } from './pages/overview.js';
+import { Callout } from './parts/callout.js';
 
 /** An entry of the navigation, built in or contributed. */
 export interface Section {
@@ -29,15 +30,22 @@ export interface Section {
   /** A path of the console; without a page, the URL of another site. */
   readonly href: string;
   readonly page?: ComponentType;
+  /** The key that opens it after `g`. */
+  readonly key?: string;
+  /** Other names by which the command palette finds it. */
+  readonly aliases?: readonly string[];
   /** Its other pages by their address; the first match wins. */
   readonly more?: Readonly<Record<string, ComponentType>>;
 }
 
 /** Fallback for a page that failed to load, for example because the agent was upgraded and its chunk is gone. */
 const Missing = () => (
-  <p class="problem" role="alert">
-    This page could not be loaded. <button onClick={() => location.reload()}>Try again</button>
-  </p>
+  <Callout tone="danger" isAlert title="This page could not be loaded">
+    <p>The agent cannot be reached, or it was upgraded since the console was opened.</p>
+    <div class="actions">
+      <button onClick={() => location.reload()}>Try again</button>
+    </div>
+  </Callout>
 );
 
 /** Pages that are loaded lazily. */
@@ -50,12 +58,22 @@ const Extension = later(async () => (await import('./pages/extension.js')).Exten
 
 /** The paths are those of Nomad's web interface, so that its links work here. */
 export const BUILT_IN: readonly Section[] = [
-  { group: 'Cluster', title: 'Overview', icon: LayoutDashboard, href: '/', page: Overview },
+  {
+    group: 'Cluster',
+    title: 'Overview',
+    icon: LayoutDashboard,
+    href: '/',
+    key: 'o',
+    aliases: ['Dashboard', 'Home'],
+    page: Overview,
+  },
   {
     group: 'Cluster',
     title: 'Nodes',
     icon: Cpu,
     href: '/clients',
+    key: 'n',
+    aliases: ['Clients'],
     page: later(async () => (await import('./pages/nodes.js')).Nodes),
     more: {
       '/clients/:id': later(async () => (await import('./pages/node.js')).Node),
@@ -66,6 +84,7 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Topology',
     icon: Grid2x2,
     href: '/topology',
+    key: 't',
     page: later(async () => (await import('./pages/topology.js')).Topology),
   },
   {
@@ -73,6 +92,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Servers',
     icon: Server,
     href: '/servers',
+    key: 's',
+    aliases: ['Quorum', 'Leader'],
     page: later(async () => (await import('./pages/servers.js')).Servers),
   },
   {
@@ -80,6 +101,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Agent',
     icon: Activity,
     href: '/agent',
+    key: 'm',
+    aliases: ['Monitor', 'Profile', 'Configuration'],
     page: later(async () => (await import('./pages/agent.js')).Agent),
   },
   {
@@ -87,6 +110,7 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Jobs',
     icon: Boxes,
     href: '/jobs',
+    key: 'j',
     page: Jobs,
     more: {
       '/jobs/run': later(async () => (await import('./pages/new-job.js')).NewJob),
@@ -99,6 +123,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Services',
     icon: Waypoints,
     href: '/services',
+    key: 'd',
+    aliases: ['Discovery'],
     page: later(async () => (await import('./pages/services.js')).Services),
     more: {
       '/services/:id': later(async () => (await import('./pages/service.js')).Service),
@@ -109,6 +135,7 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Evaluations',
     icon: ListChecks,
     href: '/evaluations',
+    key: 'e',
     page: later(async () => (await import('./pages/evaluations.js')).Evaluations),
     more: {
       '/evaluations/:id': later(async () => (await import('./pages/evaluation.js')).Evaluation),
@@ -119,6 +146,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Variables',
     icon: Braces,
     href: '/variables',
+    key: 'v',
+    aliases: ['Secrets'],
     page: Variables,
     more: {
       '/variables/new': later(async () => (await import('./pages/new-variable.js')).NewVariable),
@@ -131,6 +160,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Volumes',
     icon: HardDrive,
     href: '/storage',
+    key: 'r',
+    aliases: ['Storage'],
     page: Volumes,
     more: {
       '/storage/volumes': Volumes,
@@ -143,6 +174,7 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Namespaces',
     icon: FolderTree,
     href: '/namespaces',
+    key: 'p',
     page: later(async () => (await import('./pages/namespaces.js')).Namespaces),
   },
   {
@@ -150,6 +182,8 @@ export const BUILT_IN: readonly Section[] = [
     title: 'Access',
     icon: KeyRound,
     href: '/access',
+    key: 'a',
+    aliases: ['ACL'],
     page: later(async () => (await import('./pages/access.js')).Access),
   },
 ];

@@ -5,6 +5,7 @@ import { serviceJob } from './console-jobs.js';
 import { ConsoleCluster } from './console-page.js';
 import { heading, press } from './page-actions.js';
 
+const SIGN_IN = 'Sign in to Steppe';
 const READ_JOBS = 'namespace "default" { policy = "read" }';
 
 /** The console asks for what the user may see, and browsers report each refusal. */
@@ -28,45 +29,114 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     await page.getByRole('button', { name: 'Sign out' }).waitFor();
   };
 
-  test('asks users to sign in, says which token is wrong, and leads back to what they wanted to see', () =>
+  const createToken = (token: object) =>
+    cluster.request<{ readonly AccessorID: string; readonly SecretID: string }>('PUT', '/v1/acl/token', token);
+
+  test('begins with the sign-in form at any address, and signs all tabs in and out', () =>
     cluster.visit(
-      'jobs',
+      'namespaces',
       async (page) => {
-        await page.getByRole('main').getByRole('link', { name: 'Sign in' }).click();
-        await page.getByText('You are not signed in.').waitFor();
+        const other = await page.context().newPage();
+        await other.goto(`${cluster.agent.url}/ui/access`);
+        await heading(other, SIGN_IN).waitFor();
+        await heading(page, SIGN_IN).waitFor();
+        expect(await page.getByRole('navigation').count()).toBe(0);
         await enter(page, '00000000-0000-4000-8000-000000000000');
-        await page.getByText('This token does not exist, or it has expired.').waitFor();
-        await page.getByText('You are not signed in.').waitFor();
+        await page.getByText('There is no token with this secret ID.').waitFor();
         await enter(page, root);
-        await heading(page, 'Jobs').waitFor();
-        await page.getByText('There are no jobs yet.').waitFor();
+        await heading(page, 'Namespaces').waitFor();
+        await heading(other, 'Access').waitFor();
+        await press(other, 'Sign out');
+        await heading(page, SIGN_IN).waitFor();
       },
       { expected },
     ));
 
-  test('creates a policy and a token, and explains what it may not do', () =>
-    cluster.visit(
-      'access',
+  test('returns to the form when the token is deleted, but not in an outage', async () => {
+    cluster.token = root;
+    const { AccessorID, SecretID } = await createToken({ Name: 'Brief', Type: 'management' });
+    await cluster.visit(
+      'namespaces',
       async (page) => {
+        await signIn(page, SecretID);
+        const self = '**/v1/acl/token/self*';
+        await page.route(self, (route) => route.fulfill({ status: 500, body: 'rpc error' }));
+        await Promise.all([page.waitForResponse(self), page.reload()]);
+        await page.getByRole('row', { name: /default/ }).waitFor();
+        await page.unroute(self);
+        await cluster.request('DELETE', `/v1/acl/token/${AccessorID}`);
+        await page.reload();
+        await page.getByRole('alert').getByText('Your token no longer exists.').waitFor();
+      },
+      { expected: /status of (403|500)/ },
+    );
+  });
+
+  test('stays usable without a token if the anonymous policy allows reading', async () => {
+    cluster.token = root;
+    await cluster.request('PUT', '/v1/acl/policy/anonymous', { Name: 'anonymous', Rules: READ_JOBS });
+    try {
+      await cluster.visit(
+        'namespaces',
+        async (page) => {
+          await page.getByRole('row', { name: /default/ }).waitFor();
+          await page.getByRole('link', { name: 'Sign in', exact: true }).click();
+          await signIn(page, root);
+          await heading(page, 'Namespaces').waitFor();
+        },
+        { expected },
+      );
+    } finally {
+      await cluster.request('DELETE', '/v1/acl/policy/anonymous');
+    }
+  });
+
+  test('creates a policy, a role and a token, finds them, and explains what the token may not do', () =>
+    cluster.visit(
+      'access?tab=policies',
+      async (page) => {
+        const open = (name: string): Promise<void> => page.getByRole('link', { name, exact: true }).click();
+        const create = async (kind: string, fields: Readonly<Record<string, string>>): Promise<void> => {
+          await open(`New ${kind}`);
+          const form = page.getByRole('region', { name: `New ${kind}` });
+          for (const [name, value] of Object.entries(fields)) await form.getByRole('textbox', { name }).fill(value);
+          await press(form, `Create ${kind}`);
+          await form.waitFor({ state: 'detached' });
+        };
+        const palette = page.getByRole('dialog', { name: 'Command palette' });
         await signIn(page, root);
-        await page.getByRole('button', { name: 'New policy' }).click();
-        const policies = page.getByRole('region', { name: 'Policies' });
-        await policies.getByLabel('Name').fill('readers');
-        await policies.getByLabel('Rules').fill(READ_JOBS);
-        await policies.getByRole('button', { name: 'Save' }).click();
-        await policies.getByRole('button', { name: 'readers' }).waitFor();
-        const tokens = page.getByRole('region', { name: 'Tokens' });
-        await tokens.getByLabel('Name').fill('Ada');
-        await tokens.getByLabel('Policies').fill('readers');
-        await tokens.getByRole('button', { name: 'Create a token' }).click();
-        const created = await tokens.getByRole('status').innerText();
-        await signIn(page, created.replace(/^.*: /, ''));
-        await page.getByText('Ada: client token with the policies readers').waitFor();
-        await tokens.getByRole('button', { name: 'Create a token' }).waitFor({ state: 'detached' });
+        await create('policy', { Name: 'readers', Rules: READ_JOBS });
+        await open('Roles');
+        await create('role', { Name: 'reading', Policies: 'readers' });
+        await open('Tokens');
+        await create('token', { Name: 'Ready', Roles: 'reading' });
+        const secret = await page.getByRole('alert').locator('code').innerText();
+        await page.keyboard.type('/read');
+        for (const name of ['Policies', 'Roles']) await palette.getByRole('group', { name }).waitFor();
+        await palette.getByRole('option', { name: /Ready/ }).click();
+        await page.getByRole('row', { name: /Ready.* reading/ }).waitFor();
+        await press(page, 'Save token');
+        await page.getByRole('link', { name: 'New token' }).waitFor();
+        await open('Use another token');
+        await signIn(page, secret);
+        await page.getByText('Only a management token can list and create tokens.').waitFor();
+        await page.keyboard.type('/read');
+        await palette
+          .getByRole('status')
+          .getByText(/^\d+ results$/)
+          .waitFor();
+        expect(await palette.getByRole('group', { name: 'Tokens' }).count()).toBe(0);
+        await palette.getByRole('option', { name: /readers/ }).click();
+        await page.getByText(READ_JOBS).waitFor();
+        await page.getByRole('region', { name: 'Your policies' }).waitFor();
+        await open('Explain');
         await page.getByLabel('Method').selectOption('DELETE');
         await page.getByLabel('Path').fill('/v1/job/web');
-        await page.getByRole('button', { name: 'Explain' }).click();
-        expect(await page.getByText(/This rule would allow it/).innerText()).toContain('namespace "default"');
+        await press(page, 'Explain');
+        await page
+          .getByRole('listitem')
+          .filter({ hasText: /This rule would allow it.*namespace "default"/ })
+          .waitFor();
       },
       { expected },
     ));
@@ -77,19 +147,19 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     const Rules = 'namespace "shops" { policy = "write" }';
     await cluster.request('PUT', '/v1/acl/policy/sellers', { Name: 'sellers', Rules });
     const seller = { Name: 'Seller', Type: 'client', Policies: ['sellers'] };
-    const { SecretID } = await cluster.request<{ readonly SecretID: string }>('PUT', '/v1/acl/token', seller);
+    const { SecretID } = await createToken(seller);
     await cluster.visit(
       'access',
       async (page) => {
         await signIn(page, SecretID);
         await page.getByRole('link', { name: 'Jobs', exact: true }).click();
-        await page.getByRole('link', { name: 'Run a job' }).click();
+        await page.getByRole('link', { name: 'Run a job' }).first().click();
         await page.getByLabel('Job file').fill(serviceJob('stall'));
         await page.locator('option:checked', { hasText: 'shops' }).waitFor({ state: 'attached' });
         await press(page, 'Plan');
         await press(page, 'Submit');
         await page.waitForURL('**/jobs/stall@shops');
-        await page.getByText('1 of 1 running').waitFor();
+        await heading(page, 'stall').waitFor();
       },
       { expected },
     );
@@ -106,20 +176,20 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     }`;
     await cluster.request('PUT', '/v1/acl/policy/visitors', { Name: 'visitors', Rules });
     const visitor = { Name: 'Visitor', Type: 'client', Policies: ['visitors'] };
-    const { SecretID } = await cluster.request<{ readonly SecretID: string }>('PUT', '/v1/acl/token', visitor);
+    const { SecretID } = await createToken(visitor);
     const terminal = { name: 'Open terminal' };
     const stop = { name: 'Stop', exact: true };
     await cluster.visit(
       'access',
       async (page) => {
         await signIn(page, root);
-        await page.goto(`${cluster.agent.url}/ui/allocations/${id}`);
+        await page.goto(`${cluster.agent.url}/ui/allocations/${id}?tab=terminal`);
         await page.getByRole('button', terminal).waitFor();
         await page.getByRole('button', stop).waitFor();
         await page.goto(`${cluster.agent.url}/ui/access`);
         await page.getByRole('button', { name: 'Sign out' }).click();
         await signIn(page, SecretID);
-        await page.goto(`${cluster.agent.url}/ui/allocations/${id}`);
+        await page.goto(`${cluster.agent.url}/ui/allocations/${id}?tab=terminal`);
         await page.getByRole('button', terminal).waitFor();
         expect(await page.getByRole('button', stop).count()).toBe(0);
         await page.goto(`${cluster.agent.url}/ui/variables/var/shop/db@default`);

@@ -93,7 +93,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('contributed pages of the co
             .getByText(reason)
             .waitFor();
         }
-        await page.getByRole('link', { name: 'The tour page' }).click();
+        await page.keyboard.type('/the tour page\n');
         await page.getByText('at "" in global').waitFor();
         expect(await page.getByRole('alert').count()).toBe(0);
       },

@@ -1,14 +1,26 @@
 const KEY = 'steppe.token';
+/** Where the command palette keeps its recent items, which the next user must not see. */
+export const RECENT_KEY = 'steppe.recent';
 const listeners = new Set<() => void>();
+
+function announce(): void {
+  for (const listener of listeners) listener();
+}
+
+// Another tab has signed in or out, or has cleared the storage.
+addEventListener('storage', ({ key }) => {
+  if (key === KEY || key === null) announce();
+});
 
 /** Secret ID of the signed-in token; empty without one. */
 export const token = (): string => localStorage.getItem(KEY) ?? '';
 
-/** Signs in, or out with an empty string. All views reload their data. */
+/** Signs in, or out with an empty string. All views in all tabs reload their data. */
 export function setToken(secret: string): void {
+  if (secret !== token()) localStorage.removeItem(RECENT_KEY);
   if (secret === '') localStorage.removeItem(KEY);
   else localStorage.setItem(KEY, secret);
-  for (const listener of listeners) listener();
+  announce();
 }
 
 /** Calls back after each change of the token. @returns a function that unsubscribes */

@@ -26,8 +26,15 @@ onSession(() => {
 
 /** Accessor ID of the user's token; empty without one. */
 export function ownAccessor(): Promise<string> {
-  accessor ??=
-    token() === '' ? Promise.resolve('') : client.get('/v1/acl/token/self').then(({ AccessorID }) => AccessorID);
+  if (token() === '') return Promise.resolve('');
+  accessor ??= client.get('/v1/acl/token/self').then(
+    ({ AccessorID }) => AccessorID,
+    (error: unknown) => {
+      // The next caller asks again, because the cause may be an outage.
+      accessor = undefined;
+      throw error;
+    },
+  );
   return accessor;
 }
 

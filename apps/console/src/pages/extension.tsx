@@ -1,4 +1,5 @@
 import type { ConsoleEntry } from '@steppe/api';
+import { Puzzle } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Link, useLocation, useParams } from 'wouter-preact';
 import { useSearch } from 'wouter-preact/use-browser-location';
@@ -6,6 +7,9 @@ import { hasAcl } from '../data/use-allowed.js';
 import { useEntries } from '../data/use-entries.js';
 import type { Live } from '../data/use-live.js';
 import { failureOf } from '../data/use-live.js';
+import { Callout } from '../parts/callout.js';
+import { Empty } from '../parts/empty.js';
+import { Loading } from '../parts/loading.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { SignInLink } from '../parts/sign-in-link.js';
@@ -35,12 +39,16 @@ export function Extension() {
 /** The agent does not tell whether a page is missing or hidden. */
 const Unavailable = () => (
   <Page title="Page not found">
-    {hasAcl ? (
-      <p>
-        It may need a permission that you do not have. <SignInLink />
-      </p>
-    ) : null}
-    <Link href="/">Go to the overview</Link>
+    <Empty icon={Puzzle} title="No extension offers a page at this address.">
+      {hasAcl ? (
+        <p>
+          It may need a permission that your token does not have. <SignInLink />
+        </p>
+      ) : null}
+      <Link href="/" class="button">
+        Go to the overview
+      </Link>
+    </Empty>
   </Page>
 );
 
@@ -70,12 +78,14 @@ function Mounted({ entry }: { readonly entry: ConsoleEntry }) {
   return (
     <>
       {failure === undefined ? null : (
-        <p class="problem" role="alert">
-          The page "{entry.Name}" failed: {failure.problem}{' '}
-          {failure.status === 403 ? <SignInLink /> : <button onClick={() => location.reload()}>Try again</button>}
-        </p>
+        <Callout tone={failure.status === 403 ? 'neutral' : 'danger'} isAlert title={`The page "${entry.Name}" failed`}>
+          <p>{failure.problem}</p>
+          <div class="actions">
+            {failure.status === 403 ? <SignInLink /> : <button onClick={() => location.reload()}>Try again</button>}
+          </div>
+        </Callout>
       )}
-      {isLoading && failure === undefined ? <p class="quiet">Loading…</p> : null}
+      {isLoading && failure === undefined ? <Loading /> : null}
       <div ref={holder} class="contributed" />
     </>
   );

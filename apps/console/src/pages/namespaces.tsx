@@ -1,13 +1,19 @@
 import type { Namespace } from '@steppe/api';
+import { FolderTree, Plus } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useAllowed } from '../data/use-allowed.js';
 import { useLive } from '../data/use-live.js';
+import { useQuery } from '../data/use-query.js';
 import { Action } from '../parts/action.js';
+import type { Column } from '../parts/data-table.js';
 import { DataTable } from '../parts/data-table.js';
+import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
+import { Field, FormCard } from './access/form-parts.js';
+import { NameLink } from './access/name-links.js';
 import { namesIn } from './access/names-in.js';
 
 /** What a user changes of a namespace. */
@@ -53,106 +59,131 @@ async function save({ from, name, description, pools }: Draft): Promise<void> {
   );
 }
 
+function NamespaceForm({ initial, close }: { readonly initial: Draft; readonly close: () => void }) {
+  const [draft, setDraft] = useState(initial);
+  const { from, name, description, pools } = draft;
+  const set = (key: 'name' | 'description' | 'pools') => (value: string) => setDraft({ ...draft, [key]: value });
+  return (
+    <div class="namespace-form">
+      <FormCard title={from === undefined ? 'New namespace' : `Edit namespace "${name}"`}>
+        <div class="access-fields">
+          {from === undefined ? <Field label="Name" value={name} onInput={set('name')} /> : null}
+          <Field label="Description" value={description} onInput={set('description')} />
+          <Field
+            label="Allowed node pools"
+            placeholder="All"
+            hint="Separated by commas"
+            value={pools}
+            onInput={set('pools')}
+          />
+        </div>
+        <div class="actions">
+          <Action
+            kind="primary"
+            isDisabled={name === ''}
+            run={async () => {
+              await save(draft);
+              close();
+              return 'Namespace saved.';
+            }}
+          >
+            {from === undefined ? 'Create namespace' : 'Save namespace'}
+          </Action>
+          <button type="button" onClick={close}>
+            Cancel
+          </button>
+        </div>
+      </FormCard>
+    </div>
+  );
+}
+
+function poolsOf({ NodePoolConfiguration: pools }: Namespace): string {
+  const [allowed, denied] = [pools?.Allowed ?? null, pools?.Denied ?? []];
+  // An empty list of allowed pools leaves only the default one.
+  if (allowed !== null) return allowed.join(', ') || pools?.Default || 'default';
+  return denied.length === 0 ? 'all' : `all except ${denied.join(', ')}`;
+}
+
+const linkIn = (path: string, key: string, { Name }: Namespace): string => `${path}?${key}=${encodeURIComponent(Name)}`;
+
+const COLUMNS: readonly Column<Namespace>[] = [
+  {
+    name: 'Name',
+    by: ({ Name }) => Name,
+    show: (each) => <NameLink name={each.Name} href={linkIn('/jobs', 'namespace', each)} />,
+  },
+  { name: 'Description', isProse: true, show: ({ Description }) => Description },
+  { name: 'Node pools', isProse: true, show: poolsOf },
+  {
+    name: 'Contents',
+    show: (each) => (
+      <>
+        <Link href={linkIn('/jobs', 'namespace', each)}>Jobs</Link> ·{' '}
+        <Link href={linkIn('/variables', 'namespace', each)}>Variables</Link> ·{' '}
+        <Link href={linkIn('/storage', 'namespace', each)}>Volumes</Link>
+      </>
+    ),
+  },
+];
+
+const ACTIONS: Column<Namespace> = {
+  name: 'Actions',
+  show: (each) => (
+    <>
+      <Link href={linkIn('/namespaces', 'edit', each)} class="button">
+        Edit
+      </Link>{' '}
+      {each.Name === 'default' ? null : (
+        <Action
+          kind="destructive"
+          consequence={`The namespace "${each.Name}" will be deleted. It must have no active jobs and no variables.`}
+          run={async () => {
+            await client.delete('/v1/namespace/{name}', { name: each.Name });
+            return 'Namespace deleted.';
+          }}
+        >
+          Delete
+        </Action>
+      )}
+    </>
+  ),
+};
+
 /** The namespaces that separate the jobs, services and variables of teams. */
 export function Namespaces() {
+  const [{ edit, new: added }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
-  const [draft, setDraft] = useState(EMPTY);
   const mayChange = useAllowed('PUT /v1/namespace');
-  const { from, name, description, pools } = draft;
+  const edited = namespaces.value?.find(({ Name }) => Name === edit);
+  const draft = added === undefined ? edited && draftOf(edited) : EMPTY;
   return (
-    <Page title="Namespaces">
+    <Page
+      title="Namespaces"
+      actions={
+        mayChange && draft === undefined ? (
+          <Link href="/namespaces?new=namespace" class="button primary">
+            <Plus />
+            New namespace
+          </Link>
+        ) : undefined
+      }
+    >
+      {mayChange && draft !== undefined ? (
+        <NamespaceForm key={draft.name} initial={draft} close={() => change({ edit: '', new: '' })} />
+      ) : null}
       <Shown live={namespaces}>
         {(rows) => (
           <DataTable<Namespace>
             caption="Namespaces"
-            nothing="Your token has no access to any namespace."
+            icon={FolderTree}
+            nothing={<NothingVisible what="namespaces" />}
             rows={rows}
             keyOf={({ Name }) => Name}
-            columns={[
-              {
-                name: 'Namespace',
-                by: ({ Name }) => Name,
-                show: (each) => (
-                  <button disabled={!mayChange} onClick={() => setDraft(draftOf(each))}>
-                    {each.Name}
-                  </button>
-                ),
-              },
-              { name: 'Description', show: ({ Description }) => Description },
-              { name: 'Node pools', show: (each) => draftOf(each).pools || <span class="quiet">all</span> },
-              {
-                name: 'Jobs',
-                show: ({ Name }) => (
-                  <Link href={`/jobs?${new URLSearchParams({ namespace: Name }).toString()}`}>show</Link>
-                ),
-              },
-              {
-                name: 'Change',
-                show: ({ Name }) =>
-                  Name === 'default' ? null : (
-                    <Action
-                      needs={`DELETE /v1/namespace/${encodeURIComponent(Name)}`}
-                      consequence={`The namespace "${Name}" will be deleted. It must have no active jobs and no variables.`}
-                      run={async () => {
-                        await client.delete('/v1/namespace/{name}', { name: Name });
-                        return undefined;
-                      }}
-                    >
-                      Delete
-                    </Action>
-                  ),
-              },
-            ]}
+            columns={mayChange ? [...COLUMNS, ACTIONS] : COLUMNS}
           />
         )}
       </Shown>
-      {mayChange ? (
-        <section class="below" aria-labelledby="change">
-          <h2 id="change">{from === undefined ? 'New namespace' : `Change "${name}"`}</h2>
-          <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-            {from === undefined ? (
-              <label>
-                Name
-                <input
-                  value={name}
-                  onInput={({ currentTarget }) => setDraft({ ...draft, name: currentTarget.value })}
-                />
-              </label>
-            ) : null}
-            <label>
-              Description
-              <input
-                value={description}
-                onInput={({ currentTarget }) => setDraft({ ...draft, description: currentTarget.value })}
-              />
-            </label>
-            <label>
-              Allowed node pools, separated by commas (default: all)
-              <input
-                value={pools}
-                onInput={({ currentTarget }) => setDraft({ ...draft, pools: currentTarget.value })}
-              />
-            </label>
-            <div class="actions">
-              <Action
-                isDisabled={name === ''}
-                run={async () => {
-                  await save(draft);
-                  setDraft(EMPTY);
-                  return 'Saved.';
-                }}
-              >
-                {from === undefined ? 'Create' : 'Save'}
-              </Action>
-              {from === undefined ? null : (
-                <button type="button" onClick={() => setDraft(EMPTY)}>
-                  Cancel
-                </button>
-              )}
-            </div>
-          </form>
-        </section>
-      ) : null}
     </Page>
   );
 }

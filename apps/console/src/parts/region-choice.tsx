@@ -1,24 +1,24 @@
-import { useEffect, useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
-import { client } from '../data/client.js';
-import { changeRegion, homeRegion, region } from '../data/region.js';
+import { changeRegion, homeRegion } from '../data/region.js';
+import { shownRegion, useRegions } from '../data/use-regions.js';
 
-/** The region that the pages are about, if there are several. */
-export function RegionChoice() {
-  const [others, setOthers] = useState<readonly string[]>([]);
+function reloadIn(name: string): void {
+  const url = new URL(location.href);
+  if (name === homeRegion) url.searchParams.delete('region');
+  else url.searchParams.set('region', name);
+  location.assign(url);
+}
+
+/** The region that the pages are about, if there are several. @param staysOnPage - instead of going to the overview */
+export function RegionChoice({ staysOnPage = false }: { readonly staysOnPage?: boolean }) {
   const [path] = useLocation();
-  useEffect(() => {
-    // The agent itself answers this even if the chosen region is gone.
-    void client.get('/v1/regions', { region: homeRegion }).then(setOthers, () => undefined);
-    // Regions that have joined since are there on the next page.
-  }, [path]);
-  const shown = region === '' ? homeRegion : region;
-  const names = [...new Set([...others, shown])].toSorted();
+  const names = useRegions(path);
   if (names.length < 2) return null;
+  const choose = staysOnPage ? reloadIn : changeRegion;
   return (
     <label class="region">
       Region
-      <select value={shown} onChange={({ currentTarget }) => changeRegion(currentTarget.value)}>
+      <select value={shownRegion} onChange={({ currentTarget }) => choose(currentTarget.value)}>
         {names.map((name) => (
           <option key={name}>{name}</option>
         ))}

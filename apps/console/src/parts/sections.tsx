@@ -3,23 +3,20 @@ import { useEntries } from '../data/use-entries.js';
 import type { Section } from '../navigation.js';
 import { BUILT_IN, sectionOf } from '../navigation.js';
 
-const isHere = (path: string, section: string): boolean =>
-  path === section || (section !== '/' && path.startsWith(`${section}/`));
+/** Whether a path is that of a section, or of one of its other pages. */
+const isHere = (path: string, { href, more = {} }: Section): boolean =>
+  path === href ||
+  [href, ...Object.keys(more)].some((start) => start !== '/' && path.startsWith(`${start.replace(/\/[:*].*/, '')}/`));
 
-function SectionLink({
-  section: { title, icon: Icon, href, page },
-  path,
-}: {
-  readonly section: Section;
-  readonly path: string;
-}) {
+function SectionLink({ section, path }: { readonly section: Section; readonly path: string }) {
+  const { title, icon: Icon, href, page } = section;
   return page === undefined ? (
     <a href={href} target="_blank" rel="noopener noreferrer">
       <Icon />
       {title}
     </a>
   ) : (
-    <Link href={href} aria-current={isHere(path, href) ? 'page' : undefined}>
+    <Link href={href} aria-current={isHere(path, section) ? 'page' : undefined}>
       <Icon />
       {title}
     </Link>

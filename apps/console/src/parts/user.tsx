@@ -1,30 +1,33 @@
-import { useEffect, useState } from 'preact/hooks';
+import { CircleUser, LogIn, LogOut } from 'lucide-preact';
 import { Link } from 'wouter-preact';
-import { client } from '../data/client.js';
-import { onSession, token } from '../data/session.js';
+import { setToken, token } from '../data/session.js';
 import { hasAcl } from '../data/use-allowed.js';
-import { ASKED } from './sign-in-link.js';
+import { useOwnToken } from '../data/use-identity.js';
+import { ASKED, SIGN_IN } from './sign-in-link.js';
 
-/** The signed-in token, or a link to the sign-in page. Hidden without ACLs. */
+/** The signed-in token, or a link to the sign-in form. Hidden without ACLs. */
 export function User() {
-  const [name, setName] = useState('');
-  useEffect(() => {
-    if (!hasAcl) return;
-    const ask = async (): Promise<void> => {
-      setName('');
-      if (token() === '') return;
-      const secret = token();
-      const { Name, AccessorID } = await client.get('/v1/acl/token/self');
-      if (token() === secret) setName(Name || AccessorID.slice(0, 8));
-    };
-    const again = (): void => void ask().catch(() => undefined);
-    again();
-    return onSession(again);
-  }, []);
+  const self = useOwnToken();
   if (!hasAcl) return null;
+  const name = self === undefined ? 'Your token' : self.Name || self.AccessorID.slice(0, 8);
   return (
-    <Link href="/access" class="user" state={name === '' ? ASKED : undefined}>
-      {name === '' ? 'Sign in' : name}
-    </Link>
+    <div class="account">
+      {token() === '' ? (
+        <Link href={SIGN_IN} class="user" state={ASKED}>
+          <LogIn />
+          Sign in
+        </Link>
+      ) : (
+        <>
+          <Link href="/access" class="user" title={name}>
+            <CircleUser />
+            <span>{name}</span>
+          </Link>
+          <button aria-label="Sign out" title="Sign out" onClick={() => setToken('')}>
+            <LogOut />
+          </button>
+        </>
+      )}
+    </div>
   );
 }

@@ -3,68 +3,83 @@ import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { ownAccessor } from '../../data/use-allowed.js';
 import { Action } from '../../parts/action.js';
+import { Card } from '../../parts/card.js';
 import { Label } from '../../parts/label.js';
+import { Field } from './form-parts.js';
 
-/** Why a token may send a request or not, and which rule would allow it. */
-export function Explain() {
+function Verdict({ of: { Allowed, AlsoChecks } }: { readonly of: ACLExplanation }) {
+  if (!Allowed) return <Label status="denied" tone="danger" />;
+  return AlsoChecks === null ? (
+    <Label status="allowed" tone="success" />
+  ) : (
+    <Label status="conditionally allowed" tone="info" />
+  );
+}
+
+/** Why a token may send a request or not, and which rule would allow it. @param isManager - may ask about other tokens */
+export function Explain({ isManager }: { readonly isManager: boolean }) {
   const [method, setMethod] = useState('GET');
   const [path, setPath] = useState('/v1/jobs');
   const [accessor, setAccessor] = useState('');
-  const [answer, setAnswer] = useState<ACLExplanation>();
+  const [answer, setAnswer] = useState<ACLExplanation & { readonly request: string }>();
   const ask = async (): Promise<undefined> => {
-    const Token = accessor.trim() || (await ownAccessor());
-    setAnswer(
-      await client.put('/v1/acl/explain', {}, { ...(Token === '' ? {} : { Token }), Method: method, Path: path }),
-    );
+    setAnswer(undefined);
+    const Token = (isManager ? accessor.trim() : '') || (await ownAccessor());
+    const asked = { ...(Token === '' ? {} : { Token }), Method: method, Path: path };
+    setAnswer({ ...(await client.put('/v1/acl/explain', {}, asked)), request: `${method} ${path}` });
     return undefined;
   };
   return (
-    <section aria-labelledby="explain">
-      <h2 id="explain">Why is it denied?</h2>
-      <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-        <label>
-          Method
-          <select value={method} onChange={({ currentTarget }) => setMethod(currentTarget.value)}>
-            {['GET', 'PUT', 'DELETE'].map((name) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
-        </label>
-        <label>
-          Path
-          <input value={path} onInput={({ currentTarget }) => setPath(currentTarget.value)} />
-        </label>
-        <label>
-          Token accessor ID (default: your token)
-          <input value={accessor} onInput={({ currentTarget }) => setAccessor(currentTarget.value)} />
-        </label>
-        <Action run={ask}>Explain</Action>
-      </form>
-      {answer === undefined ? null : (
-        <div role="status">
-          {answer.Allowed && answer.AlsoChecks !== null ? (
-            <p>
-              <Label status="pending" /> Allowed, subject to a further check: {answer.AlsoChecks}
-            </p>
-          ) : (
-            <p>
-              <Label status={answer.Allowed ? 'healthy' : 'failed'} /> {answer.Allowed ? 'Allowed' : 'Denied'}
-            </p>
-          )}
-          <ul>
-            {answer.Checks.map(({ Check, Reason, Grant }, index) => (
-              <li key={`${index} ${Check}`}>
-                {Check}: {Reason}
-                {Grant === null ? null : (
-                  <>
-                    . This rule would allow it: <code>{Grant}</code>
-                  </>
-                )}
-              </li>
-            ))}
-          </ul>
-        </div>
-      )}
-    </section>
+    <>
+      <Card title="Why is a request allowed or denied?">
+        <form class="stacked access-form" onSubmit={(event) => event.preventDefault()}>
+          <div class="access-request">
+            <label>
+              Method
+              <select value={method} onChange={({ currentTarget }) => setMethod(currentTarget.value)}>
+                {['GET', 'PUT', 'DELETE'].map((name) => (
+                  <option key={name}>{name}</option>
+                ))}
+              </select>
+            </label>
+            <Field label="Path" hint="Such as /v1/job/web?namespace=apps" value={path} onInput={setPath} />
+            {isManager ? (
+              <Field label="Accessor ID" placeholder="Your token" value={accessor} onInput={setAccessor} />
+            ) : null}
+          </div>
+          <div class="actions">
+            <Action kind="primary" run={ask}>
+              Explain
+            </Action>
+          </div>
+        </form>
+      </Card>
+      <div role="status">
+        {answer === undefined ? null : (
+          <Card title={answer.request} actions={<Verdict of={answer} />}>
+            <ul class="rows">
+              {answer.Checks.map(({ Check, Reason, Grant }, index) => (
+                <li key={`${index} ${Check}`} class="access-check">
+                  <p>
+                    <code>{Check}</code>: {Reason}
+                  </p>
+                  {Grant === null ? null : (
+                    <>
+                      <p class="quiet">This rule would allow it:</p>
+                      <pre class="text">{Grant}</pre>
+                    </>
+                  )}
+                </li>
+              ))}
+              {answer.AlsoChecks !== null ? (
+                <li>The agent also checks: {answer.AlsoChecks}</li>
+              ) : answer.Checks.length === 0 ? (
+                <li>This request needs no permission.</li>
+              ) : null}
+            </ul>
+          </Card>
+        )}
+      </div>
+    </>
   );
 }

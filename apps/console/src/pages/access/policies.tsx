@@ -1,45 +1,39 @@
-import type { ACLPolicyListStub } from '@steppe/api';
-import { useEffect, useState } from 'preact/hooks';
+import type { ACLPolicy, ACLPolicyListStub } from '@steppe/api';
+import { ScrollText } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
-import { useAllowed } from '../../data/use-allowed.js';
-import { problemOf, useLive } from '../../data/use-live.js';
+import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
+import { Card } from '../../parts/card.js';
+import type { Column } from '../../parts/data-table.js';
 import { DataTable } from '../../parts/data-table.js';
 import { Shown } from '../../parts/shown.js';
-import { CHANGE_ACCESS } from './change-access.js';
+import { accessLink } from './access-link.js';
+import { Field, FormCard } from './form-parts.js';
+import { NameLink } from './name-links.js';
 
-function PolicyEditor({ name, done }: { readonly name: string; readonly done: () => void }) {
-  const [title, setTitle] = useState(name);
-  const [description, setDescription] = useState('');
-  const [rules, setRules] = useState('');
-  const [problem, setProblem] = useState<string>();
-  useEffect(() => {
-    if (name === '') return;
-    const read = async (): Promise<void> => {
-      const policy = await client.get('/v1/acl/policy/{name}', { name });
-      setDescription(policy.Description);
-      setRules(policy.Rules);
-    };
-    read().catch((error: unknown) => setProblem(problemOf(error)));
-  }, [name]);
-  const save = async (): Promise<undefined> => {
-    const others = name === '' ? await client.get('/v1/acl/policies') : [];
-    if (others.some(({ Name }) => Name === title)) throw new Error(`There is already a policy "${title}".`);
-    await client.put('/v1/acl/policy/{name}', { name: title }, { Name: title, Description: description, Rules: rules });
-    done();
-    return undefined;
+const EXAMPLE = 'namespace "default" {\n  policy = "read"\n}';
+
+/** @param from - absent for a new policy */
+function PolicyForm({ from, close }: { readonly from?: ACLPolicy; readonly close: () => void }) {
+  const [name, setName] = useState(from?.Name ?? '');
+  const [description, setDescription] = useState(from?.Description ?? '');
+  const [rules, setRules] = useState(from?.Rules ?? EXAMPLE);
+  const save = async (): Promise<string> => {
+    const others = from === undefined ? await client.get('/v1/acl/policies', { prefix: name }) : [];
+    if (others.some(({ Name }) => Name === name)) throw new Error(`There is already a policy "${name}".`);
+    const policy = { Name: name, Description: description, Rules: rules, JobACL: from?.JobACL ?? null };
+    await client.put('/v1/acl/policy/{name}', { name }, policy);
+    close();
+    return 'Policy saved.';
   };
   return (
-    <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-      {problem === undefined ? null : <p class="problem">{problem}</p>}
-      <label>
-        Name
-        <input value={title} readOnly={name !== ''} onInput={({ currentTarget }) => setTitle(currentTarget.value)} />
-      </label>
-      <label>
-        Description
-        <input value={description} onInput={({ currentTarget }) => setDescription(currentTarget.value)} />
-      </label>
+    <FormCard title={from === undefined ? 'New policy' : `Edit policy "${from.Name}"`}>
+      <div class="access-fields">
+        {from === undefined ? <Field label="Name" value={name} onInput={setName} /> : null}
+        <Field label="Description" value={description} onInput={setDescription} />
+      </div>
       <label>
         Rules
         <textarea
@@ -50,65 +44,82 @@ function PolicyEditor({ name, done }: { readonly name: string; readonly done: ()
         />
       </label>
       <div class="actions">
-        <Action needs={CHANGE_ACCESS} run={save} isDisabled={title === ''}>
-          Save
+        <Action kind="primary" run={save} isDisabled={name === ''}>
+          {from === undefined ? 'Create policy' : 'Save policy'}
         </Action>
-        <button type="button" onClick={done}>
-          Close
+        <button type="button" onClick={close}>
+          Cancel
         </button>
       </div>
-    </form>
+    </FormCard>
   );
 }
 
-/** Policies with their rules. */
-export function Policies() {
+const COLUMNS: readonly Column<ACLPolicyListStub>[] = [
+  {
+    name: 'Name',
+    by: ({ Name }) => Name,
+    show: ({ Name }) => <NameLink name={Name} href={accessLink('policy', Name)} />,
+  },
+  { name: 'Description', isProse: true, show: ({ Description }) => Description },
+];
+
+const DELETE: Column<ACLPolicyListStub> = {
+  name: 'Actions',
+  isNumber: true,
+  show: ({ Name }) => (
+    <Action
+      kind="destructive"
+      consequence={`Tokens and roles with the policy "${Name}" lose its permissions.`}
+      run={async () => {
+        await client.delete('/v1/acl/policy/{name}', { name: Name });
+        return 'Policy deleted.';
+      }}
+    >
+      Delete
+    </Action>
+  ),
+};
+
+/** Policies with their rules. @param isManager - only management tokens see all policies, and change them */
+export function Policies({ isManager }: { readonly isManager: boolean }) {
+  const [{ policy: edited, new: added }, change] = useQuery();
   const policies = useLive('/v1/acl/policies');
-  const [edited, setEdited] = useState<string>();
-  const mayChange = useAllowed(CHANGE_ACCESS);
+  const chosen = useLive(edited === undefined ? undefined : '/v1/acl/policy/{name}', { name: edited ?? '' });
+  const close = (): void => change({ policy: '', new: '' });
   return (
-    <section class="wide" aria-labelledby="policies">
-      <h2 id="policies">Policies</h2>
-      {edited === undefined ? (
-        mayChange ? (
-          <button onClick={() => setEdited('')}>New policy</button>
-        ) : null
-      ) : (
-        <PolicyEditor key={edited} name={edited} done={() => setEdited(undefined)} />
+    <>
+      {isManager && added === 'policy' ? (
+        <PolicyForm close={close} />
+      ) : edited === undefined ? null : (
+        <Shown live={chosen}>
+          {(policy) =>
+            isManager ? (
+              <PolicyForm key={policy.Name} from={policy} close={close} />
+            ) : (
+              <Card title={`Rules of "${policy.Name}"`} actions={<button onClick={close}>Close</button>}>
+                <pre tabIndex={0}>{policy.Rules}</pre>
+              </Card>
+            )
+          }
+        </Shown>
       )}
-      <Shown live={policies}>
-        {(rows) => (
-          <DataTable<ACLPolicyListStub>
-            caption="Policies"
-            nothing="There are no policies."
-            rows={rows}
-            keyOf={({ Name }) => Name}
-            columns={[
-              {
-                name: 'Policy',
-                by: ({ Name }) => Name,
-                show: ({ Name }) => <button onClick={() => setEdited(Name)}>{Name}</button>,
-              },
-              { name: 'Description', show: ({ Description }) => Description },
-              {
-                name: 'Change',
-                show: ({ Name }) => (
-                  <Action
-                    needs={CHANGE_ACCESS}
-                    consequence={`Tokens with the policy "${Name}" lose its permissions.`}
-                    run={async () => {
-                      await client.delete('/v1/acl/policy/{name}', { name: Name });
-                      return undefined;
-                    }}
-                  >
-                    Delete
-                  </Action>
-                ),
-              },
-            ]}
-          />
-        )}
-      </Shown>
-    </section>
+      <Card title={isManager ? 'Policies' : 'Your policies'}>
+        <Shown live={policies}>
+          {(rows) => (
+            <DataTable<ACLPolicyListStub>
+              caption="Policies"
+              icon={ScrollText}
+              nothing={isManager ? 'There are no policies yet.' : 'Your token has no policies.'}
+              hint={isManager ? <p>A policy grants permissions to the tokens and roles that name it.</p> : undefined}
+              rows={rows}
+              keyOf={({ Name }) => Name}
+              columns={isManager ? [...COLUMNS, DELETE] : COLUMNS}
+            />
+          )}
+        </Shown>
+      </Card>
+      {isManager ? null : <p class="access-note">Only a management token can see and change all policies.</p>}
+    </>
   );
 }

@@ -1,165 +1,182 @@
-import type { ACLTokenListStub } from '@steppe/api';
+import type { ACLToken, ACLTokenListStub } from '@steppe/api';
+import { KeyRound } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
-import { useAllowed } from '../../data/use-allowed.js';
+import { contains } from '../../data/filter.js';
+import { useOwnToken } from '../../data/use-identity.js';
 import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
+import { Callout } from '../../parts/callout.js';
+import { Card } from '../../parts/card.js';
+import { CopyButton } from '../../parts/copy-button.js';
 import { DataTable } from '../../parts/data-table.js';
+import { Empty } from '../../parts/empty.js';
+import { Facts } from '../../parts/facts.js';
+import { Label } from '../../parts/label.js';
 import { Moment } from '../../parts/moment.js';
+import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
-import { CHANGE_ACCESS } from './change-access.js';
-import { namesIn } from './names-in.js';
+import { accessLink } from './access-link.js';
+import { NameLink, PolicyLinks, RoleLinks } from './name-links.js';
+import { TokenForm } from './token-form.js';
 
-/** What a user changes of a token. Without an accessor, it is a new one. */
-interface Draft {
-  readonly accessor: string;
-  readonly name: string;
-  readonly type: 'client' | 'management';
-  /** A duration such as `8h`; empty for a token that does not expire. */
-  readonly validFor: string;
-  readonly policies: string;
-  readonly roles: string;
+const PAGE_SIZE = 100;
+const nameOf = ({ Name, AccessorID }: Pick<ACLToken, 'Name' | 'AccessorID'>): string => Name || AccessorID;
+const scopeOf = ({ Global }: Pick<ACLToken, 'Global'>): string => (Global ? 'global' : 'local');
+
+export function Expiry({ of: { ExpirationTime } }: { readonly of: Pick<ACLToken, 'ExpirationTime'> }) {
+  if (ExpirationTime === null) return <>never</>;
+  const at = Date.parse(ExpirationTime);
+  return at <= Date.now() ? <Label status="expired" tone="neutral" /> : <Moment at={at} />;
 }
 
-const EMPTY: Draft = { accessor: '', name: '', type: 'client', validFor: '', policies: '', roles: '' };
-
-const draftOf = ({ AccessorID, Name, Policies, Roles }: ACLTokenListStub): Draft => ({
-  accessor: AccessorID,
-  name: Name,
-  type: 'client',
-  validFor: '',
-  policies: (Policies ?? []).join(', '),
-  roles: (Roles ?? []).map((role) => role.Name).join(', '),
-});
-
-/** Tokens, without their secrets. */
+/** All tokens, or the user's own one if it may not list them. */
 export function Tokens() {
-  const tokens = useLive('/v1/acl/tokens');
-  const [draft, setDraft] = useState(EMPTY);
-  const mayChange = useAllowed(CHANGE_ACCESS);
-  const { accessor, name, type, validFor, policies, roles } = draft;
-  const isManagement = type === 'management';
-  const save = async (): Promise<string> => {
-    const known = new Set((await client.get('/v1/acl/policies')).map(({ Name }) => Name));
-    const unknown = namesIn(policies).find((each) => !known.has(each));
-    // Agents accept it, and the token would silently allow less.
-    if (unknown !== undefined) throw new Error(`There is no policy "${unknown}".`);
-    const token = {
-      Name: name,
-      Type: type,
-      Policies: namesIn(policies),
-      Roles: namesIn(roles).map((Name) => ({ Name })),
-    } as const;
-    if (accessor !== '') {
-      await client.put('/v1/acl/token/{accessor}', { accessor }, { ...token, AccessorID: accessor });
-      setDraft(EMPTY);
-      return 'Saved.';
-    }
-    const { SecretID } = await client.put(
-      '/v1/acl/token',
-      {},
-      {
-        ...token,
-        ...(validFor === '' ? {} : { ExpirationTTL: validFor }),
-      },
+  const self = useOwnToken();
+  if (self?.Type === 'management') return <AllTokens key={self.AccessorID} own={self.AccessorID} />;
+  if (self === undefined) {
+    return (
+      <Card title="Your token">
+        <Empty icon={KeyRound} title="You are not signed in.">
+          <p>You have the permissions of the anonymous policy.</p>
+        </Empty>
+      </Card>
     );
-    setDraft(EMPTY);
-    return `Secret ID (shown only once): ${SecretID}`;
-  };
-  const field = (label: string, key: 'name' | 'validFor' | 'policies' | 'roles') => (
-    <label>
-      {label}{' '}
-      <input value={draft[key]} onInput={({ currentTarget }) => setDraft({ ...draft, [key]: currentTarget.value })} />
-    </label>
-  );
+  }
   return (
-    <section class="wide" aria-labelledby="tokens">
-      <h2 id="tokens">Tokens</h2>
-      <Shown live={tokens}>
-        {(rows) => (
-          <DataTable<ACLTokenListStub>
-            caption="Tokens"
-            nothing="There are no tokens."
-            rows={rows}
-            keyOf={({ AccessorID }) => AccessorID}
-            columns={[
-              {
-                name: 'Token',
-                by: ({ Name }) => Name,
-                show: (token) =>
-                  token.Type === 'management' ? (
-                    token.Name || token.AccessorID
-                  ) : (
-                    <button disabled={!mayChange} onClick={() => setDraft(draftOf(token))}>
-                      {token.Name || token.AccessorID}
-                    </button>
-                  ),
-              },
-              { name: 'Type', by: ({ Type }) => Type, show: ({ Type }) => Type },
-              { name: 'Policies', show: (token) => draftOf(token).policies },
-              { name: 'Roles', show: (token) => draftOf(token).roles },
-              {
-                name: 'Expires',
-                show: ({ ExpirationTime }) =>
-                  ExpirationTime === null ? 'never' : <Moment at={Date.parse(ExpirationTime)} />,
-              },
-              {
-                name: 'Change',
-                show: (token) => (
-                  <Action
-                    needs={CHANGE_ACCESS}
-                    consequence={`Anyone who uses "${token.Name || token.AccessorID}" loses access.`}
-                    run={async () => {
-                      await client.delete('/v1/acl/token/{accessor}', { accessor: token.AccessorID });
-                      return undefined;
-                    }}
-                  >
-                    Delete
-                  </Action>
-                ),
-              },
-            ]}
+    <>
+      <Card title="Your token">
+        <Facts
+          of={[
+            ['Name', self.Name || '–'],
+            ['Accessor ID', <code key="id">{self.AccessorID}</code>],
+            ['Scope', scopeOf(self)],
+            ['Policies', <PolicyLinks key="policies" names={self.Policies} />],
+            ['Roles', <RoleLinks key="roles" roles={self.Roles} />],
+            ['Created', <Moment key="created" at={Date.parse(self.CreateTime)} />],
+          ]}
+        />
+      </Card>
+      <p class="access-note">Only a management token can list and create tokens.</p>
+    </>
+  );
+}
+
+/** @param own - accessor ID of the user's token */
+function AllTokens({ own }: { readonly own: string }) {
+  const [{ token: edited, new: added, text = '', from = '' }, change] = useQuery();
+  const [created, setCreated] = useState<ACLToken>();
+  const tokens = useLive('/v1/acl/tokens', {
+    per_page: PAGE_SIZE,
+    ...(text === '' ? {} : { filter: contains('Name', text) }),
+    ...(from === '' ? {} : { next_token: from }),
+  });
+  const chosen = useLive(edited === undefined ? undefined : '/v1/acl/tokens', { prefix: edited ?? '', per_page: 1 });
+  const roles = useLive('/v1/acl/roles');
+  const roleNames = new Map(roles.value?.map(({ ID, Name }) => [ID, Name]));
+  /** The list has only the IDs of roles, also of deleted ones. */
+  const withRoles = (token: ACLTokenListStub): ACLTokenListStub => ({
+    ...token,
+    Roles: (token.Roles ?? []).flatMap(({ ID }) => {
+      const Name = roleNames.get(ID);
+      return Name === undefined ? [] : [{ ID, Name }];
+    }),
+  });
+  const form = { close: () => change({ token: '', new: '' }), onCreated: setCreated };
+  return (
+    <>
+      {created === undefined ? null : (
+        <Callout tone="success" isAlert title={`Token "${nameOf(created)}" created`}>
+          <p>Copy its secret ID now. The console does not show it again.</p>
+          <div class="actions new-secret">
+            <code>{created.SecretID}</code>
+            <CopyButton text={created.SecretID} what="the secret ID" />
+            <button onClick={() => setCreated(undefined)}>Done</button>
+          </div>
+        </Callout>
+      )}
+      {added === 'token' ? (
+        <TokenForm {...form} />
+      ) : edited === undefined ? null : (
+        <Shown live={chosen}>
+          {([found]) =>
+            found === undefined ? (
+              <Callout tone="neutral" title="There is no token with this accessor ID." />
+            ) : (
+              <Shown live={roles}>{() => <TokenForm key={found.AccessorID} from={withRoles(found)} {...form} />}</Shown>
+            )
+          }
+        </Shown>
+      )}
+      <Card
+        title="Tokens"
+        actions={
+          <input
+            type="search"
+            aria-label="Filter tokens"
+            placeholder="Filter by name"
+            value={text}
+            onInput={({ currentTarget }) => change({ text: currentTarget.value, from: '' }, { replace: true })}
           />
-        )}
-      </Shown>
-      {mayChange ? (
-        <form class="filters" onSubmit={(event) => event.preventDefault()}>
-          {field('Name', 'name')}
-          {accessor === '' ? (
-            <>
-              <label>
-                Type{' '}
-                <select
-                  value={type}
-                  onChange={({ currentTarget }) =>
-                    setDraft({ ...draft, type: currentTarget.value as Draft['type'], policies: '', roles: '' })
-                  }
-                >
-                  <option>client</option>
-                  <option>management</option>
-                </select>
-              </label>
-              {field('TTL, such as 8h', 'validFor')}
-            </>
-          ) : null}
-          {isManagement ? (
-            <span>Management tokens have full access.</span>
-          ) : (
-            <>
-              {field('Policies, separated by commas', 'policies')}
-              {field('Roles', 'roles')}
-            </>
+        }
+      >
+        <Shown live={tokens}>
+          {(rows) => (
+            <DataTable<ACLTokenListStub>
+              caption="Tokens"
+              nothing={text === '' ? 'There are no more tokens.' : 'No token matches this filter.'}
+              rows={rows.map(withRoles)}
+              keyOf={({ AccessorID }) => AccessorID}
+              columns={[
+                {
+                  name: 'Name',
+                  by: nameOf,
+                  show: (token) => (
+                    <>
+                      <NameLink name={nameOf(token)} href={accessLink('token', token.AccessorID)} />
+                      {token.AccessorID === own ? <span class="count">you</span> : null}
+                    </>
+                  ),
+                },
+                {
+                  name: 'Accessor ID',
+                  isMinor: true,
+                  show: ({ AccessorID }) => <code title={AccessorID}>{AccessorID.slice(0, 8)}</code>,
+                },
+                { name: 'Type', by: ({ Type }) => Type, show: ({ Type }) => Type },
+                { name: 'Scope', by: scopeOf, show: scopeOf, isMinor: true },
+                { name: 'Policies', show: ({ Policies }) => <PolicyLinks names={Policies} /> },
+                { name: 'Roles', show: ({ Roles }) => <RoleLinks roles={Roles} /> },
+                {
+                  name: 'Created',
+                  isMinor: true,
+                  by: ({ CreateTime }) => -Date.parse(CreateTime),
+                  show: ({ CreateTime }) => <Moment at={Date.parse(CreateTime)} />,
+                },
+                { name: 'Expires', show: (token) => <Expiry of={token} /> },
+                {
+                  name: 'Actions',
+                  isNumber: true,
+                  show: (token) => (
+                    <Action
+                      kind="destructive"
+                      consequence={`Anyone who uses the token "${nameOf(token)}" loses access.${token.AccessorID === own ? ' You are signed in with it.' : ''}`}
+                      run={async () => {
+                        await client.delete('/v1/acl/token/{accessor}', { accessor: token.AccessorID });
+                        return 'Token deleted.';
+                      }}
+                    >
+                      Delete
+                    </Action>
+                  ),
+                },
+              ]}
+            />
           )}
-          <Action run={save} isDisabled={!isManagement && policies === '' && roles === ''}>
-            {accessor === '' ? 'Create a token' : 'Save the token'}
-          </Action>
-          {accessor === '' ? null : (
-            <button type="button" onClick={() => setDraft(EMPTY)}>
-              Cancel
-            </button>
-          )}
-        </form>
-      ) : null}
-    </section>
+        </Shown>
+      </Card>
+      <Paging next={tokens.nextToken} />
+    </>
   );
 }

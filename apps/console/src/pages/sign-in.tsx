@@ -1,0 +1,71 @@
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { useLocation } from 'wouter-preact';
+import type { Refusal } from '../data/admission.js';
+import { homeRegion, region } from '../data/region.js';
+import { onSession, setToken, token } from '../data/session.js';
+import type { Identity } from '../data/use-identity.js';
+import { isOpenToAnonymous } from '../data/use-identity.js';
+import { Callout } from '../parts/callout.js';
+import { Logo } from '../parts/logo.js';
+import { RegionChoice } from '../parts/region-choice.js';
+import { SignInForm } from '../parts/sign-in-form.js';
+import type { SignInState } from '../parts/sign-in-link.js';
+import { SIGN_IN } from '../parts/sign-in-link.js';
+
+/** The sign-in form, alone in the window. */
+export function SignIn({ identity }: { readonly identity: Identity }) {
+  const [path, go] = useLocation();
+  const leave = (): void => {
+    if ((history.state as SignInState | null)?.isAsked) history.back();
+    else go('/', { replace: true });
+  };
+  useEffect(() => {
+    document.title = 'Sign in – Steppe';
+  }, []);
+  // At any other address, the page that was asked for takes the place of the form.
+  useLayoutEffect(() => (path === SIGN_IN ? onSession(() => token() === '' || leave()) : undefined), [path]);
+  return (
+    <main class="sign-in">
+      <Logo />
+      <h1>Sign in to Steppe</h1>
+      {identity.state === 'refused' ? <Refused refusal={identity.refusal} /> : null}
+      <div class="sign-in-box">
+        <RegionChoice staysOnPage />
+        <SignInForm />
+      </div>
+      <p class="quiet">
+        Or run <code>steppe ui -authenticate</code>. A new cluster gets its first token from{' '}
+        <code>steppe acl bootstrap</code>.
+      </p>
+      {identity.state === 'refused' ? (
+        <WithoutToken />
+      ) : identity.state === 'signed-out' ? null : (
+        <button onClick={leave}>Cancel</button>
+      )}
+    </main>
+  );
+}
+
+function Refused({ refusal }: { readonly refusal: Refusal }) {
+  if (refusal === 'expired') return <Callout tone="warning" isAlert title="Your token has expired." />;
+  return region === '' || region === homeRegion ? (
+    <Callout tone="warning" isAlert title="Your token no longer exists.">
+      <p>It was deleted, or it has expired.</p>
+    </Callout>
+  ) : (
+    <Callout tone="warning" isAlert title="Your token does not exist in this region.">
+      <p>Only global tokens are valid in every region.</p>
+    </Callout>
+  );
+}
+
+/** Drops a refused token, if the anonymous policy makes that useful. */
+function WithoutToken() {
+  const [isOpen, setOpen] = useState(false);
+  useEffect(() => {
+    const leave = new AbortController();
+    isOpenToAnonymous(leave.signal).then(setOpen, () => undefined);
+    return () => leave.abort();
+  }, []);
+  return isOpen ? <button onClick={() => setToken('')}>Continue without a token</button> : null;
+}

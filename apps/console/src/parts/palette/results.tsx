@@ -1,0 +1,147 @@
+import { ArrowDown, ArrowUp, CornerDownLeft } from 'lucide-preact';
+import type { RefObject } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLocation } from 'wouter-preact';
+import { RECENT_KEY } from '../../data/session.js';
+import { counted } from '../../data/units.js';
+import { shownRegion } from '../../data/use-regions.js';
+import type { Item } from './item.js';
+import { keyOf } from './item.js';
+import { Option } from './option.js';
+import { pageItems } from './page-items.js';
+import type { Group } from './rank.js';
+import { groupsOf, RANK, rankOf } from './rank.js';
+import { recentIn, withRecent } from './recent.js';
+import { useCommands } from './use-commands.js';
+import { useSearch } from './use-search.js';
+
+interface ResultsProps {
+  readonly text: string;
+  /** The combobox, whose arrow keys move the selection. */
+  readonly field: RefObject<HTMLInputElement>;
+  /** Whether the user has pressed Enter for this text, perhaps before there were results. */
+  readonly isEntered: boolean;
+  /** Called if Enter opens nothing. */
+  readonly onDeclined: () => void;
+  readonly onActive: (id: string | undefined) => void;
+  readonly close: () => void;
+}
+
+/** What the palette offers before anything is typed. */
+const suggestions = (commands: readonly Item[]): readonly Group[] =>
+  [
+    { kind: 'Recent' as const, items: recentIn(localStorage.getItem(RECENT_KEY), shownRegion) },
+    ...(['This page', 'Pages', 'Actions'] as const).map((kind) => ({
+      kind,
+      items: commands.filter((item) => item.kind === kind),
+    })),
+  ].filter(({ items }) => items.length > 0);
+
+const idOf = (index: number): string => `palette-option-${index}`;
+
+/** The list of the command palette. */
+export function Results({ text, field, isEntered, onDeclined, onActive, close }: ResultsProps) {
+  const [, go] = useLocation();
+  const commands = [...pageItems(), ...useCommands()];
+  const { items: found, isSearching, isSlow, problem } = useSearch(text);
+  const groups = text === '' ? suggestions(commands) : groupsOf([...commands, ...found], text);
+  const items = groups.flatMap((group) => group.items);
+
+  // The selection stays on its item while more results arrive.
+  const [picked, setPicked] = useState<{ readonly text: string; readonly key: string }>();
+  const pick = (item: Item | undefined): void => setPicked(item && { text, key: keyOf(item) });
+  const pickedIndex = picked?.text === text ? items.findIndex((item) => keyOf(item) === picked.key) : -1;
+  const index = Math.max(0, pickedIndex);
+  const active = items[index];
+  const activeId = active && idOf(index);
+  useLayoutEffect(() => {
+    onActive(activeId);
+    document.querySelector(`#${idOf(index)}`)?.scrollIntoView({ block: 'nearest' });
+  }, [activeId, text]);
+  useLayoutEffect(() => {
+    const input = field.current;
+    const move = (event: KeyboardEvent): void => {
+      if ((event.key !== 'ArrowDown' && event.key !== 'ArrowUp') || event.isComposing) return;
+      event.preventDefault();
+      pick(items.at((index + (event.key === 'ArrowDown' ? 1 : -1)) % items.length));
+    };
+    input?.addEventListener('keydown', move);
+    return () => input?.removeEventListener('keydown', move);
+  });
+
+  const choose = (item: Item): void => {
+    // The page is inert while the dialog is open.
+    close();
+    if (item.href === undefined) return item.run?.();
+    go(item.href);
+    if (item.kind === 'Pages' || item.kind === 'Actions') return;
+    localStorage.setItem(RECENT_KEY, withRecent(localStorage.getItem(RECENT_KEY), shownRegion, item));
+  };
+  const hasWaited = useRef(isEntered);
+  useLayoutEffect(() => {
+    if (!isEntered) return void (hasWaited.current = false);
+    const isNamed = active !== undefined && commands.includes(active) && rankOf(active, text) === RANK.exact;
+    const isSettled = pickedIndex >= 0 || isNamed || !isSearching || (isSlow && active !== undefined);
+    if (!isSettled) return void (hasWaited.current = true);
+    onDeclined();
+    // A user who has typed ahead has not seen the result, which therefore runs no action that they have not named.
+    if (active !== undefined && (isNamed || !hasWaited.current || active.href !== undefined)) choose(active);
+  });
+
+  const summary = isSearching ? 'Searching…' : text === '' ? '' : counted(items.length, 'result');
+  return (
+    <>
+      <div
+        id="palette-results"
+        role="listbox"
+        aria-label="Results"
+        hidden={items.length === 0}
+        // The field keeps the focus.
+        onMouseDown={(event) => event.preventDefault()}
+      >
+        {groups.map(({ kind, items: members, hasMore = false }) => (
+          <div key={kind} role="group" aria-label={kind}>
+            <div class="palette-group" aria-hidden="true">
+              {kind}
+              {hasMore ? <span>First {members.length} matches</span> : null}
+            </div>
+            {members.map((item) => (
+              <Option
+                key={idOf(items.indexOf(item))}
+                id={idOf(items.indexOf(item))}
+                item={item}
+                text={text}
+                isActive={item === active}
+                onPoint={() => item === active || pick(item)}
+                onChoose={() => choose(item)}
+              />
+            ))}
+          </div>
+        ))}
+      </div>
+      {items.length > 0 ? null : (
+        <p class="palette-empty">
+          {isSearching ? 'Searching…' : problem === undefined ? `Nothing matches "${text}".` : 'The search failed.'}
+        </p>
+      )}
+      <div class="palette-foot">
+        <span role="status" class={problem === undefined ? undefined : 'palette-problem'}>
+          {problem === undefined ? summary : `Results may be missing. ${problem}`}
+        </span>
+        <span class="palette-keys" aria-hidden="true">
+          <kbd>
+            <ArrowUp />
+          </kbd>
+          <kbd>
+            <ArrowDown />
+          </kbd>{' '}
+          select{' '}
+          <kbd>
+            <CornerDownLeft />
+          </kbd>{' '}
+          open
+        </span>
+      </div>
+    </>
+  );
+}
