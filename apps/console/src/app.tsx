@@ -48,7 +48,8 @@ function Console() {
           <Switch>
             {PAGES.map(([pattern, component]) => (
               <Route key={pattern} path={pattern}>
-                {h(component, {})}
+                {/* The palette leads from one object straight to the next, which must not inherit its state. */}
+                {({ id }: Readonly<Record<string, string | undefined>>) => h(component, { key: id })}
               </Route>
             ))}
             <Route path={SIGN_IN}>

@@ -61,7 +61,10 @@ export function Explain({ isManager }: { readonly isManager: boolean }) {
               {answer.Checks.map(({ Check, Reason, Grant }, index) => (
                 <li key={`${index} ${Check}`} class="access-check">
                   <p>
-                    <code>{Check}</code>: {Reason}
+                    {Reason.charAt(0).toUpperCase() + Reason.slice(1)}{' '}
+                    <span class="quiet">
+                      (check <code>{Check}</code>)
+                    </span>
                   </p>
                   {Grant === null ? null : (
                     <>
