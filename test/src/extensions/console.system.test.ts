@@ -39,7 +39,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('in a browser', () => {
   afterAll(() => browser.stop());
 
   async function signIn(page: Page, token: string): Promise<void> {
-    await page.getByRole('main').getByRole('link', { name: 'Sign in' }).click();
     await page.getByLabel('Secret ID').fill(token);
     await page.getByRole('button', { name: 'Sign in' }).click();
   }
@@ -48,7 +47,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('in a browser', () => {
     browser.visit(
       `${cluster.urlOf('server')}/ui/extensions/owners`,
       async (page) => {
-        await page.getByRole('heading', { name: 'Page not found' }).waitFor();
         await signIn(page, cluster.token);
         await page.getByRole('listitem').getByText('web: ada').waitFor();
         const owners = page.getByRole('group', { name: 'Work' }).getByRole('link', { name: 'Owners' });
