@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { statusAt } from './allocation-status.js';
+import { statusAt, worstFirst } from './allocation-status.js';
 
 const NOW = '2026-01-01T12:00:00Z';
 const problem = (Status: string, more = {}) => ({ Problem: { Status, Task: 'main', Reason: 'Exit Code: 1', ...more } });
@@ -27,4 +27,12 @@ test.each<[string, string, string, object]>([
 ])('shows a %s allocation as %s, in the tone %s', (ClientStatus, label, tone, more) => {
   const allocation = { ClientStatus, DesiredStatus: 'run', TaskStates: null, ...more };
   expect(statusAt(allocation as never, Date.parse(NOW))).toMatchObject({ label, tone });
+});
+
+test('sorts allocations that need attention to the front', () => {
+  const all = ['complete', 'running', 'pending', 'failed'].map((ClientStatus) => ({
+    ClientStatus,
+    DesiredStatus: 'run',
+  }));
+  expect(worstFirst(all as never, 0)).toEqual(all.toReversed());
 });

@@ -72,3 +72,12 @@ export function statusAt(allocation: Reported, nowMs: number): AllocationStatus 
   }
   return { ...plain, problem };
 }
+
+const WORST_FIRST: readonly Tone[] = ['danger', 'warning', 'info', 'success', 'neutral'];
+
+/** Sorts allocations that need attention to the front, and otherwise keeps their order. */
+export const worstFirst = <T extends Reported>(allocations: readonly T[], nowMs: number): readonly T[] =>
+  allocations
+    .map((each) => [WORST_FIRST.indexOf(statusAt(each, nowMs).tone), each] as const)
+    .toSorted(([a], [b]) => a - b)
+    .map(([, each]) => each);

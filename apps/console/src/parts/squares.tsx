@@ -1,10 +1,10 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import type { Judged } from './square-state.js';
-import { SQUARE_TONES, stateOf, worstFirst } from './square-state.js';
+import type { Reported } from './allocation-status.js';
+import { statusAt, worstFirst } from './allocation-status.js';
 
 interface SquaresProps {
-  readonly allocations: readonly (Judged & Pick<AllocationListStub, 'ID' | 'Name' | 'NodeName'>)[];
+  readonly allocations: readonly (Reported & Pick<AllocationListStub, 'ID' | 'Name' | 'NodeName'>)[];
   /** With more allocations than this, those that need attention are shown, and the others are counted. */
   readonly max?: number;
 }
@@ -17,14 +17,14 @@ export function Squares({ allocations, max = 24 }: SquaresProps) {
     <span class="squares">
       {shown.map((allocation) => {
         const { ID, Name, NodeName, DeploymentStatus } = allocation;
-        const state = stateOf(allocation, nowMs);
+        const { label, tone } = statusAt(allocation, nowMs);
         const isCanary = DeploymentStatus?.Canary === true;
-        const text = `${Name}: ${state}${isCanary ? ' (canary)' : ''}`;
+        const text = `${Name}: ${label}${isCanary ? ' (canary)' : ''}`;
         return (
           <Link
             key={ID}
             href={`/allocations/${ID}`}
-            class={`square tone-${SQUARE_TONES[state]}${isCanary ? ' canary' : ''}`}
+            class={`square tone-${tone}${isCanary ? ' canary' : ''}`}
             title={`${text} on ${NodeName}`}
           >
             <span class="unseen">{text}</span>

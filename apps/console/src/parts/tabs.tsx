@@ -1,3 +1,4 @@
+import { useEffect, useRef } from 'preact/hooks';
 import { useQuery } from '../data/use-query.js';
 
 export interface Tab {
@@ -17,6 +18,12 @@ export function useTab(tabs: readonly Tab[]): string {
 export function Tabs({ tabs }: { readonly tabs: readonly Tab[] }) {
   const [query, change] = useQuery();
   const selected = useTab(tabs);
+  const bar = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const current = bar.current?.querySelector<HTMLElement>('[aria-current]');
+    // Unlike `scrollIntoView`, this leaves the page where it is.
+    if (current) bar.current?.scrollTo({ left: current.offsetLeft - bar.current.clientWidth / 2 });
+  }, [selected]);
   const select = (event: MouseEvent, tab: string): void => {
     // The browser opens these in another tab or window.
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -24,7 +31,7 @@ export function Tabs({ tabs }: { readonly tabs: readonly Tab[] }) {
     change({ tab });
   };
   return (
-    <div class="tabs" role="group" aria-label="Tabs">
+    <div ref={bar} class="tabs" role="group" aria-label="Tabs">
       {tabs.map(({ name, title, count }) => (
         <a
           key={name}

@@ -10,7 +10,7 @@ import { DataTable } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
-import { worstFirst } from '../../parts/square-state.js';
+import { worstFirst } from '../../parts/allocation-status.js';
 import { isCurrent } from './group-counts.js';
 import { tabLink } from './tab-link.js';
 import type { JobView } from './use-job.js';

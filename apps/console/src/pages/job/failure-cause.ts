@@ -1,4 +1,5 @@
 import type { AllocationListStub, TaskEvent } from '@steppe/api';
+import { statusAt } from '../../parts/allocation-status.js';
 
 /** Why an allocation has failed. */
 interface Cause {
@@ -9,35 +10,9 @@ interface Cause {
 }
 
 const MAX_REASON = 500;
-/** Events after which an exit is expected. */
-const STOP_REQUESTS = new Set([
-  'Killing',
-  'Restart Signaled',
-  'Sibling Task Failed',
-  'Leader Task Dead',
-  'Main Tasks Dead',
-]);
-const START_FAILURES = new Set(['Driver Failure', 'Failed Validation', 'Setup Failure', 'Failed Artifact Download']);
 
-type Search = (events: readonly TaskEvent[], version: number) => TaskEvent | undefined;
-
-const fault: Search = (events) =>
-  events.findLast(({ Type, DisplayMessage: text }, at) => {
-    const before = events.slice(0, at).findLast((each) => each.Type === 'Started' || STOP_REQUESTS.has(each.Type));
-    const isRetried = /^(Not )?Restarting$/.test(events[at + 1]?.Type ?? '');
-    if (Type === 'Terminated') {
-      // A task that has done its work ends, too.
-      return !STOP_REQUESTS.has(before?.Type ?? '') && (isRetried || text !== 'Exit Code: 0');
-    }
-    if (Type === 'Task hook failed') return isRetried;
-    if (Type === 'Restart Signaled') return text.startsWith('healthcheck: ');
-    if (Type === 'Killing') return text.startsWith('Template ');
-    const isMissing = Type === 'Secret' || (Type === 'Template' && text.startsWith('Missing: '));
-    return isMissing ? !events.slice(at).some((each) => each.Type === 'Started') : START_FAILURES.has(Type);
-  });
-
-/** The last event about a check of this version that has not passed since. */
-const failingCheck: Search = (events, version) => {
+/** The last event about a check of a version that has not passed since. */
+function failingCheck(events: readonly TaskEvent[], version: number): TaskEvent | undefined {
   const open = new Map<string, TaskEvent>();
   for (const event of events) {
     // Events without details have null there.
@@ -47,43 +22,22 @@ const failingCheck: Search = (events, version) => {
     else if (event.Type === 'Check Passing') open.delete(`${service}\n${name}`);
   }
   return [...open.values()].at(-1);
-};
-
-const verdict: Search = (events) => events.findLast(({ Type }) => Type === 'Alloc Unhealthy');
-
-function causeIn(allocation: AllocationListStub, search: Search, version: number): Cause | undefined {
-  // A failed task takes its siblings down, so it comes first.
-  const tasks = Object.entries(allocation.TaskStates ?? {}).toSorted(([, a], [, b]) => +b.Failed - +a.Failed);
-  for (const [task, { Events }] of tasks) {
-    const event = search(Events ?? [], version);
-    if (event !== undefined) return { allocation, task, reason: event.DisplayMessage.slice(0, MAX_REASON) };
-  }
-  return undefined;
 }
 
-/**
- * Why a version of a job has failed, from the newest allocation that tells. The client status does not: a canary that is
- * stopped between two crashes ends as `complete`.
- */
+/** Why a version of a job has failed, from the newest allocation that tells. */
 export function causeOfVersion(allocations: readonly AllocationListStub[], version: number): Cause | undefined {
   const all = allocations.toSorted((a, b) => b.CreateIndex - a.CreateIndex);
-  const own = all.filter(
-    ({ JobVersion, DeploymentStatus, ClientStatus }) =>
-      JobVersion === version && (DeploymentStatus?.Healthy !== true || ClientStatus === 'failed'),
-  );
-  const first = (among: readonly AllocationListStub[], search: Search): Cause | undefined => {
-    for (const allocation of among) {
-      const cause = causeIn(allocation, search, version);
-      if (cause !== undefined) return cause;
+  for (const allocation of all.filter(({ JobVersion }) => JobVersion === version)) {
+    // At the time 0, no problem is over.
+    const { Task: task = '', Reason: reason } = statusAt(allocation, 0).problem ?? {};
+    if (reason !== undefined) return { allocation, reason, ...(task !== '' && { task }) };
+  }
+  // A revert updates allocations in place if it can. Only the events about their checks still name the version.
+  for (const allocation of all) {
+    for (const [task, { Events }] of Object.entries(allocation.TaskStates ?? {})) {
+      const event = failingCheck(Events ?? [], version);
+      if (event !== undefined) return { allocation, task, reason: event.DisplayMessage.slice(0, MAX_REASON) };
     }
-    return undefined;
-  };
-  const lost = own.find(({ ClientStatus }) => ClientStatus === 'lost');
-  return (
-    first(own, fault) ??
-    // A revert updates allocations in place if it can. Only the events about their checks still name the version.
-    first(all, failingCheck) ??
-    first(own, verdict) ??
-    (lost && { allocation: lost, reason: 'The node is down' })
-  );
+  }
+  return undefined;
 }

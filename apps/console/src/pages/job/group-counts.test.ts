@@ -12,7 +12,7 @@ test('canaries, and allocations that are unhealthy or stop, do not count as runn
     allocation({ DeploymentStatus: { Healthy: false } }),
     allocation({ DesiredStatus: 'stop' }),
   ];
-  expect(countsText(countsOf(all, 0), 2)).toBe('1 of 2 running, 1 canary, 1 unhealthy, 1 stopping');
+  expect(countsText(countsOf(all, 0), 2)).toBe('1 of 2 running, 1 canary, 1 stopping, 1 unhealthy');
 });
 
 test('a system job wants as many as it has', () => {

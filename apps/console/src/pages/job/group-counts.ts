@@ -1,5 +1,5 @@
 import type { AllocationListStub, TaskGroupSummary } from '@steppe/api';
-import { SQUARE_TONES, stateOf } from '../../parts/square-state.js';
+import { statusAt } from '../../parts/allocation-status.js';
 
 /** Numbers of allocations by what they do. */
 type Counts = Readonly<Partial<Record<string, number>>>;
@@ -11,7 +11,7 @@ export const isCurrent = ({ ClientStatus, DesiredStatus, NextAllocation }: Alloc
 export function countsOf(allocations: readonly AllocationListStub[], nowMs: number): Counts {
   const counts: Partial<Record<string, number>> = {};
   for (const allocation of allocations) {
-    const state = stateOf(allocation, nowMs);
+    const state = statusAt(allocation, nowMs).label;
     const name = state === 'running' && allocation.DeploymentStatus?.Canary === true ? 'canary' : state;
     counts[name] = (counts[name] ?? 0) + 1;
   }
@@ -31,6 +31,8 @@ export function countsText({ running = 0, canary = 0, ...others }: Counts, wante
   return [
     `${running} of ${wanted ?? running + present} running`,
     ...(canary === 0 ? [] : [`${canary} ${canary === 1 ? 'canary' : 'canaries'}`]),
-    ...Object.keys(SQUARE_TONES).flatMap((state) => (others[state] ? `${others[state]} ${state}` : [])),
+    ...Object.keys(others)
+      .toSorted()
+      .flatMap((state) => (others[state] ? `${others[state]} ${state}` : [])),
   ].join(', ');
 }

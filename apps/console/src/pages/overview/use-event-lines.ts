@@ -5,7 +5,7 @@ import { client } from '../../data/client.js';
 import { onSession } from '../../data/session.js';
 import type { Live } from '../../data/use-live.js';
 import { failureOf } from '../../data/use-live.js';
-import { whileVisible } from '../../data/while-visible.js';
+import { whileConnected } from '../../data/while-connected.js';
 import type { EventLine } from './event-lines.js';
 import { withEvents } from './event-lines.js';
 
@@ -60,7 +60,7 @@ export function useEventLines(): Lines {
   useEffect(() => {
     const leave = new AbortController();
     setLines({ value: undefined });
-    whileVisible((signal) => void follow(setLines, signal), leave.signal);
+    whileConnected((signal) => void follow(setLines, signal), leave.signal);
     return () => leave.abort();
   }, [session]);
   return lines;
