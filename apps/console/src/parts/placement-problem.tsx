@@ -1,59 +1,57 @@
-import type { AllocationMetric } from '@steppe/api';
+import { shortened } from '../data/message-text.js';
+import { counted } from '../data/units.js';
+import type { Placement } from './placement-reasons.js';
+import { causesOf, countsOf } from './placement-reasons.js';
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
-const entries = (counts: Readonly<Record<string, number>> | null): readonly (readonly [string, number])[] =>
-  Object.entries(counts ?? {});
+const OPEN_GROUPS = 3;
+const MAX_GROUPS = 50;
 
-/** Why a group could not be placed, in sentences. */
-function placementReasons(metric: AllocationMetric): readonly string[] {
-  const { NodesEvaluated, NodesExhausted, NodesAvailable, NodePool, NodesInPool } = metric;
-  if (NodesEvaluated === 0) {
-    const where = entries(NodesAvailable).map(([datacenter]) => datacenter);
-    return [
-      NodesInPool === 0
-        ? `No node in the pool "${NodePool}" is ready.`
-        : `No node is ready in ${where.length === 0 ? 'the datacenters of the job' : where.join(' or ')}.`,
-    ];
-  }
-  return [
-    ...entries(metric.ConstraintFiltered).map(
-      ([constraint, count]) => `${counted(count, 'node')} cannot run it: ${constraint}.`,
-    ),
-    ...entries(metric.ClassFiltered).map(
-      ([name, count]) => `${counted(count, 'node')} of the class "${name}" cannot run it.`,
-    ),
-    ...entries(metric.DimensionExhausted).map(
-      ([what, count]) => `${counted(count, 'node')} ${count === 1 ? 'does' : 'do'} not have enough ${what}.`,
-    ),
-    ...(NodesExhausted > 0 && entries(metric.DimensionExhausted).length === 0
-      ? [`Resources are exhausted on ${counted(NodesExhausted, 'node')}.`]
-      : []),
-  ];
+const list = (reasons: readonly string[]) => (
+  <ul>
+    {reasons.map((reason, index) => (
+      <li key={index}>{reason}</li>
+    ))}
+  </ul>
+);
+
+function group([name, placement]: readonly [string, Placement]) {
+  const { CoalescedFailures = 0, NodesEvaluated = 0, NodesFiltered = 0, NodesExhausted = 0 } = placement;
+  const causes = causesOf(placement);
+  return (
+    <div key={name}>
+      Task group <strong>{shortened(name, 128)}</strong>: {counted(CoalescedFailures + 1, 'allocation')} unplaced
+      {list(causes.length > 0 ? causes : countsOf(placement))}
+      {causes.length === 0 || NodesEvaluated === 0 ? null : (
+        <details>
+          <summary>
+            {counted(NodesEvaluated, 'node')} evaluated, {NodesFiltered} filtered, {NodesExhausted} exhausted
+          </summary>
+          {list(countsOf(placement))}
+        </details>
+      )}
+    </div>
+  );
 }
 
 interface Problems {
-  /** Metrics by group. */
-  readonly failed: Readonly<Record<string, AllocationMetric>> | null | undefined;
+  /** Metrics by task group. */
+  readonly failed: Readonly<Record<string, Placement>> | null | undefined;
 }
 
-/** Groups that could not be placed, with the reasons. */
+/** Task groups that could not be placed, with the causes. It has no box, so that it fits into a `Callout`. */
 export function PlacementProblems({ failed }: Problems) {
   const groups = Object.entries(failed ?? {});
   if (groups.length === 0) return null;
   return (
-    <div class="problem" role="status">
-      {groups.map(([group, metric]) => (
-        <div key={group}>
-          <strong>
-            Failed to place {counted(metric.CoalescedFailures + 1, 'allocation')} of the group "{group}"
-          </strong>
-          <ul>
-            {placementReasons(metric).map((reason) => (
-              <li key={reason}>{reason}</li>
-            ))}
-          </ul>
-        </div>
-      ))}
+    <div class="placement">
+      {groups.slice(0, OPEN_GROUPS).map(group)}
+      {groups.length <= OPEN_GROUPS ? null : (
+        <details>
+          <summary>{counted(groups.length - OPEN_GROUPS, 'more task group')}</summary>
+          {groups.slice(OPEN_GROUPS, MAX_GROUPS).map(group)}
+          {groups.length > MAX_GROUPS ? <p>Only the first {MAX_GROUPS} are shown.</p> : null}
+        </details>
+      )}
     </div>
   );
 }
