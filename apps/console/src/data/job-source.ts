@@ -16,8 +16,8 @@ export interface JobFile {
   readonly namespace: string;
 }
 
-/** Prefix of errors in the variable values. */
-export const VALUES_ERROR_PREFIX = 'In the variable values: ';
+/** An error in the values of variables, and not in the job file. */
+export class InvalidValues extends Error {}
 
 /**
  * Whether the values of variables are wrong, and not the job file. Agents name both "input.hcl" in their errors.
@@ -27,27 +27,39 @@ async function areValuesWrong({ variables, namespace }: JobFile, problem: string
   if (variables.trim() === '') return false;
   if (problem.includes('Invalid value for variable')) return true;
   const request = { JobHCL: 'job "any" {}', Variables: variables };
-  return client.put('/v1/jobs/parse', { namespace }, request).then(
-    () => false,
-    () => true,
-  );
+  return client.put('/v1/jobs/parse', { namespace }, request).then(() => false, isParseError);
+}
+
+/** Whether the agent has read a job file and rejected it. */
+export const isParseError = (error: unknown): error is UnexpectedResponse =>
+  error instanceof UnexpectedResponse && error.status === 400;
+
+/** The job in a text that has the JSON format of the API. */
+function apiJobIn(source: string): JobInput | undefined {
+  const text = source.trimStart();
+  if (!text.startsWith('{')) return undefined;
+  try {
+    const value = JSON.parse(text) as JobInput & { readonly Job?: JobInput };
+    const job = value.Job ?? value;
+    // Everything else is a job file in the JSON syntax of HCL.
+    return job.ID === undefined ? undefined : job;
+  } catch {
+    // The agent names the line of a syntax error, which browsers often do not.
+    return undefined;
+  }
 }
 
 /** Reads a job file, or a job as the API writes it in JSON. @throws for text that is neither */
-export async function jobIn(file: JobFile): Promise<Parsed> {
+export async function jobIn(file: JobFile, options: { readonly signal?: AbortSignal } = {}): Promise<Parsed> {
   const { source, variables, namespace } = file;
   const placed = (job: JobInput) => ({ ...job, Namespace: job.Namespace || namespace });
-  if (source.trimStart().startsWith('{')) {
-    const value = JSON.parse(source) as JobInput & { readonly Job?: JobInput };
-    const job = value.Job ?? value;
-    // Everything else is a job file in the JSON syntax of HCL.
-    if (job.ID !== undefined) return { job: placed(job), format: 'json' };
-  }
+  const given = apiJobIn(source);
+  if (given !== undefined) return { job: placed(given), format: 'json' };
   // Without the default values, a job tells whether its file names a namespace.
   const request = { JobHCL: source, Variables: variables, Canonicalize: false };
-  const job = await client.put('/v1/jobs/parse', { namespace }, request).catch(async (error: unknown) => {
-    if (!(error instanceof UnexpectedResponse) || !(await areValuesWrong(file, error.body))) throw error;
-    throw new Error(VALUES_ERROR_PREFIX + error.body);
+  const job = await client.put('/v1/jobs/parse', { namespace }, request, options).catch(async (error: unknown) => {
+    if (isParseError(error) && (await areValuesWrong(file, error.body))) throw new InvalidValues(error.body);
+    throw error;
   });
   return { job: placed(job), format: 'hcl2' };
 }

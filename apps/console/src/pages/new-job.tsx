@@ -1,208 +1,173 @@
-import type { JobInput, JobPlanResponse } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { FilePlus, FolderOpen, LayoutTemplate } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { useLocation } from 'wouter-preact';
-import { client } from '../data/client.js';
+import type { JobFile } from '../data/job-source.js';
+import { jobFileOf } from '../data/job-source.js';
+import { capitalized } from '../data/message-text.js';
+import { counted } from '../data/units.js';
 import { problemOf } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
-import { JobDifference } from '../parts/job-difference.js';
+import { Callout } from '../parts/callout.js';
+import { Card } from '../parts/card.js';
+import { CodeEditor } from '../parts/code-editor.js';
+import { Loading } from '../parts/loading.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
-import { PlacementProblems } from '../parts/placement-problem.js';
-import { jobLink } from '../data/job-link.js';
-import type { JobFile } from '../data/job-source.js';
-import { VALUES_ERROR_PREFIX, jobFileOf, jobIn } from '../data/job-source.js';
-import { keepDraft, readDraft, replaceDraft } from './new-job/draft.js';
-import { TemplatesPart } from './new-job/templates-part.js';
+import { isDraft, keepDraft, readDraft, replaceDraft } from './new-job/draft.js';
+import { EXAMPLE } from './new-job/example.js';
+import { textOf } from './new-job/file-text.js';
+import { PlanPart } from './new-job/plan-part.js';
+import { ChooseTemplate, SaveTemplate } from './new-job/templates-part.js';
+import type { JobCheck } from './new-job/use-job-check.js';
+import { useJobCheck } from './new-job/use-job-check.js';
+import { usePlan } from './new-job/use-plan.js';
+import { ValuesPart } from './new-job/values-part.js';
 
-/** A plan that the user can submit. */
-interface Planned {
-  readonly job: JobInput & { readonly Namespace: string };
-  readonly file: JobFile;
-  readonly format: string;
-  readonly plan: JobPlanResponse;
+function statusOf(file: JobFile, { file: checked, isChecked, inSource, inValues }: JobCheck): string {
+  const errors = inSource.length + inValues.length;
+  if (checked === file && errors > 0) return counted(errors, 'error');
+  if (file.source === EXAMPLE) return 'Example';
+  if (!isDraft(file.source)) return '';
+  if (checked !== file) return 'Checking…';
+  return isChecked ? 'No syntax errors' : 'Not checked';
 }
 
-/** The line of the job file that an error is about, from 1; `undefined` if it names none. */
-function lineIn(problem: string): number | undefined {
-  if (problem.startsWith(VALUES_ERROR_PREFIX)) return undefined;
-  const line = /(?:^|[\s:(])(?:[\w./-]+\.(?:hcl|nomad):|line )(\d+)/.exec(problem)?.[1];
-  return line === undefined ? undefined : Number(line);
+function OpenFile({ open }: { readonly open: (file: File) => Promise<void> }) {
+  return (
+    <label class="button">
+      <FolderOpen />
+      Open a file
+      <input
+        class="unseen"
+        type="file"
+        onChange={({ currentTarget }) => {
+          const [chosen] = currentTarget.files ?? [];
+          // The same file can be chosen again.
+          if (chosen !== undefined) void open(chosen).finally(() => (currentTarget.value = ''));
+        }}
+      />
+    </label>
+  );
 }
-
-/** Line numbers, each on a line of its own. */
-const numbers = (from: number, to: number): string =>
-  Array.from({ length: Math.max(0, to - from) }, (_, index) => `${from + index}\n`).join('');
 
 /** Writes a job file, shows what it would change, and submits it. */
 export function NewJob() {
+  const [{ job: edited, namespace = 'default' }, changeQuery] = useQuery();
   const [file, setFile] = useState(readDraft);
+  const [isKept, setKept] = useState(true);
   const [replaced, setReplaced] = useState<JobFile>();
-  const { source, variables } = file;
-  const [{ job: edited, namespace = 'default' }, change] = useQuery();
-  const [problem, setProblem] = useState<string>();
-  const [planned, setPlanned] = useState<Planned>();
-  const [isBusy, setBusy] = useState(false);
-  const editor = useRef<HTMLTextAreaElement>(null);
-  const [, go] = useLocation();
-  const wrongLine = problem === undefined ? undefined : lineIn(problem);
-  const count = source.split('\n').length;
+  const [unopened, setUnopened] = useState<{ readonly what: string; readonly why: string }>();
+  const [panel, setPanel] = useState<'choose' | 'save'>();
+  const [check, report] = useJobCheck(file);
+  const planning = usePlan(report);
 
-  const write = (changed: JobFile): void => {
-    setFile(changed);
-    keepDraft(changed);
+  /** Files and namespaces arrive by themselves, while the user writes. */
+  const latest = useRef(file);
+  const write = (changes: Partial<JobFile>): void => {
+    latest.current = { ...latest.current, ...changes };
+    setFile(latest.current);
+    setKept(keepDraft(latest.current));
+    if (changes.source !== undefined) setUnopened(undefined);
   };
   useEffect(() => {
     if (edited === undefined) return;
-    void attempt(async () => {
+    let isWanted = true;
+    const open = async (): Promise<void> => {
       const current = await jobFileOf({ id: edited, namespace });
+      if (!isWanted) return;
       setReplaced(replaceDraft(current));
-      setFile(current);
+      write(current);
+    };
+    void open()
+      .catch((error: unknown) => setUnopened({ what: `job "${edited}"`, why: problemOf(error) }))
       // A reload keeps what the user has changed since.
-      change({ job: '', namespace: '' }, { replace: true });
-    });
+      .finally(() => isWanted && changeQuery({ job: '', namespace: '' }, { replace: true }));
+    return () => {
+      isWanted = false;
+    };
   }, [edited, namespace]);
 
-  const attempt = async (work: () => Promise<void>): Promise<void> => {
-    setBusy(true);
-    setProblem(undefined);
-    await work().catch((error: unknown) => setProblem(problemOf(error)));
-    setBusy(false);
+  const toggle = (name: 'choose' | 'save') => ({
+    'aria-expanded': panel === name,
+    onClick: () => setPanel(panel === name ? undefined : name),
+  });
+  const openFile = (chosen: File): Promise<void> =>
+    textOf(chosen).then(
+      (source) => write({ source }),
+      (error: unknown) => setUnopened({ what: 'file', why: problemOf(error) }),
+    );
+  const use = (source: string): void => {
+    write({ source, variables: '' });
+    setPanel(undefined);
   };
-  const plan = (): Promise<void> =>
-    attempt(async () => {
-      setPlanned(undefined);
-      const { job, format } = await jobIn(file);
-      if (!job.ID) throw new Error('The job has no name.');
-      const asked = { id: job.ID, namespace: job.Namespace };
-      const result = await client.put('/v1/job/{id}/plan', asked, { Job: job, Diff: true });
-      setPlanned({ job, file, format, plan: result });
-    });
-  const submit = ({ job, file: submitted, format, plan: { JobModifyIndex } }: Planned): Promise<void> =>
-    attempt(async () => {
-      const Submission = { Source: submitted.source, Variables: submitted.variables, Format: format };
-      const target = job.Namespace;
-      // Somebody else may have changed the job since the plan.
-      const request = { Job: job, Submission, EnforceIndex: true, JobModifyIndex };
-      await client.put('/v1/jobs', { namespace: target }, request).catch((error: unknown) => {
-        if (!(error instanceof UnexpectedResponse && error.body.startsWith('Enforcing job modify index'))) throw error;
-        setPlanned(undefined);
-        throw new Error('The job has been modified since this plan. Plan again to see the current diff.');
-      });
-      // The servers have it now.
-      keepDraft({ source: '', variables: '', namespace: submitted.namespace });
-      go(jobLink({ ID: job.ID ?? '', Namespace: target }));
-    });
-  const showLine = (line: number): void => {
-    const before =
-      source
-        .split('\n')
-        .slice(0, line - 1)
-        .join('\n').length + (line > 1 ? 1 : 0);
-    editor.current?.focus();
-    editor.current?.setSelectionRange(before, before + (source.split('\n')[line - 1] ?? '').length);
+  const restore = (draft: JobFile): void => {
+    write(draft);
+    setReplaced(undefined);
   };
 
+  if (edited !== undefined) {
+    return (
+      <Page title="Run a job" parents={[['Jobs', '/jobs']]}>
+        <Loading />
+      </Page>
+    );
+  }
   return (
-    <Page title="Run a job">
-      <TemplatesPart source={source} write={(text) => write({ ...file, source: text, variables: '' })} />
-      {replaced === undefined ? null : (
-        <p class="note">
-          This job file has replaced your draft.{' '}
-          <button
-            onClick={() => {
-              write(replaced);
-              setReplaced(undefined);
-            }}
-          >
-            Restore your draft
+    <Page
+      title="Run a job"
+      parents={[['Jobs', '/jobs']]}
+      actions={
+        <>
+          <OpenFile open={openFile} />
+          <button {...toggle('choose')}>
+            <LayoutTemplate />
+            Start from a template
           </button>
-        </p>
-      )}
-      <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-        <div class="place">
-          <NamespaceChoice
-            chosen={file.namespace}
-            // The choice can come by itself, while the user writes.
-            choose={(chosen) => write({ ...readDraft(), namespace: chosen })}
-          />
-        </div>
-        <div class="actions">
-          <label for="source">Job file</label>
-          <label class="button">
-            Open a file
-            <input
-              class="unseen"
-              type="file"
-              onChange={({ currentTarget }) => {
-                const [chosen] = currentTarget.files ?? [];
-                // The same file can be chosen again.
-                const opened = chosen?.text().then((text) => write({ ...file, source: text }));
-                void opened?.finally(() => (currentTarget.value = ''));
-              }}
-            />
-          </label>
-        </div>
-        <div class="editor">
-          <pre aria-hidden="true">
-            {numbers(1, wrongLine ?? count + 1)}
-            {wrongLine === undefined ? null : <span class="wrong">{numbers(wrongLine, wrongLine + 1)}</span>}
-            {wrongLine === undefined ? null : numbers(wrongLine + 1, count + 1)}
-          </pre>
-          <textarea
-            id="source"
-            ref={editor}
-            spellcheck={false}
-            wrap="off"
-            rows={Math.max(16, count)}
-            value={source}
-            aria-invalid={problem !== undefined}
-            onInput={({ currentTarget }) => write({ ...file, source: currentTarget.value })}
-          />
-        </div>
-        <details open={variables !== '' || /^\s*variable\b/m.test(source)}>
-          <summary>Variable values</summary>
-          <textarea
-            aria-label="Variable values"
-            spellcheck={false}
-            rows={4}
-            placeholder={'name = "value"'}
-            value={variables}
-            onInput={({ currentTarget }) => write({ ...file, variables: currentTarget.value })}
-          />
-        </details>
-        {problem === undefined ? null : (
-          <p class="problem" role="alert">
-            {problem}{' '}
-            {wrongLine === undefined ? null : (
-              <button type="button" onClick={() => showLine(wrongLine)}>
-                Go to line {wrongLine}
-              </button>
-            )}
-          </p>
+          <button {...toggle('save')}>
+            <FilePlus />
+            Save as template
+          </button>
+        </>
+      }
+    >
+      <div class="stack">
+        {unopened === undefined ? null : (
+          <Callout tone="danger" title={`The ${unopened.what} could not be opened`} isAlert>
+            <p>{capitalized(unopened.why)}</p>
+          </Callout>
         )}
-        <div class="actions">
-          <button disabled={isBusy || source.trim() === ''} onClick={() => void plan()}>
-            Plan
-          </button>
-          {planned === undefined || planned.file !== file ? null : (
-            <button class="destructive" disabled={isBusy} onClick={() => void submit(planned)}>
-              Submit
-            </button>
-          )}
+        {replaced === undefined ? null : (
+          <Callout tone="info" title="This job file has replaced your draft">
+            <div class="actions">
+              <button onClick={() => restore(replaced)}>Restore your draft</button>
+            </div>
+          </Callout>
+        )}
+        {isKept ? null : (
+          <Callout tone="warning" title="This draft is too large for the browser to keep">
+            <p>It is lost when you leave the page.</p>
+          </Callout>
+        )}
+        {panel === 'choose' ? <ChooseTemplate source={file.source} use={use} /> : null}
+        {panel === 'save' ? <SaveTemplate source={file.source} /> : null}
+        <div class="job-editor">
+          <Card
+            title="Job specification"
+            actions={<NamespaceChoice chosen={file.namespace} choose={(chosen) => write({ namespace: chosen })} />}
+          >
+            <CodeEditor
+              label="Job file"
+              value={file.source}
+              onChange={(source) => write({ source })}
+              problems={check.inSource}
+              status={statusOf(file, check)}
+            />
+          </Card>
+          <div class="stack">
+            <ValuesPart file={file} problems={check.inValues} write={(variables) => write({ variables })} />
+            <PlanPart file={file} planning={planning} />
+          </div>
         </div>
-      </form>
-      {planned === undefined ? null : (
-        <section aria-labelledby="plan">
-          <h2 id="plan">Plan</h2>
-          <p>
-            For the job "{planned.job.ID}" in the namespace {planned.job.Namespace}
-          </p>
-          {planned.plan.Warnings === '' ? null : <p class="problem">{planned.plan.Warnings}</p>}
-          <PlacementProblems failed={planned.plan.FailedTGAllocs} />
-          <JobDifference of={planned.plan.Diff} />
-        </section>
-      )}
+      </div>
     </Page>
   );
 }

@@ -1,56 +1,68 @@
+import { LayoutTemplate } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
+import { shortened } from '../../data/message-text.js';
 import { Action } from '../../parts/action.js';
+import { Card } from '../../parts/card.js';
 import { DataTable } from '../../parts/data-table.js';
 import { NamespaceChoice } from '../../parts/namespace-choice.js';
 import { Shown } from '../../parts/shown.js';
 import { writeVariable } from '../variables/change-variable.js';
 import { pathProblem } from '../variables/path-problem.js';
 import { variableLink } from '../variables/variable-address.js';
+import { isDraft } from './draft.js';
+import { EXAMPLE } from './example.js';
 import type { JobTemplate } from './job-templates.js';
 import { FOLDER, useJobTemplates } from './job-templates.js';
 
-interface TemplatesProps {
-  /** The job file that the user has written. */
+interface ChooseProps {
+  /** The job file in the editor. */
   readonly source: string;
-  readonly write: (source: string) => void;
+  readonly use: (source: string) => void;
 }
 
-function Choose({ source, write }: TemplatesProps) {
+/** Lets users start with a template. */
+export function ChooseTemplate({ source, use }: ChooseProps) {
   const templates = useJobTemplates();
-  const consequence = source.trim() === '' ? {} : { consequence: 'The template will replace your draft.' };
+  const consequence = isDraft(source) ? { consequence: 'The template will replace your draft.' } : {};
+  const start = (text: string) => (): Promise<undefined> => {
+    use(text);
+    return Promise.resolve(undefined);
+  };
   return (
-    <section aria-labelledby="templates">
-      <h2 id="templates">Templates</h2>
+    <Card
+      title="Templates"
+      actions={
+        <Action {...consequence} run={start(EXAMPLE)}>
+          Use the example
+        </Action>
+      }
+    >
       <Shown live={templates}>
         {(rows) => (
           <DataTable<JobTemplate>
             caption="Templates"
             rows={rows}
             keyOf={({ variable }) => variableLink(variable)}
-            nothing={'There are no templates yet. "Save as template" creates one from the job file below.'}
+            icon={LayoutTemplate}
+            nothing="No templates yet"
+            hint={<p>"Save as template" creates one from the job file below.</p>}
             columns={[
               {
                 name: 'Template',
                 by: ({ name }) => name,
                 show: ({ name, variable }) => <Link href={variableLink(variable)}>{name}</Link>,
               },
-              { name: 'Description', show: ({ description }) => description },
+              { name: 'Description', isProse: true, show: ({ description }) => shortened(description, 300) },
               {
                 name: 'Namespace',
                 by: ({ variable }) => variable.Namespace,
                 show: ({ variable }) => variable.Namespace,
               },
               {
-                name: 'Use',
+                name: 'Actions',
                 show: (template) => (
-                  <Action
-                    {...consequence}
-                    run={() => {
-                      write(template.source);
-                      return Promise.resolve(undefined);
-                    }}
-                  >
+                  <Action {...consequence} run={start(template.source)}>
                     Use
                   </Action>
                 ),
@@ -59,11 +71,12 @@ function Choose({ source, write }: TemplatesProps) {
           />
         )}
       </Shown>
-    </section>
+    </Card>
   );
 }
 
-function Save({ source }: Pick<TemplatesProps, 'source'>) {
+/** Keeps a job file as a template. */
+export function SaveTemplate({ source }: { readonly source: string }) {
   const templates = useJobTemplates();
   const [name, setName] = useState('');
   const [description, setDescription] = useState('');
@@ -75,22 +88,21 @@ function Save({ source }: Pick<TemplatesProps, 'source'>) {
     const items = { template: source, description };
     const conflict = await writeVariable(key, items, existing?.variable.ModifyIndex ?? 0);
     if (conflict !== undefined) throw new Error('This template has just been modified. Review it first.');
-    return 'Saved.';
+    return `Saved the template "${name}".`;
   };
   return (
-    <section aria-labelledby="save-template">
-      <h2 id="save-template">Save as template</h2>
-      <div class="place">
+    <Card title="New template">
+      <div class="form-fields">
         <NamespaceChoice chosen={namespace} choose={setNamespace} />
         <label>
           Template name
           <input autocomplete="off" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
         </label>
+        <label>
+          Description
+          <input value={description} onInput={({ currentTarget }) => setDescription(currentTarget.value)} />
+        </label>
       </div>
-      <label>
-        Description
-        <input value={description} onInput={({ currentTarget }) => setDescription(currentTarget.value)} />
-      </label>
       {problem === undefined ? null : <p class="problem">{problem}</p>}
       <div class="actions">
         {existing === undefined ? (
@@ -103,26 +115,6 @@ function Save({ source }: Pick<TemplatesProps, 'source'>) {
           </Action>
         )}
       </div>
-    </section>
-  );
-}
-
-/** Lets users start with a template, and keep a job file as one. */
-export function TemplatesPart(props: TemplatesProps) {
-  const [opened, setOpened] = useState<'choose' | 'save'>();
-  const button = (name: 'choose' | 'save', text: string) => (
-    <button type="button" aria-expanded={opened === name} onClick={() => setOpened(opened === name ? undefined : name)}>
-      {text}
-    </button>
-  );
-  return (
-    <div class="stacked">
-      <div class="actions">
-        {button('choose', 'Start from a template')}
-        {button('save', 'Save as template')}
-      </div>
-      {opened === 'choose' ? <Choose {...props} /> : null}
-      {opened === 'save' ? <Save source={props.source} /> : null}
-    </div>
+    </Card>
   );
 }
