@@ -3,6 +3,7 @@ import { Link, useLocation } from 'wouter-preact';
 import { useAllowed } from '../data/use-allowed.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from '../parts/action.js';
+import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { writeVariable } from './variables/change-variable.js';
@@ -46,36 +47,38 @@ export function NewVariable() {
     return undefined;
   };
   return (
-    <Page title="New variable">
-      <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-        <div class="place">
-          <NamespaceChoice chosen={namespace} choose={setNamespace} onBlur={keep} />
-          <label>
-            Path
-            <input
-              autocomplete="off"
-              spellcheck={false}
-              placeholder="shop/database"
-              value={path}
-              aria-invalid={problem !== undefined}
-              aria-describedby="path-note"
-              onInput={({ currentTarget }) => setPath(currentTarget.value)}
-              onBlur={keep}
-            />
-          </label>
-        </div>
-        <div id="path-note">
-          {mayWrite ? null : <p class="problem">Your token does not allow this path.</p>}
-          {problem === undefined ? null : <p class="problem">{problem}</p>}
-          {isIncomplete ? (
-            <p class="quiet">
-              Slashes separate directories. The tasks of the job "web" can read <code>nomad/jobs/web</code> and
-              everything below it.
-            </p>
-          ) : (
-            <ReadersPart of={key} />
-          )}
-        </div>
+    <Page title="New variable" parents={[['Variables', '/variables']]}>
+      <div class="stack entry-form">
+        <Card title="Location">
+          <div class="form-fields">
+            <NamespaceChoice chosen={namespace} choose={setNamespace} onBlur={keep} />
+            <label class="double">
+              Path
+              <input
+                autocomplete="off"
+                spellcheck={false}
+                placeholder="shop/database"
+                value={path}
+                aria-invalid={problem !== undefined}
+                aria-describedby="path-note"
+                onInput={({ currentTarget }) => setPath(currentTarget.value)}
+                onBlur={keep}
+              />
+            </label>
+          </div>
+          <div id="path-note">
+            {mayWrite ? null : <p class="problem">Your token does not allow this path.</p>}
+            {problem === undefined ? null : <p class="problem">{problem}</p>}
+            {isIncomplete ? (
+              <p class="field-note">
+                Slashes separate directories. The tasks of the job "web" can read <code>nomad/jobs/web</code> without a
+                policy.
+              </p>
+            ) : (
+              <ReadersPart of={key} />
+            )}
+          </div>
+        </Card>
         <ItemsEditor written={written} change={change} isShown={isShown} show={setShown} />
         {isTaken ? (
           <p class="problem" role="alert">
@@ -83,11 +86,14 @@ export function NewVariable() {
           </p>
         ) : null}
         <div class="actions">
-          <Action run={save} isDisabled={!isPath || !mayWrite}>
+          <Action kind="primary" run={save} isDisabled={!isPath || !mayWrite}>
             Create
           </Action>
+          <Link class="button" href="/variables" onClick={() => dropDraft(DRAFT)}>
+            Cancel
+          </Link>
         </div>
-      </form>
+      </div>
     </Page>
   );
 }

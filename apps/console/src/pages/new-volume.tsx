@@ -1,8 +1,10 @@
 import { useState } from 'preact/hooks';
-import { useLocation } from 'wouter-preact';
+import { Link, useLocation } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
+import { useNodesOnce } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
+import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { volumeLink } from './volumes/volume-address.js';
@@ -24,11 +26,11 @@ const SETTINGS = [
   ['gid', 'Group GID'],
 ] as const;
 
-/** Creates a volume on a node, or offers a directory that a node has. */
+/** Creates a volume on a node, or registers a directory that a node has. */
 export function NewVolume() {
   const [form, setForm] = useState(EMPTY);
   const [isExisting, setExisting] = useState(false);
-  const nodes = useLive('/v1/nodes');
+  const nodes = useNodesOnce('').toSorted((a, b) => a.Name.localeCompare(b.Name));
   const pools = useLive('/v1/node/pools');
   const [, go] = useLocation();
   const change = (parts: Partial<VolumeForm>): void => setForm((now) => ({ ...now, ...parts }));
@@ -43,110 +45,117 @@ export function NewVolume() {
   };
   const isComplete = form.name !== '' && form.modes.length > 0 && (!isExisting || (hasNode && form.folder !== ''));
   return (
-    <Page title="New volume">
-      <form class="stacked" onSubmit={(event) => event.preventDefault()}>
-        <div class="place">
-          <NamespaceChoice chosen={form.namespace} choose={(namespace) => change({ namespace })} />
-          <label>
-            Name (the "source" in jobs)
-            <input
-              autocomplete="off"
-              value={form.name}
-              onInput={({ currentTarget }) => change({ name: currentTarget.value })}
-            />
-          </label>
-          <label>
-            Directory
-            <select
-              value={isExisting ? 'existing' : 'new'}
-              onChange={({ currentTarget }) => setExisting(currentTarget.value === 'existing')}
-            >
-              <option value="new">create a new one</option>
-              <option value="existing">register an existing one</option>
-            </select>
-          </label>
-          <label>
-            Node
-            <select value={form.place} onChange={({ currentTarget }) => change({ place: currentTarget.value })}>
-              <option value="">{isExisting ? 'Choose a node' : 'any node'}</option>
-              {isExisting
-                ? null
-                : (pools.value ?? [])
-                    .filter(({ Name }) => Name !== 'all')
-                    .map(({ Name }) => (
-                      <option key={Name} value={`pool:${Name}`}>{`any node in the pool ${Name}`}</option>
-                    ))}
-              {(nodes.value ?? []).map(({ ID, Name }) => (
-                <option key={ID} value={`node:${ID}`}>
-                  {Name}
-                </option>
-              ))}
-            </select>
-          </label>
-        </div>
-        {isExisting ? (
-          <label>
-            Host path
-            <input
-              autocomplete="off"
-              spellcheck={false}
-              placeholder="/srv/uploads"
-              value={form.folder}
-              onInput={({ currentTarget }) => change({ folder: currentTarget.value })}
-            />
-          </label>
-        ) : null}
-        <fieldset>
-          <legend>Access modes (each job chooses one)</legend>
-          {ACCESS_MODES.map((mode) => (
-            <label key={mode}>
-              <input
-                type="checkbox"
-                checked={form.modes.includes(mode)}
-                onChange={({ currentTarget: { checked } }) =>
-                  change({
-                    modes: ACCESS_MODES.filter((each) => (each === mode ? checked : form.modes.includes(each))),
-                  })
-                }
-              />{' '}
-              {mode}
-            </label>
-          ))}
-        </fieldset>
-        {isExisting ? null : (
-          <details>
-            <summary>More settings</summary>
-            <div class="place">
-              {SETTINGS.map(([name, label]) => (
-                <label key={name}>
-                  {label}
-                  <input
-                    value={form.parameters[name] ?? ''}
-                    onInput={({ currentTarget }) =>
-                      change({ parameters: { ...form.parameters, [name]: currentTarget.value } })
-                    }
-                  />
-                </label>
-              ))}
-            </div>
-            {hasNode ? null : (
+    <Page title="New volume" parents={[['Volumes', '/storage']]}>
+      <form class="stack entry-form" onSubmit={(event) => event.preventDefault()}>
+        <Card title="Dynamic host volume">
+          <div class="stacked">
+            <div class="form-fields pairs">
+              <NamespaceChoice chosen={form.namespace} choose={(namespace) => change({ namespace })} />
               <label>
-                Node constraints, one per line
-                <textarea
-                  rows={2}
-                  spellcheck={false}
-                  placeholder={'${attr.cpu.arch} = arm64'}
-                  value={form.constraints}
-                  onInput={({ currentTarget }) => change({ constraints: currentTarget.value })}
+                Name (the "source" in jobs)
+                <input
+                  autocomplete="off"
+                  value={form.name}
+                  onInput={({ currentTarget }) => change({ name: currentTarget.value })}
                 />
               </label>
+              <label>
+                Directory
+                <select
+                  value={isExisting ? 'existing' : 'new'}
+                  onChange={({ currentTarget }) => setExisting(currentTarget.value === 'existing')}
+                >
+                  <option value="new">create a new one</option>
+                  <option value="existing">register an existing one</option>
+                </select>
+              </label>
+              <label>
+                Node
+                <select value={form.place} onChange={({ currentTarget }) => change({ place: currentTarget.value })}>
+                  <option value="">{isExisting ? 'Choose a node' : 'any node'}</option>
+                  {isExisting
+                    ? null
+                    : (pools.value ?? [])
+                        .filter(({ Name }) => Name !== 'all')
+                        .map(({ Name }) => (
+                          <option key={Name} value={`pool:${Name}`}>{`any node in the node pool ${Name}`}</option>
+                        ))}
+                  {nodes.map(({ ID, Name }) => (
+                    <option key={ID} value={`node:${ID}`}>
+                      {Name}
+                    </option>
+                  ))}
+                </select>
+              </label>
+            </div>
+            {isExisting ? (
+              <label>
+                Host path
+                <input
+                  autocomplete="off"
+                  spellcheck={false}
+                  placeholder="/srv/uploads"
+                  value={form.folder}
+                  onInput={({ currentTarget }) => change({ folder: currentTarget.value })}
+                />
+              </label>
+            ) : null}
+            <fieldset>
+              <legend>Access modes (each job chooses one)</legend>
+              {ACCESS_MODES.map((mode) => (
+                <label key={mode}>
+                  <input
+                    type="checkbox"
+                    checked={form.modes.includes(mode)}
+                    onChange={({ currentTarget: { checked } }) =>
+                      change({
+                        modes: ACCESS_MODES.filter((each) => (each === mode ? checked : form.modes.includes(each))),
+                      })
+                    }
+                  />{' '}
+                  {mode}
+                </label>
+              ))}
+            </fieldset>
+            {isExisting ? null : (
+              <details>
+                <summary>More settings</summary>
+                <div class="form-fields">
+                  {SETTINGS.map(([name, label]) => (
+                    <label key={name}>
+                      {label}
+                      <input
+                        value={form.parameters[name] ?? ''}
+                        onInput={({ currentTarget }) =>
+                          change({ parameters: { ...form.parameters, [name]: currentTarget.value } })
+                        }
+                      />
+                    </label>
+                  ))}
+                </div>
+                {hasNode ? null : (
+                  <label>
+                    Node constraints, one per line
+                    <textarea
+                      rows={2}
+                      spellcheck={false}
+                      placeholder={'${attr.cpu.arch} = arm64'}
+                      value={form.constraints}
+                      onInput={({ currentTarget }) => change({ constraints: currentTarget.value })}
+                    />
+                  </label>
+                )}
+              </details>
             )}
-          </details>
-        )}
+          </div>
+        </Card>
         <div class="actions">
-          <Action run={create} isDisabled={!isComplete}>
+          <Action kind="primary" run={create} isDisabled={!isComplete}>
             Create
           </Action>
+          <Link class="button" href="/storage">
+            Cancel
+          </Link>
         </div>
       </form>
     </Page>

@@ -1,22 +1,26 @@
 import type { Variable as VariableObject } from '@steppe/api';
+import { Braces, Pencil, Trash2 } from 'lucide-preact';
 import { useRef, useState } from 'preact/hooks';
 import { Link, useLocation, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
 import { Action } from '../parts/action.js';
+import { Callout } from '../parts/callout.js';
+import { Card } from '../parts/card.js';
 import { CopyButton } from '../parts/copy-button.js';
 import { DataTable } from '../parts/data-table.js';
+import { Empty } from '../parts/empty.js';
 import { IfAllowed } from '../parts/if-allowed.js';
+import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Secret } from '../parts/secret.js';
 import { Shown } from '../parts/shown.js';
 import { deleteVariable } from './variables/change-variable.js';
-import { DirectoryPath } from './variables/directory-path.js';
 import { jsonOf } from './variables/items.js';
 import { ReadersPart } from './variables/readers-part.js';
 import type { VariableKey } from './variables/variable-address.js';
-import { directoryLink, directoriesAround, variableAt, variableLink } from './variables/variable-address.js';
+import { directoryLink, directoriesAround, parentsOf, variableAt, variableLink } from './variables/variable-address.js';
 import { VariableEditor } from './variables/variable-editor.js';
 
 /** The items of a variable. Their values are hidden, because others may see the screen. */
@@ -29,36 +33,47 @@ function ItemsPart({ of: { Items = {} } }: { readonly of: VariableObject }) {
   const toggle = (key: string): void =>
     setShown(new Set(shown.has(key) ? [...shown].filter((each) => each !== key) : [...shown, key]));
   return (
-    <section aria-labelledby="items">
-      <h2 id="items">Items</h2>
-      {rows.length === 0 ? null : (
-        <div class="actions">
-          {isJson ? null : (
-            <button aria-pressed={areAllShown} onClick={() => setShown(new Set(areAllShown ? [] : keys))}>
-              Show all values
+    <Card
+      title="Items"
+      actions={
+        rows.length === 0 ? undefined : (
+          <>
+            {isJson ? null : (
+              <button aria-pressed={areAllShown} onClick={() => setShown(new Set(areAllShown ? [] : keys))}>
+                Show all values
+              </button>
+            )}
+            <button aria-pressed={isJson} onClick={() => setJson(!isJson)}>
+              Show as JSON
             </button>
-          )}
-          <button aria-pressed={isJson} onClick={() => setJson(!isJson)}>
-            Show as JSON
-          </button>
-          <CopyButton text={jsonOf(Items)} what="all items">
-            Copy as JSON
-          </CopyButton>
-        </div>
-      )}
+            <CopyButton text={jsonOf(Items)} what="all items">
+              Copy as JSON
+            </CopyButton>
+          </>
+        )
+      }
+    >
       {isJson ? (
         <pre tabIndex={0}>{jsonOf(Items)}</pre>
       ) : (
         <DataTable
           caption="Items"
-          nothing="It has no items."
+          nothing="This variable has no items."
           rows={rows}
           keyOf={([key]) => key}
           columns={[
             { name: 'Key', by: ([key]) => key, show: ([key]) => <code>{key}</code> },
-            { name: 'Value', show: ([key, value]) => <Secret text={value} isShown={shown.has(key)} /> },
             {
-              name: 'Use',
+              name: 'Value',
+              isProse: true,
+              show: ([key, value]) => (
+                <div class="item-value">
+                  <Secret text={value} isShown={shown.has(key)} />
+                </div>
+              ),
+            },
+            {
+              name: 'Actions',
               show: ([key, value]) => (
                 <>
                   <button aria-pressed={shown.has(key)} aria-label={`Show ${key}`} onClick={() => toggle(key)}>
@@ -71,32 +86,35 @@ function ItemsPart({ of: { Items = {} } }: { readonly of: VariableObject }) {
           ]}
         />
       )}
-    </section>
+    </Card>
   );
 }
 
 function Lock({ of: variable }: { readonly of: VariableObject }) {
   const { Lock: lock, Path: path, Namespace: namespace } = variable;
   if (lock === undefined) return null;
-  const release = async (): Promise<undefined> => {
+  const release = async (): Promise<string> => {
     const asked = { path, namespace, 'lock-release': '' };
     await client.put('/v1/var/{path}', asked, { Path: path, Lock: { ID: lock.ID } });
-    return undefined;
+    return 'Released the lock.';
   };
   return (
-    <div class="note">
+    <Callout tone="info" title="This variable is locked">
       <p>
-        The variable is locked. Only the lock holder can change or delete it. The lock lasts until it is released, or is
-        not renewed for twice {lock.TTL}.
+        Only the lock holder can change or delete it. The lock expires if it is not renewed for twice its TTL of{' '}
+        {lock.TTL}.
       </p>
-      <Action
-        needs={`Var ${namespace} ${path} write`}
-        run={release}
-        consequence="The lock holder is not notified, and may still be running when another acquires the lock."
-      >
-        Release the lock
-      </Action>
-    </div>
+      <div class="actions">
+        <Action
+          kind="destructive"
+          needs={`Var ${namespace} ${path} write`}
+          run={release}
+          consequence="The lock holder is not notified, and may still be running when another acquires the lock."
+        >
+          Release the lock
+        </Action>
+      </div>
+    </Callout>
   );
 }
 
@@ -104,16 +122,18 @@ function DeleteButton({ of: variable }: { readonly of: VariableObject }) {
   const { Path, Namespace, ModifyIndex, Items = {} } = variable;
   const [, go] = useLocation();
   const count = Object.keys(Items).length;
-  const run = async (): Promise<undefined> => {
+  const run = async (): Promise<string> => {
     const conflict = await deleteVariable(variable, ModifyIndex);
     if (conflict === 'locked') throw new Error('The variable is locked. Only the lock holder can delete it.');
     if (conflict !== undefined && conflict !== 'deleted')
       throw new Error('The variable has just been modified. Review it first.');
     go(directoryLink(directoriesAround(Path).at(-1)?.folder ?? ''));
-    return undefined;
+    return `Deleted the variable "${Path}".`;
   };
   return (
     <Action
+      kind="destructive"
+      icon={Trash2}
       needs={`Var ${Namespace} ${Path} destroy`}
       run={run}
       consequence={`The variable "${Path}" and its ${count === 1 ? 'item' : `${count} items`} will be permanently deleted. Tasks that need them can no longer read them.`}
@@ -134,44 +154,47 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
     <Page
       key={String(isEdited)}
       title={isEdited ? `Edit ${path}` : path}
+      parents={parentsOf(path)}
+      status={live.value?.Lock === undefined ? undefined : <Label status="locked" tone="info" />}
+      facts={[
+        ['Namespace', namespace],
+        ['Created', live.value && <Moment at={msOf(live.value.CreateTime)} />],
+        ['Modified', live.value && <Moment at={msOf(live.value.ModifyTime)} />],
+      ]}
       actions={
         live.value === undefined || live.value.Lock !== undefined || isGone || isEdited ? undefined : (
           <>
+            <DeleteButton of={live.value} />
             <IfAllowed needs={`Var ${namespace} ${path} write`}>
-              <Link class="button" href={`${variableLink(key)}/edit`}>
+              <Link class="button primary" href={`${variableLink(key)}/edit`}>
+                <Pencil />
                 Edit
               </Link>
             </IfAllowed>
-            <DeleteButton of={live.value} />
           </>
         )
       }
     >
-      <DirectoryPath path={path} />
-      {isGone && !isEdited ? (
-        <p>
-          There is no variable at this path in the namespace {namespace}.{' '}
-          <Link href={`/variables/new?${new URLSearchParams({ path, namespace }).toString()}`}>Create it</Link>
-        </p>
+      {isGone && begun.current === undefined ? (
+        <Empty icon={Braces} title="There is no variable at this path">
+          <IfAllowed needs={`Var ${namespace} ${path} write`}>
+            <Link class="button" href={`/variables/new?${new URLSearchParams({ path, namespace }).toString()}`}>
+              Create it
+            </Link>
+          </IfAllowed>
+        </Empty>
       ) : begun.current === undefined ? (
         <Shown live={live}>
           {(variable) => (
-            <>
-              <p>
-                Variable in the namespace {namespace}, created <Moment at={msOf(variable.CreateTime)} />, changed{' '}
-                <Moment at={msOf(variable.ModifyTime)} />
-              </p>
+            <div class="stack variable">
               <Lock of={variable} />
-              <ReadersPart of={key} />
               <ItemsPart of={variable} />
-            </>
+              <ReadersPart of={key} />
+            </div>
           )}
         </Shown>
       ) : (
-        <>
-          <ReadersPart of={key} />
-          <VariableEditor of={begun.current} now={isGone ? 'deleted' : (live.value ?? begun.current)} />
-        </>
+        <VariableEditor of={begun.current} now={isGone ? 'deleted' : (live.value ?? begun.current)} />
       )}
     </Page>
   );

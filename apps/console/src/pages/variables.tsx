@@ -1,4 +1,5 @@
 import type { VariableMetadata } from '@steppe/api';
+import { Braces, Folder as FolderIcon, Plus } from 'lucide-preact';
 import { Link, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { all, contains } from '../data/filter.js';
@@ -12,10 +13,9 @@ import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
-import { DirectoryPath } from './variables/directory-path.js';
 import type { Folder } from './variables/read-directory.js';
 import { readDirectory } from './variables/read-directory.js';
-import { directoryAt, directoryLink, variableLink } from './variables/variable-address.js';
+import { directoryAt, directoryLink, parentsOf, variableLink } from './variables/variable-address.js';
 
 const PAGE_SIZE = 100;
 /** Variables that are read at once to find the directories. */
@@ -24,13 +24,20 @@ const READ_AT_ONCE = 1_000;
 const NAMESPACE_AND_TIME: readonly Column<VariableMetadata>[] = [
   { name: 'Namespace', by: ({ Namespace }) => Namespace, show: ({ Namespace }) => Namespace },
   {
-    name: 'Changed',
+    name: 'Modified',
     by: ({ ModifyTime }) => -ModifyTime,
     show: ({ ModifyTime }) => <Moment at={msOf(ModifyTime)} />,
   },
 ];
 
 const keyOf = ({ Namespace, Path }: VariableMetadata): string => `${Namespace} ${Path}`;
+
+const entryOf = (variable: VariableMetadata, name: string) => (
+  <span class="variable-entry">
+    <Braces />
+    <Link href={variableLink(variable)}>{name}</Link>
+  </span>
+);
 
 interface Place {
   /** Ends with a slash, unless it is empty. */
@@ -56,12 +63,13 @@ function Found({ folder, namespace, text }: Place & { readonly text: string }) {
             caption="Variables"
             rows={rows}
             keyOf={keyOf}
+            icon={Braces}
             nothing={`No path ${folder === '' ? '' : `below "${folder}" `}contains this text.`}
             columns={[
               {
                 name: 'Variable',
                 by: ({ Path }) => Path,
-                show: (variable) => <Link href={variableLink(variable)}>{variable.Path}</Link>,
+                show: (variable) => entryOf(variable, variable.Path),
               },
               ...NAMESPACE_AND_TIME,
             ]}
@@ -92,25 +100,28 @@ function Content({ folder, namespace }: Place) {
     <Shown live={content}>
       {({ folders, variables }) =>
         folders.length === 0 && variables.length === 0 && folder !== '' ? (
-          <DueTime text={folder.slice(0, -1)} namespace={namespace} />
+          <WithPrefix text={folder.slice(0, -1)} namespace={namespace} />
         ) : (
           <DataTable<Entry>
             caption="Directories and variables"
             rows={[...folders, ...variables]}
             keyOf={(entry) => ('Path' in entry ? keyOf(entry) : `${entry.name}/`)}
+            icon={Braces}
             nothing={<NothingVisible what="variables" />}
+            hint={<p>Variables hold secrets and settings, which the templates of tasks can read.</p>}
             columns={[
               {
                 name: 'Name',
                 by: (entry) => ('Path' in entry ? entry.Path.slice(folder.length) : entry.name),
                 show: (entry) =>
                   'Path' in entry ? (
-                    <Link href={variableLink(entry)}>{entry.Path.slice(folder.length)}</Link>
+                    entryOf(entry, entry.Path.slice(folder.length))
                   ) : (
-                    <>
+                    <span class="variable-entry">
+                      <FolderIcon />
                       <Link href={directoryLink(`${folder}${entry.name}/`, namespace)}>{entry.name}/</Link>{' '}
                       <span class="quiet">{counted(entry)}</span>
-                    </>
+                    </span>
                   ),
               },
               ...NAMESPACE_AND_TIME.map(
@@ -129,7 +140,7 @@ function Content({ folder, namespace }: Place) {
 }
 
 /** Fallback for an empty directory: the CLI links here with any path prefix. */
-function DueTime({ text, namespace }: { readonly text: string; readonly namespace: string }) {
+function WithPrefix({ text, namespace }: { readonly text: string; readonly namespace: string }) {
   const found = useLive('/v1/vars', { namespace, prefix: text, per_page: PAGE_SIZE });
   return (
     <Shown live={found}>
@@ -138,12 +149,13 @@ function DueTime({ text, namespace }: { readonly text: string; readonly namespac
           caption={`Variables whose path begins with ${text}`}
           rows={rows}
           keyOf={keyOf}
+          icon={Braces}
           nothing={<NothingVisible what="variables here" />}
           columns={[
             {
               name: 'Variable',
               by: ({ Path }) => Path,
-              show: (variable) => <Link href={variableLink(variable)}>{variable.Path}</Link>,
+              show: (variable) => entryOf(variable, variable.Path),
             },
             ...NAMESPACE_AND_TIME,
           ]}
@@ -165,11 +177,13 @@ export function Variables() {
     <Page
       key={folder}
       title={folder === '' ? 'Variables' : `Variables in ${folder}`}
+      {...(folder === '' ? {} : { parents: parentsOf(folder.slice(0, -1), namespace) })}
       actions={
         <Link
           href={`/variables/new?${new URLSearchParams({ path: folder, namespace: namespace === '*' ? 'default' : namespace }).toString()}`}
-          class="button"
+          class="button primary"
         >
+          <Plus />
           New variable
         </Link>
       }
@@ -186,7 +200,6 @@ export function Variables() {
           choose={filterBy('namespace')}
         />
       </form>
-      <DirectoryPath path={folder} namespace={namespace} />
       {text === '' ? <Content {...place} /> : <Found {...place} text={text} />}
     </Page>
   );

@@ -1,10 +1,16 @@
-import type { AllocationListStub, HostVolume, TaskGroupHostVolumeClaim } from '@steppe/api';
+import type { AllocationListStub, HostVolume, HostVolumeStub, TaskGroupHostVolumeClaim } from '@steppe/api';
+import { HardDrive, Trash2 } from 'lucide-preact';
 import { Link, Redirect, useLocation, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
+import { useNodeNames } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
 import { ALLOCATION_COLUMNS } from '../parts/allocation-columns.js';
+import { Callout } from '../parts/callout.js';
+import { Card } from '../parts/card.js';
 import { DataTable } from '../parts/data-table.js';
+import type { Fact } from '../parts/facts.js';
+import { Facts } from '../parts/facts.js';
 import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
@@ -13,6 +19,8 @@ import { Shown } from '../parts/shown.js';
 import { formatBytes } from '../data/units.js';
 import { keyOf } from './job/job-key.js';
 import { volumeLink, volumePath } from './volumes/volume-address.js';
+
+const PARENTS = [['Volumes', '/storage']] as const;
 
 /** What is lost with a volume. */
 function consequenceOf({ Name, PluginID, State, HostPath }: HostVolume): string {
@@ -26,14 +34,16 @@ function consequenceOf({ Name, PluginID, State, HostPath }: HostVolume): string 
 function DeleteButton({ of: volume }: { readonly of: HostVolume }) {
   const [, go] = useLocation();
   const isUnavailable = volume.State === 'unavailable';
-  const run = async (): Promise<undefined> => {
+  const run = async (): Promise<string> => {
     const asked = { id: volume.ID, namespace: volume.Namespace, ...(isUnavailable ? { force: true } : {}) };
     await client.delete('/v1/volume/host/{id}', asked);
     go('/storage');
-    return undefined;
+    return `Deleted the volume "${volume.Name}".`;
   };
   return (
     <Action
+      kind="destructive"
+      icon={Trash2}
       needs={`DELETE ${volumePath(volume)}`}
       isDisabled={(volume.Allocations ?? []).length > 0}
       run={run}
@@ -44,52 +54,40 @@ function DeleteButton({ of: volume }: { readonly of: HostVolume }) {
   );
 }
 
+const lines = (texts: readonly string[]) =>
+  texts.length === 0
+    ? undefined
+    : texts.map((text) => (
+        <code key={text} class="own-line">
+          {text}
+        </code>
+      ));
+
 /** How jobs may use a volume, and what its creator asked for. */
-function Definition({ of: volume }: { readonly of: HostVolume }) {
-  const { RequestedCapabilities, Parameters, Constraints, CapacityBytes, HostPath, CreateTime } = volume;
-  return (
-    <section aria-labelledby="definition">
-      <h2 id="definition">Definition</h2>
-      <ul class="plain">
-        {(RequestedCapabilities ?? []).map(({ AccessMode, AttachmentMode }) => (
-          <li key={`${AccessMode} ${AttachmentMode}`}>
-            Capability: <code>{AccessMode}</code>, <code>{AttachmentMode}</code>
-          </li>
-        ))}
-        <li>Capacity: {CapacityBytes > 0 ? formatBytes(CapacityBytes) : 'no limit'}</li>
-        <li>
-          Directory: <code>{HostPath}</code>
-        </li>
-        {Object.entries(Parameters ?? {}).map(([name, value]) => (
-          <li key={name}>
-            {name}: <code>{value}</code>
-          </li>
-        ))}
-        {(Constraints ?? []).map(({ LTarget, Operand, RTarget }) => (
-          <li key={`${LTarget} ${Operand} ${RTarget}`}>
-            Node constraint:{' '}
-            <code>
-              {LTarget} {Operand} {RTarget}
-            </code>
-          </li>
-        ))}
-        <li>
-          Created: <Moment at={msOf(CreateTime)} />
-        </li>
-      </ul>
-    </section>
-  );
+function detailsOf(volume: HostVolume): readonly Fact[] {
+  const { ID, PluginID, NodePool, RequestedCapabilities, Parameters, Constraints, CapacityBytes, HostPath } = volume;
+  return [
+    ['ID', <code>{ID}</code>],
+    ['Host path', <code>{HostPath}</code>],
+    ['Plugin', PluginID || 'none (registered)'],
+    ['Node pool', NodePool],
+    ['Capacity', CapacityBytes > 0 ? formatBytes(CapacityBytes) : 'no limit'],
+    ['Capabilities', lines((RequestedCapabilities ?? []).map((each) => `${each.AccessMode}, ${each.AttachmentMode}`))],
+    ['Parameters', lines(Object.entries(Parameters ?? {}).map(([name, value]) => `${name} = ${value}`))],
+    ['Constraints', lines((Constraints ?? []).map((each) => `${each.LTarget} ${each.Operand} ${each.RTarget}`))],
+  ];
 }
 
-/** Groups that keep using the volume. */
+/** Task groups that keep using the volume. */
 function Claims({ of: { ID, Name, Namespace } }: { readonly of: HostVolume }) {
   const claims = useLive('/v1/volumes/claims', { namespace: Namespace, volume_name: Name });
   const own = (claims.value ?? []).filter(({ VolumeID }) => VolumeID === ID);
   if (own.length === 0) return null;
   return (
-    <section class="wide" aria-labelledby="claims">
-      <h2 id="claims">Claims</h2>
-      <p class="quiet">The allocations of these groups are only placed where this volume is.</p>
+    <Card
+      title="Claims"
+      actions={<span class="quiet">These task groups are only placed on the node of this sticky volume.</span>}
+    >
       <DataTable<TaskGroupHostVolumeClaim>
         caption="Claims"
         nothing=""
@@ -100,16 +98,17 @@ function Claims({ of: { ID, Name, Namespace } }: { readonly of: HostVolume }) {
             name: 'Job',
             show: ({ JobID = '' }) => <Link href={jobLink({ ID: JobID, Namespace })}>{JobID}</Link>,
           },
-          { name: 'Group', show: ({ TaskGroupName }) => TaskGroupName },
+          { name: 'Task group', show: ({ TaskGroupName }) => TaskGroupName },
           {
-            name: 'Change',
+            name: 'Actions',
             show: ({ ID: id = '', TaskGroupName = '' }) => (
               <Action
+                kind="destructive"
                 needs={`NsOpAnyOf ${Namespace} host-volume-delete`}
                 consequence={`The next allocation of the group "${TaskGroupName}" may use another volume, without the files in this one.`}
                 run={async () => {
                   await client.delete('/v1/volumes/claim/{id}', { id, namespace: Namespace });
-                  return undefined;
+                  return 'Deleted the claim.';
                 }}
               >
                 Delete the claim
@@ -118,42 +117,66 @@ function Claims({ of: { ID, Name, Namespace } }: { readonly of: HostVolume }) {
           },
         ]}
       />
-    </section>
+    </Card>
   );
 }
 
 function VolumeAt({ id, namespace }: { readonly id: string; readonly namespace: string }) {
   const live = useLive('/v1/volume/host/{id}', { id, namespace });
-  const node = useLive(live.value === undefined ? undefined : '/v1/node/{id}', { id: live.value?.NodeID ?? '' });
+  const { value } = live;
+  const nodes = useNodeNames(value === undefined ? [] : [value.NodeID]);
+  const node = value && (
+    <Link href={`/clients/${value.NodeID}`}>{nodes.get(value.NodeID) ?? value.NodeID.slice(0, 8)}</Link>
+  );
   return (
-    <Page title={live.value?.Name ?? 'Volume'} actions={live.value && <DeleteButton of={live.value} />}>
+    <Page
+      title={value?.Name ?? 'Volume'}
+      parents={PARENTS}
+      status={value && <Label status={value.State} />}
+      facts={
+        value && [
+          ['Namespace', value.Namespace],
+          ['Node', node],
+          ['Created', <Moment at={msOf(value.CreateTime)} />],
+        ]
+      }
+      actions={value && <DeleteButton of={value} />}
+    >
       <Shown live={live}>
         {(volume) => (
-          <>
-            <p>
-              <Label status={volume.State} /> Volume in the namespace {volume.Namespace}, on the node{' '}
-              <Link href={`/clients/${volume.NodeID}`}>{node.value?.Name ?? volume.NodeID.slice(0, 8)}</Link>, pool{' '}
-              {volume.NodePool}
-              {volume.PluginID === '' ? ', registered' : `, plugin ${volume.PluginID}`}
-            </p>
-            <div class="cards">
-              <Definition of={volume} />
-              <section aria-labelledby="allocations">
-                <h2 id="allocations">Allocations that use it</h2>
-                <DataTable<AllocationListStub>
-                  caption="Allocations"
-                  nothing="No allocation uses this volume."
-                  rows={volume.Allocations ?? []}
-                  keyOf={({ ID }) => ID}
-                  columns={ALLOCATION_COLUMNS}
-                />
-                {(volume.Allocations ?? []).length === 0 ? null : (
-                  <p class="quiet">The volume can be deleted when they have ended.</p>
-                )}
-              </section>
-              <Claims of={volume} />
-            </div>
-          </>
+          <div class="stack">
+            {volume.State === 'unavailable' ? (
+              <Callout tone="danger" title="This volume is unavailable">
+                <p>Allocations that need it cannot be placed until the node {node} reports it again.</p>
+              </Callout>
+            ) : null}
+            <Card
+              title="Allocations"
+              actions={
+                (volume.Allocations ?? []).length === 0 ? undefined : (
+                  <span class="quiet">A volume in use cannot be deleted.</span>
+                )
+              }
+            >
+              <DataTable<AllocationListStub>
+                caption="Allocations"
+                nothing="No allocation uses this volume."
+                hint={
+                  <p>
+                    A task group requests it with a <code>volume</code> block that has{' '}
+                    <code>source = "{volume.Name}"</code>.
+                  </p>
+                }
+                rows={volume.Allocations ?? []}
+                keyOf={({ ID }) => ID}
+                columns={ALLOCATION_COLUMNS}
+              />
+            </Card>
+            <Claims of={volume} />
+            <Card title="Details">
+              <Facts of={detailsOf(volume)} />
+            </Card>
+          </div>
         )}
       </Shown>
     </Page>
@@ -166,19 +189,21 @@ function VolumeBy({ prefix }: { readonly prefix: string }) {
   const [first, ...others] = found.value ?? [];
   if (first !== undefined && others.length === 0) return <Redirect to={volumeLink(first)} replace />;
   return (
-    <Page title="Volume">
+    <Page title="Volume" parents={PARENTS} facts={[['ID prefix', <code>{prefix}</code>]]}>
       <Shown live={found}>
         {(volumes) => (
-          <>
-            <p>{volumes.length === 0 ? 'There is no such volume.' : 'Several volumes match this ID prefix:'}</p>
-            <ul>
-              {volumes.map((volume) => (
-                <li key={volume.ID}>
-                  <Link href={volumeLink(volume)}>{volume.Name}</Link> <code>{volume.ID}</code>
-                </li>
-              ))}
-            </ul>
-          </>
+          <DataTable<HostVolumeStub>
+            caption="Volumes with this ID prefix"
+            icon={HardDrive}
+            nothing="There is no such volume."
+            rows={volumes}
+            keyOf={({ ID }) => ID}
+            columns={[
+              { name: 'Volume', show: (volume) => <Link href={volumeLink(volume)}>{volume.Name}</Link> },
+              { name: 'ID', show: ({ ID }) => <code>{ID}</code> },
+              { name: 'Namespace', show: ({ Namespace }) => Namespace },
+            ]}
+          />
         )}
       </Shown>
     </Page>

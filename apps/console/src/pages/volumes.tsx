@@ -1,20 +1,27 @@
 import type { AllocationListStub, HostVolumeStub } from '@steppe/api';
+import { HardDrive, Plus } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { client } from '../data/client.js';
+import { pageOf } from '../data/page-of.js';
 import { useEach } from '../data/use-each.js';
 import { useLive } from '../data/use-live.js';
+import { useNodeNames, useNodesOnce } from '../data/use-nodes-once.js';
 import { useQuery } from '../data/use-query.js';
+import { Card } from '../parts/card.js';
 import { Choice } from '../parts/choice.js';
 import { DataTable } from '../parts/data-table.js';
 import { IfAllowed } from '../parts/if-allowed.js';
 import { Label } from '../parts/label.js';
 import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
+import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { Squares } from '../parts/squares.js';
 import { formatBytes } from '../data/units.js';
 import { volumeLink } from './volumes/volume-address.js';
 
+/** The allocations of each volume take a request. */
+const PAGE_SIZE = 25;
 const STATES = ['ready', 'pending', 'unavailable'];
 
 const byName = (a: { readonly Name: string }, b: { readonly Name: string }): number => a.Name.localeCompare(b.Name);
@@ -30,12 +37,11 @@ interface FixedVolume {
 
 interface DynamicProps {
   readonly volumes: readonly HostVolumeStub[];
-  /** Names by id. */
-  readonly nodes: ReadonlyMap<string, string>;
   readonly isFiltered: boolean;
 }
 
-function DynamicVolumes({ volumes, nodes, isFiltered }: DynamicProps) {
+function DynamicVolumes({ volumes, isFiltered }: DynamicProps) {
+  const nodes = useNodeNames(volumes.map(({ NodeID }) => NodeID));
   const namespaces = new Map(volumes.map(({ ID, Namespace }) => [ID, Namespace]));
   const users = useEach<readonly AllocationListStub[]>([...namespaces.keys()], async (id, signal) => {
     const asked = { id, namespace: namespaces.get(id) ?? 'default' };
@@ -46,21 +52,27 @@ function DynamicVolumes({ volumes, nodes, isFiltered }: DynamicProps) {
       caption="Volumes"
       rows={volumes}
       keyOf={({ ID }) => ID}
+      icon={HardDrive}
+      hint={isFiltered ? undefined : <p>A dynamic host volume is a directory on a node that outlives allocations.</p>}
       nothing={isFiltered ? 'No volume matches these filters.' : <NothingVisible what="volumes" />}
       columns={[
         {
           name: 'Volume',
           by: ({ Name }) => Name,
-          show: (volume) => <Link href={volumeLink(volume)}>{volume.Name}</Link>,
+          show: (volume) => (
+            <Link class="clipped-name" title={volume.Name} href={volumeLink(volume)}>
+              {volume.Name}
+            </Link>
+          ),
         },
         { name: 'State', by: ({ State }) => State, show: ({ State }) => <Label status={State} /> },
         {
-          name: 'Used by',
+          name: 'Allocations',
           by: ({ ID }) => -(users.get(ID)?.length ?? 0),
           show: ({ ID }) => {
             const allocations = users.get(ID);
             if (allocations === undefined) return null;
-            return allocations.length === 0 ? <span class="quiet">nobody</span> : <Squares allocations={allocations} />;
+            return allocations.length === 0 ? <span class="quiet">none</span> : <Squares allocations={allocations} />;
           },
         },
         {
@@ -69,18 +81,19 @@ function DynamicVolumes({ volumes, nodes, isFiltered }: DynamicProps) {
           show: ({ NodeID }) => <Link href={`/clients/${NodeID}`}>{nodes.get(NodeID) ?? NodeID.slice(0, 8)}</Link>,
         },
         {
+          name: 'Plugin',
+          isMinor: true,
+          by: ({ PluginID }) => PluginID,
+          show: ({ PluginID }) => PluginID || <span class="quiet">none</span>,
+        },
+        { name: 'Namespace', by: ({ Namespace }) => Namespace, show: ({ Namespace }) => Namespace },
+        {
           name: 'Capacity',
           isNumber: true,
           by: ({ CapacityBytes }) => CapacityBytes,
           show: ({ CapacityBytes }) =>
             CapacityBytes > 0 ? formatBytes(CapacityBytes) : <span class="quiet">no limit</span>,
         },
-        {
-          name: 'Plugin',
-          by: ({ PluginID }) => PluginID,
-          show: ({ PluginID }) => PluginID || <span class="quiet">none</span>,
-        },
-        { name: 'Namespace', by: ({ Namespace }) => Namespace, show: ({ Namespace }) => Namespace },
       ]}
     />
   );
@@ -88,13 +101,18 @@ function DynamicVolumes({ volumes, nodes, isFiltered }: DynamicProps) {
 
 /** Dynamic and static host volumes. Filters are in the address. */
 export function Volumes() {
-  const [{ text = '', state = '', namespace = '*' }, change] = useQuery();
+  const [{ text = '', state = '', namespace = '*', from = '' }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
   const volumes = useLive('/v1/volumes', { type: 'host', namespace });
-  const nodes = useLive('/v1/nodes');
-  const filterBy = (name: string) => (value: string) => change({ [name]: value }, { replace: true });
+  // Static volumes change only with the configuration of their node.
+  const nodes = useNodesOnce('HostVolumes is not empty');
+  const filterBy = (name: string) => (value: string) => change({ [name]: value, from: '' }, { replace: true });
   const isNamed = (name: string): boolean => name.toLowerCase().includes(text.toLowerCase());
-  const fixed = (nodes.value ?? []).flatMap(({ ID: nodeId, Name: node, HostVolumes }) =>
+  const matching = (volumes.value ?? []).filter(
+    ({ Name, State }) => isNamed(Name) && (state === '' || State === state),
+  );
+  const page = pageOf(matching.toSorted(byName), from, PAGE_SIZE);
+  const fixed = nodes.flatMap(({ ID: nodeId, Name: node, HostVolumes }) =>
     Object.values(HostVolumes ?? {})
       // The others are dynamic.
       .filter(({ ID, Name }) => ID === '' && isNamed(Name))
@@ -105,7 +123,8 @@ export function Volumes() {
       title="Volumes"
       actions={
         <IfAllowed needs="NsOpAnyOf * host-volume-create host-volume-register">
-          <Link href="/storage/volumes/new" class="button">
+          <Link href="/storage/volumes/new" class="button primary">
+            <Plus />
             New volume
           </Link>
         </IfAllowed>
@@ -124,40 +143,38 @@ export function Volumes() {
           choose={filterBy('namespace')}
         />
       </form>
-      <Shown live={volumes}>
-        {(rows) => (
-          <DynamicVolumes
-            volumes={rows
-              .filter(({ Name, State }) => isNamed(Name) && (state === '' || State === state))
-              .toSorted(byName)}
-            nodes={new Map((nodes.value ?? []).map(({ ID, Name }) => [ID, Name]))}
-            isFiltered={text !== '' || state !== '' || namespace !== '*'}
-          />
-        )}
-      </Shown>
-      {fixed.length === 0 ? null : (
-        <div class="cards">
-          <section class="wide" aria-labelledby="fixed">
-            <h2 id="fixed">Static host volumes</h2>
+      <div class="stack">
+        <Card title="Dynamic host volumes">
+          <Shown live={volumes}>
+            {() => <DynamicVolumes volumes={page.rows} isFiltered={text !== '' || state !== '' || namespace !== '*'} />}
+          </Shown>
+          <Paging next={page.next} />
+        </Card>
+        {fixed.length === 0 ? null : (
+          <Card title="Static host volumes">
             <DataTable<FixedVolume>
               caption="Static host volumes"
               nothing=""
               rows={fixed.toSorted((a, b) => a.name.localeCompare(b.name))}
               keyOf={({ name, nodeId }) => `${name} ${nodeId}`}
               columns={[
-                { name: 'Volume', by: ({ name }) => name, show: ({ name }) => name },
+                {
+                  name: 'Volume',
+                  by: ({ name }) => name,
+                  show: ({ name }) => <span class="clipped-name">{name}</span>,
+                },
                 {
                   name: 'Node',
                   by: ({ node }) => node,
                   show: ({ node, nodeId }) => <Link href={`/clients/${nodeId}`}>{node}</Link>,
                 },
-                { name: 'Directory', by: ({ path }) => path, show: ({ path }) => <code>{path}</code> },
+                { name: 'Host path', by: ({ path }) => path, show: ({ path }) => <code>{path}</code>, isProse: true },
                 { name: 'Access', show: ({ isReadOnly }) => (isReadOnly ? 'read-only' : 'read-write') },
               ]}
             />
-          </section>
-        </div>
-      )}
+          </Card>
+        )}
+      </div>
     </Page>
   );
 }

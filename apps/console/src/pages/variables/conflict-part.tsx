@@ -1,4 +1,5 @@
 import type { Variable } from '@steppe/api';
+import { Callout } from '../../parts/callout.js';
 import { DataTable } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Secret } from '../../parts/secret.js';
@@ -37,10 +38,10 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
   const show = (text: string | undefined) =>
     text === undefined ? <span class="quiet">no such item</span> : <Secret text={text} isShown={isShown} />;
   return (
-    <section aria-labelledby="conflict" class="conflict">
-      <h2 id="conflict" role="alert">
-        Someone else has {isGone ? 'deleted' : 'changed'} this variable
-      </h2>
+    <Callout
+      tone="warning"
+      title={<span role="alert">Someone else has {isGone ? 'deleted' : 'changed'} this variable</span>}
+    >
       <p>
         {isGone ? null : (
           <>
@@ -57,8 +58,8 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
           keyOf={({ key }) => key}
           columns={[
             { name: 'Key', show: ({ key }) => <code>{key}</code> },
-            { name: 'Theirs', show: ({ before }) => show(before) },
-            { name: 'Yours', show: ({ after }) => show(after) },
+            { name: 'Theirs', isProse: true, show: ({ before }) => show(before) },
+            { name: 'Yours', isProse: true, show: ({ after }) => show(after) },
           ]}
         />
       )}
@@ -82,6 +83,6 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
           </button>
         )}
       </div>
-    </section>
+    </Callout>
   );
 }

@@ -1,5 +1,8 @@
+import { Plus, X } from 'lucide-preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Action } from '../../parts/action.js';
+import { Card } from '../../parts/card.js';
+import { CodeEditor } from '../../parts/code-editor.js';
 import type { Row, Written } from './items.js';
 import { itemsOf, jsonOf, newRow, rowsOf } from './items.js';
 
@@ -40,7 +43,7 @@ function Fields({ rows, change, isShown }: FieldsProps) {
               <textarea
                 autocomplete="off"
                 spellcheck={false}
-                class={isShown ? '' : 'secret'}
+                class={isShown ? '' : 'masked'}
                 rows={Math.min(MAX_LINES, linesOf(row.value))}
                 value={row.value}
                 onInput={({ currentTarget }) => write({ ...row, value: currentTarget.value })}
@@ -48,6 +51,7 @@ function Fields({ rows, change, isShown }: FieldsProps) {
             </label>
             <button
               type="button"
+              title="Remove"
               aria-label={`Remove ${row.key || `item ${index + 1}`}`}
               onClick={() => {
                 change(rows.filter(({ id }) => id !== row.id));
@@ -55,7 +59,7 @@ function Fields({ rows, change, isShown }: FieldsProps) {
                 add.current?.focus();
               }}
             >
-              Remove
+              <X />
             </button>
           </li>
         ))}
@@ -68,6 +72,7 @@ function Fields({ rows, change, isShown }: FieldsProps) {
           change([...rows, newRow()]);
         }}
       >
+        <Plus />
         Add an item
       </button>
     </>
@@ -91,30 +96,29 @@ export function ItemsEditor({ written, change, isShown, show }: ItemsEditorProps
     return undefined;
   };
   return (
-    <section aria-labelledby="items">
-      <h2 id="items">Items</h2>
-      <div class="actions">
-        {isJson ? null : (
-          <button type="button" aria-pressed={isShown} onClick={() => show(!isShown)}>
-            Show the values
-          </button>
-        )}
-        <Action run={switchView}>{isJson ? 'Edit in fields' : 'Edit as JSON'}</Action>
-      </div>
+    <Card
+      title="Items"
+      actions={
+        <>
+          {isJson ? null : (
+            <button type="button" aria-pressed={isShown} onClick={() => show(!isShown)}>
+              Show the values
+            </button>
+          )}
+          <Action run={switchView}>{isJson ? 'Edit in fields' : 'Edit as JSON'}</Action>
+        </>
+      }
+    >
       {isJson ? (
-        <label class="stacked">
-          Items as a JSON object of strings
-          <textarea
-            autocomplete="off"
-            spellcheck={false}
-            rows={Math.max(MAX_LINES, linesOf(written.json))}
-            value={written.json}
-            onInput={({ currentTarget }) => change({ json: currentTarget.value })}
-          />
-        </label>
+        <CodeEditor
+          label="Items as a JSON object of strings"
+          value={written.json}
+          onChange={(json) => change({ json })}
+          status="A JSON object of strings"
+        />
       ) : (
         <Fields rows={written.rows} change={(rows) => change({ rows })} isShown={isShown} />
       )}
-    </section>
+    </Card>
   );
 }

@@ -30,6 +30,12 @@ export function directoriesAround(path: string): readonly { readonly name: strin
   return names.map((name, index) => ({ name, folder: `${names.slice(0, index + 1).join('/')}/` }));
 }
 
+/** Breadcrumbs for a variable, or for a directory without its last slash. */
+export const parentsOf = (path: string, namespace?: string): readonly (readonly [title: string, href: string])[] => [
+  ['Variables', directoryLink('', namespace)],
+  ...directoriesAround(path).map(({ name, folder }) => [name, directoryLink(folder, namespace)] as const),
+];
+
 /** Addresses that somebody has typed may contain a `%` of their own. */
 function decoded(text: string): string {
   try {

@@ -8,6 +8,7 @@ import type { Draft } from './drafts.js';
 import { draftAt, dropDraft, keepDraft } from './drafts.js';
 import { differences, itemsOf } from './items.js';
 import { ItemsEditor } from './items-editor.js';
+import { ReadersPart } from './readers-part.js';
 import { variableLink } from './variable-address.js';
 
 type Current = Variable | 'deleted';
@@ -55,7 +56,7 @@ export function VariableEditor({ of: variable, now }: VariableEditorProps) {
     return undefined;
   };
   return (
-    <form class="stacked" onSubmit={(event) => event.preventDefault()}>
+    <div class="stack entry-form">
       <ItemsEditor
         written={draft.written}
         change={(written) => change({ ...draft, written })}
@@ -64,14 +65,20 @@ export function VariableEditor({ of: variable, now }: VariableEditorProps) {
       />
       {/* Beside the button that it concerns, and where it does not move the fields while somebody types. */}
       {hasConflict ? <ConflictPart draft={draft} theirs={newest} change={change} isShown={isShown} /> : null}
+      <ReadersPart of={variable} />
       <div class="actions">
-        <Action run={save} isDisabled={hasConflict} needs={`Var ${variable.Namespace} ${variable.Path} write`}>
+        <Action
+          kind="primary"
+          run={save}
+          isDisabled={hasConflict}
+          needs={`Var ${variable.Namespace} ${variable.Path} write`}
+        >
           Save
         </Action>
         <Link class="button" href={address} onClick={() => dropDraft(address)}>
           Cancel
         </Link>
       </div>
-    </form>
+    </div>
   );
 }
