@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { serviceJob } from './console-jobs.js';
+import { textIn } from './code-editor.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
 import { confirm, heading, press } from './page-actions.js';
 
@@ -35,10 +36,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
       'variables',
       async (page) => {
         for (const name of ['nomad/', 'jobs/', 'web/']) await page.getByRole('link', { name, exact: true }).click();
-        await page.getByRole('link', { name: 'all variables' }).click();
+        await page.getByLabel('Breadcrumbs').getByRole('link', { name: 'Variables' }).click();
         await page.getByLabel('Path contains').fill('JOBS/WEB');
         await page.getByRole('link', { name: 'nomad/jobs/web/app' }).click();
-        await page.getByText('The tasks of the group "app" in the job web can read it.').waitFor();
+        await page.getByText('The tasks of the group "app" in the job web can read this variable.').waitFor();
         const password = page.getByText('open <b>sesame</b>');
         await press(page, 'Copy password');
         await page.getByText('Copied').waitFor();
@@ -75,7 +76,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
         await press(page, 'Remove user');
         await press(page, 'Edit as JSON');
         const json = page.getByLabel('Items as a JSON object of strings');
-        await json.fill((await json.inputValue()).replace('second', 'last'));
+        await json.fill((await textIn(json)).replace('second', 'last'));
         await press(page, 'Save');
         await page.getByRole('button', { name: 'Show key' }).waitFor();
         expect(await itemsOf('shop/db')).toEqual({ key: 'first\nlast' });
@@ -97,7 +98,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
       await page.getByText('Someone else has changed this variable').waitFor();
       expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
       // It stays written when the user looks elsewhere.
-      await page.getByRole('link', { name: 'Jobs' }).click();
+      await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
       await heading(page, 'Jobs').waitFor();
       await page.goBack();
       await press(page, 'Apply your changes to theirs');
@@ -116,13 +117,14 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
       await page.getByLabel('Template name').fill('service');
       await page.getByLabel('Description').fill('Runs for ever');
       await press(page, 'Save the template');
-      await page.getByText('Saved.').waitFor();
+      await page.getByText('Saved the template "service".').waitFor();
       expect(await itemsOf('nomad/job-templates/service')).toEqual({ template: source, description: 'Runs for ever' });
       await file.fill('job "other" {}');
       await press(page, 'Start from a template');
       await page.getByRole('cell', { name: 'Runs for ever' }).waitFor();
       expect(await confirm(page, 'Use')).toBe('The template will replace your draft.');
-      expect(await file.inputValue()).toBe(source);
+      await file.getByText('"kept"').waitFor();
+      expect(await textIn(file)).toBe(source);
     }));
 
   test('create a volume, see who uses it, and delete it', () =>
