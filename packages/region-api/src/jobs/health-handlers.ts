@@ -87,27 +87,31 @@ export function healthHandlers({
   };
 }
 
+/** With its keys in order and without absent ones, an item takes the fast path of the JSON encoder. */
 function encodeHealth({ id, namespace, parentId, type }: Job, health: JobHealth): object {
   const { sinceMs = 0 } = health;
-  const pointers = {
+  const fields = {
     AllocID: health.allocationId,
     ChildID: health.childId,
     DeploymentID: health.deploymentId,
     Desired: health.desired,
     EvalID: health.evaluationId,
     Group: health.group,
-    Running: health.running,
-    // Nodes report some of these times, and `toJSON` tolerates invalid ones.
-    Since: sinceMs > 0 ? new Date(sinceMs).toJSON() : undefined,
-    Task: health.task,
-  };
-  return {
-    ...Object.fromEntries(Object.entries(pointers).filter(([, value]) => value !== undefined && value !== null)),
     ID: id,
     Namespace: namespace,
     ParentID: parentId,
     Reason: health.reason,
+    Running: health.running,
+    // Nodes report some of these times, and `toJSON` tolerates invalid ones.
+    Since: sinceMs > 0 ? new Date(sinceMs).toJSON() : undefined,
     Status: health.status,
+    Task: health.task,
     Type: type,
   };
+  const present: Record<string, unknown> = {};
+  for (const name in fields) {
+    const value = fields[name as keyof typeof fields];
+    if (value !== undefined && value !== null) present[name] = value;
+  }
+  return present;
 }

@@ -23,8 +23,15 @@ const START_MS = 15 * 60_000;
 const UP: Condition = { state: 'up', reason: '' };
 const LATE: Condition = { state: 'shaky', reason: 'An allocation runs, but was not healthy during its deployment' };
 
+/**
+ * Since when each allocation is known to be up without any cause. Time cannot change that, and rows are immutable, so a
+ * change to a large job examines only the rows that are new.
+ */
+const upSinceMs = new WeakMap<Allocation, number>();
+
 /** @param isJudged - whether a deployment has yet to decide on its health, so that its checks may still fail */
 export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boolean): Condition {
+  if (nowMs >= (upSinceMs.get(allocation) ?? Infinity)) return UP;
   const loop = restartLoop(allocation, nowMs);
   if (loop !== undefined) return loop;
   // The verdict of a deployment stays, but says nothing about the present once the tasks have started.
@@ -34,7 +41,11 @@ export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boo
     const condition = quietCondition(allocation, nowMs);
     return condition === UP && isLate && allocation.deploymentId !== '' ? LATE : condition;
   };
-  if (cause === undefined) return quiet();
+  if (cause === undefined) {
+    const condition = quiet();
+    if (condition === UP) upSinceMs.set(allocation, nowMs);
+    return condition;
+  }
   const { kind, task, reason } = cause;
   const state = allocation.taskStates[task];
   const isRunning = state?.state === 'running';

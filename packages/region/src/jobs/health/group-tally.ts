@@ -29,9 +29,10 @@ export class GroupTally {
   readonly #job: Job;
   readonly #nowMs: number;
   readonly #activeDeploymentId: string | undefined;
-  /** The newest allocation of the current version in each slot of a system job: a node and a name. */
-  readonly #slots = new Map<string, Allocation>();
+  /** The allocations of the current version of a system job, each of which is in a slot: a node and a name. */
+  readonly #inSlots: Allocation[] = [];
   readonly #failed: Allocation[] = [];
+  #openFailures: readonly Allocation[] | undefined;
 
   /** @param deployment - the newest one */
   constructor(job: Job, deployment: Deployment | undefined, nowMs: number) {
@@ -46,16 +47,16 @@ export class GroupTally {
 
   /** Failed or timed-out allocations of the current version that nothing has replaced. */
   get openFailures(): readonly Allocation[] {
-    return this.#failed.filter((each) => (this.#slots.get(slotOf(each)) ?? each) === each);
+    this.#openFailures ??= newestInSlots(this.#failed, this.#inSlots);
+    return this.#openFailures;
   }
 
   add(allocation: Allocation): void {
     const { clientStatus, nextAllocation, jobModifyIndex } = allocation;
     const { type } = this.#job;
     const isCurrent = jobModifyIndex === this.#job.jobModifyIndex;
-    if (isCurrent && isOnEveryNode(this.#job)) {
-      this.#slots.set(slotOf(allocation), newer(allocation, this.#slots.get(slotOf(allocation))));
-    }
+    this.#openFailures = undefined;
+    if (isCurrent && isOnEveryNode(this.#job)) this.#inSlots.push(allocation);
     if (clientStatus === 'failed' || clientStatus === 'lost') {
       this.lastFailed = newer(allocation, this.lastFailed);
       // A system job has no slot on a node that is down or drained.
@@ -92,6 +93,15 @@ export class GroupTally {
 export const isOnEveryNode = ({ type }: Job): boolean => type === 'system' || type === 'sysbatch';
 
 const slotOf = ({ nodeId, name }: Allocation): string => `${nodeId} ${name}`;
+
+/** The candidates that no newer allocation follows in their slot. Only their nodes are examined, which are usually few. */
+function newestInSlots(candidates: readonly Allocation[], all: readonly Allocation[]): readonly Allocation[] {
+  if (candidates.length === 0) return [];
+  const nodeIds = new Set(candidates.map(({ nodeId }) => nodeId));
+  const newest = new Map<string, Allocation>();
+  for (const each of all) if (nodeIds.has(each.nodeId)) newest.set(slotOf(each), newer(each, newest.get(slotOf(each))));
+  return candidates.filter((each) => (newest.get(slotOf(each)) ?? each) === each);
+}
 
 /** The row that was created later. The ID breaks ties. */
 export const newer = <Row extends Pick<Allocation, 'id' | 'createIndex'>>(a: Row, b: Row | undefined): Row =>

@@ -116,6 +116,7 @@ type Kind = keyof typeof KINDS;
 
 const rows = (...kinds: readonly Kind[]): readonly Allocation[] =>
   kinds.map((kind, at) => allocationRow(`a${at}`, { nodeId: `n${at}`, ...KINDS[kind] }));
+const copies = (allocations: readonly Allocation[]): readonly Allocation[] => allocations.map((each) => ({ ...each }));
 
 const BLOCKED = evaluationRow('blocked', {
   status: 'blocked',
@@ -237,7 +238,18 @@ describe('for any job', () => {
       fc.property(anyFacts, (facts) => {
         const { health, untilMs } = assess(facts);
         expect(untilMs).toBeGreaterThan(facts.nowMs);
-        expect(assess({ ...facts, nowMs: Math.min(untilMs - 1, 2 * NOW) }).health).toEqual(health);
+        const later = { ...facts, allocations: copies(facts.allocations), nowMs: Math.min(untilMs - 1, 2 * NOW) };
+        expect(assess(later).health).toEqual(health);
+      }),
+      RUNS,
+    );
+  });
+
+  test('rows that were assessed at another time, earlier or later, give the same result as new ones', () => {
+    fc.assert(
+      fc.property(anyFacts, fc.nat(60), (facts, minutes) => {
+        assess({ ...facts, nowMs: NOW + minutes * MINUTE });
+        expect(assess(facts)).toEqual(assess({ ...facts, allocations: copies(facts.allocations) }));
       }),
       RUNS,
     );
