@@ -4,10 +4,19 @@ import { readFileSync } from 'node:fs';
 const TICK_US = 10_000;
 
 /** User and system time of all threads of a process so far, microseconds. Other load hardly affects it. */
-export function cpuUs(pid: number): number {
+export const cpuUs = (pid: number): number => sumOfTimes(pid, 11);
+
+/** The same for the children of this process that have ended. */
+export const endedChildrenCpuUs = (): number => sumOfTimes(process.pid, 13);
+
+/** CPU time of the main thread of a process so far, microseconds. Unlike {@link cpuUs}, it is not rounded to ticks. */
+export const mainThreadCpuUs = (pid: number): number =>
+  Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, 'latin1'), 10) / 1_000;
+
+function sumOfTimes(pid: number, userField: number): number {
   // The name of the program, in parentheses, may contain blanks.
   const fields = readFileSync(`/proc/${pid}/stat`, 'latin1')
     .replace(/^.*\) /s, '')
     .split(' ');
-  return (Number(fields[11]) + Number(fields[12])) * TICK_US;
+  return (Number(fields[userField]) + Number(fields[userField + 1])) * TICK_US;
 }

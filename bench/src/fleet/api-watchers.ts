@@ -29,7 +29,7 @@ export class ApiWatchers {
   block(path: string): void {
     this.#run(async () => {
       for (let index = 0; ; this.answers += 1) {
-        const reply = await this.#get(`${path}?index=${index}`);
+        const reply = await this.#get(`${path}${path.includes('?') ? '&' : '?'}index=${index}`);
         await finished(reply.resume());
         index = Math.max(1, Number(reply.headers['x-nomad-index']));
       }

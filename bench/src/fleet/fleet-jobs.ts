@@ -7,16 +7,19 @@ interface FleetJobOptions {
   readonly maxParallel?: number;
   /** Another value replaces the allocations. */
   readonly version?: number;
+  /** Default: all. */
+  readonly datacenter?: string;
 }
 
 /** The request that registers a job of one small task. */
-const fleetJob = (
+export const fleetJob = (
   id: string,
-  { count = 1, type = 'service', maxParallel = 0, version = 0 }: FleetJobOptions = {},
+  { count = 1, type = 'service', maxParallel = 0, version = 0, datacenter = '*' }: FleetJobOptions = {},
 ): { readonly Job: object } => ({
   Job: {
     ID: id,
     Type: type,
+    Datacenters: [datacenter],
     TaskGroups: [
       {
         Name: 'group',

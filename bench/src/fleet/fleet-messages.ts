@@ -9,6 +9,10 @@ export interface FleetSettings {
 /** Asks for the status, and sets the number of nodes. */
 export interface FleetRequest {
   readonly nodes: number;
+  /** For the nodes that start from now on. */
+  readonly introToken?: string | undefined;
+  /** ID of a job, one of whose allocations changes from running to pending, or back. */
+  readonly toggledJob?: string;
 }
 
 export interface FleetStatus extends Readonly<AllocationCounts> {

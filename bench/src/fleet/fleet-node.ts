@@ -31,6 +31,7 @@ export interface FleetNodeDeps {
 }
 
 export interface FleetNode {
+  readonly allocations: Pick<SimulatedAllocations, 'has' | 'toggle'>;
   isReady(): boolean;
   /** RPC address of the server that it calls. */
   server(): string | undefined;
@@ -43,7 +44,7 @@ const REVERSE_PINGS = { keepAliveIntervalMs: 5_000, keepAliveTimeoutMs: 5_000 };
  * Starts a node that runs until the process ends. Its connections, heartbeats, polls, reports and retries are those of
  * a client agent; only its machine and tasks are simulated.
  */
-export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
+export function startFleetNode(number: number, deps: FleetNodeDeps, introToken = ''): FleetNode {
   const { seeds, counts, random, logger } = deps;
   const identity = { id: random.uuid(), secret: new Secret(random.uuid()) };
   const self = { role: 'client', region: 'global', id: identity.id } as const;
@@ -53,7 +54,8 @@ export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
   const allocLink = new RpcAllocLink(rpc, logger);
   const servers = createServerList(deps);
   const region = new RegionGuard({ store: noRegionStore, logger });
-  const base = { ...deps, options: { seeds: () => seeds }, identity, servers, link: new RpcServerLink(rpc) };
+  const settings = { seeds: () => seeds, introToken: new Secret(introToken) };
+  const base = { ...deps, options: settings, identity, servers, link: new RpcServerLink(rpc) };
   const caller = createCaller(base);
   const reporter = new AllocReporter({
     ...deps,
@@ -91,5 +93,5 @@ export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
   });
   void session.run(registration, lifetime);
   void session.registered.then(() => reverse.start());
-  return { isReady: () => session.state.status === 'ready', server: () => servers.all()[0] };
+  return { allocations, isReady: () => session.state.status === 'ready', server: () => servers.all()[0] };
 }

@@ -114,7 +114,10 @@ export const measureReplicatedFill = ({ nodes, allocations }: RegionSize): Promi
 const fill = (region: FleetRegion, allocations: number): Promise<void> =>
   placeJobs(region, 'fill', { jobs: allocations / JOB_SIZE, count: JOB_SIZE, backlog: BACKLOG });
 
-async function withRegion<T>(options: FleetRegionOptions, work: (region: FleetRegion) => Promise<T>): Promise<T> {
+export async function withRegion<T>(
+  options: FleetRegionOptions,
+  work: (region: FleetRegion) => Promise<T>,
+): Promise<T> {
   const region = await FleetRegion.start(options);
   try {
     return await work(region);

@@ -15,7 +15,7 @@ const keys = [new Secret(clientKey)];
 const counts = { running: 0, ended: 0, watching: 0 };
 const warnings: Record<string, number> = {};
 const nodes: FleetNode[] = [];
-let wanted = 0;
+let wanted: FleetRequest = { nodes: 0 };
 
 function countWarning(message: string, { error = '' }: LogFields = {}): void {
   const text = `${message}: ${String(error)}`.replaceAll(/[0-9a-f-]{36}|\d{3,}/g, 'N');
@@ -34,14 +34,16 @@ const deps = {
 };
 
 setInterval(() => {
-  while (nodes.length < Math.min(wanted, counts.watching + MAX_CONNECTING)) {
-    nodes.push(startFleetNode(nodes.length + 1, deps));
+  while (nodes.length < Math.min(wanted.nodes, counts.watching + MAX_CONNECTING)) {
+    nodes.push(startFleetNode(nodes.length + 1, deps, wanted.introToken));
   }
 }, GROW_INTERVAL_MS);
 
 process.on('disconnect', () => process.exit());
 process.on('message', (request: FleetRequest) => {
-  wanted = request.nodes;
+  wanted = request;
+  const { toggledJob } = request;
+  if (toggledJob !== undefined) nodes.find((node) => node.allocations.has(toggledJob))?.allocations.toggle(toggledJob);
   const called = nodes.map((node) => node.server());
   process.send?.({
     ...counts,

@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
 
 const POLL_MS = 200;
+const TOGGLE_POLL_MS = 50;
 /** A wait fails when the status has not changed for this long. */
 const STALLED_MS = 120_000;
 
@@ -13,7 +14,7 @@ const STALLED_MS = 120_000;
 export class Fleet {
   readonly #child: ChildProcess;
   readonly #waiting: ((status: FleetStatus) => void)[] = [];
-  #nodes = 0;
+  #wanted: FleetRequest = { nodes: 0 };
 
   constructor(settings: FleetSettings) {
     this.#child = fork(new URL('fleet.main.js', import.meta.url), [JSON.stringify(settings)], {
@@ -32,15 +33,18 @@ export class Fleet {
   }
 
   status(): Promise<FleetStatus> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push(resolve);
-      this.#child.send({ nodes: this.#nodes } satisfies FleetRequest, (error) => error !== null && reject(error));
-    });
+    return this.#send(this.#wanted);
+  }
+
+  /** Changes an allocation of a job from running to pending, or back, and waits until a server has stored that. */
+  async toggle(jobId: string): Promise<void> {
+    const before = await this.#send({ ...this.#wanted, toggledJob: jobId });
+    await this.until(({ running }) => running !== before.running, TOGGLE_POLL_MS);
   }
 
   /** Adds nodes until there are this many, and waits until all are ready. */
-  async growTo(nodes: number): Promise<void> {
-    this.#nodes = nodes;
+  async growTo(nodes: number, introToken?: string): Promise<void> {
+    this.#wanted = { nodes, introToken };
     await this.until(({ ready, watching }) => Math.min(ready, watching) >= nodes);
   }
 
@@ -57,5 +61,12 @@ export class Fleet {
 
   async stop(): Promise<void> {
     if (this.#child.kill('SIGKILL')) await once(this.#child, 'exit');
+  }
+
+  #send(request: FleetRequest): Promise<FleetStatus> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.push(resolve);
+      this.#child.send(request, (error) => error !== null && reject(error));
+    });
   }
 }

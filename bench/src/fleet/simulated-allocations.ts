@@ -14,6 +14,7 @@ export interface AllocationCounts {
 }
 
 interface Run {
+  readonly jobId: string;
   readonly tasks: readonly string[];
   readonly startedAtMs: number;
   index: number;
@@ -74,6 +75,18 @@ export class SimulatedAllocations implements Allocations {
     this.#reporter.repeat([...this.#runs.values()].flatMap(({ report }) => report ?? []));
   }
 
+  has(jobId: string): boolean {
+    return this.#runOf(jobId) !== undefined;
+  }
+
+  /** Reports a running allocation of a job as pending, as during a restart, or a pending one as running. */
+  toggle(jobId: string): void {
+    const run = this.#runOf(jobId);
+    if (run?.report === undefined) return;
+    run.report = { ...run.report, clientStatus: run.report.clientStatus === 'running' ? 'pending' : 'running' };
+    this.#reporter.update(run.report);
+  }
+
   /** Called when a server has stored these reports. */
   acknowledge(reports: readonly AllocReport[]): void {
     for (const { id, clientStatus } of reports) {
@@ -82,11 +95,15 @@ export class SimulatedAllocations implements Allocations {
     }
   }
 
+  #runOf(jobId: string): Run | undefined {
+    return [...this.#runs.values()].find((run) => run.jobId === jobId && run.report?.clientStatus !== 'complete');
+  }
+
   #update({ allocation, job }: AssignedAllocation): void {
     const { id, taskGroup, allocModifyIndex: index, deploymentId, deploymentStatus, desiredTransition } = allocation;
     const known = this.#runs.get(id);
     const tasks = job.taskGroups.find(({ name }) => name === taskGroup)?.tasks.map(({ name }) => name) ?? [];
-    const run = known ?? { tasks, startedAtMs: Date.now(), index, report: undefined, stored: 'pending' };
+    const run = known ?? { jobId: job.id, tasks, startedAtMs: Date.now(), index, report: undefined, stored: 'pending' };
     run.index = index;
     this.#runs.set(id, run);
     if (isTerminalAllocation(allocation)) {
@@ -130,7 +147,7 @@ export class SimulatedAllocations implements Allocations {
   #count(run: Run, status: string): void {
     if (status === run.stored) return;
     if (run.stored === 'running') this.#counts.running -= 1;
-    this.#counts[status === 'running' ? 'running' : 'ended'] += 1;
+    if (status !== 'pending') this.#counts[status === 'running' ? 'running' : 'ended'] += 1;
     run.stored = status;
   }
 }
