@@ -61,6 +61,7 @@ skipUnless(
       /steppe join 10.0.0.11:4646 steppe1-server/,
     );
     await run('steppe acl token self');
+    expect(await run('cat /var/lib/steppe/agent.log')).not.toContain('Bootstrap mode');
     await run('setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe acl token self');
     await run(
       'stat -c "%U %a" ~ann/.config/steppe/connection.json /etc/steppe/server-keys/management.token',
@@ -80,12 +81,33 @@ skipUnless(
     expect(await run(state)).toBe(before);
   });
 
+  test('installs no unit for a program that another user can replace', async () => {
+    const init = 'node /var/lib/theirs/server/main.mjs init -systemd -client';
+    await run('install -d -o ann /var/lib/theirs; cp -r /run/shared/server /var/lib/theirs');
+    expect(await refused(init)).toMatch(/another user \(\d+\) owns \/var\/lib\/theirs\./);
+    await run('chown root /var/lib/theirs; chmod g+w /var/lib/theirs');
+    expect(await refused(init)).toContain('users other than root can write to /var/lib/theirs.');
+    await run('rm -r /var/lib/theirs; test ! -e /etc/systemd/system/steppe.service');
+  });
+
   test('hands the agent over to systemd, and adds a client', async () => {
     await run('steppe init -systemd -client', 'Stopped the agent in the background.', 'The client alder is ready.');
     await run('stat -c %U /proc/$(cat /run/steppe.pid)', 'steppe');
     await run(`steppe node status -t '{{ range . }}{{ .Status }}{{ end }}'`, 'ready');
     expect(await run('steppe doctor -config=/etc/steppe -timeout=3m -skip=machine.disk,agents.disk')).toContain(
       'OK: 0 critical, 0 warning',
+    );
+  });
+
+  test('join refuses the name of a live node, and a revoked token unless the node has registered', async () => {
+    await run('steppe join-token create -role=client 2>/dev/null | cut -d" " -f3- > ticket');
+    const join = 'env HOME=/root/late steppe join -dir=late -http-port=4666 -no-start';
+    expect(await refused(`${join} $(cat ticket)`)).toContain('already has the name "alder"');
+    await run(`${join} -name=late $(cat ticket)`);
+    await run('steppe join-token revoke $(grep -o "steppe1-client-[0-9a-f]*" ticket | cut -d- -f3)');
+    expect(await refused(`${join} $(cat ticket)`)).toContain('the join token was revoked');
+    expect(await run('env HOME=/root/late steppe join $(cat ticket) 2>&1')).toContain(
+      'Continuing with the certificate',
     );
   });
 
