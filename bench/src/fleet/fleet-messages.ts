@@ -9,7 +9,12 @@ export interface FleetSettings {
 /** Asks for the status, and sets the number of nodes. */
 export interface FleetRequest {
   readonly nodes: number;
-  readonly isReportingUsage: boolean;
+  /** Default: true. */
+  readonly isReportingUsage?: boolean;
+  /** For the nodes that start from now on. */
+  readonly introToken?: string | undefined;
+  /** ID of a job, one of whose allocations changes from running to pending, or back. */
+  readonly toggledJob?: string;
 }
 
 export interface FleetStatus extends Readonly<AllocationCounts> {

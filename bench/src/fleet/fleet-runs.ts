@@ -143,7 +143,10 @@ export const measureUsageReports = ({ nodes, allocations }: RegionSize): Promise
 const fill = (region: FleetRegion, allocations: number): Promise<void> =>
   placeJobs(region, 'fill', { jobs: allocations / JOB_SIZE, count: JOB_SIZE, backlog: BACKLOG });
 
-async function withRegion<T>(options: FleetRegionOptions, work: (region: FleetRegion) => Promise<T>): Promise<T> {
+export async function withRegion<T>(
+  options: FleetRegionOptions,
+  work: (region: FleetRegion) => Promise<T>,
+): Promise<T> {
   const region = await FleetRegion.start(options);
   try {
     return await work(region);
