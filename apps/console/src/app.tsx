@@ -4,6 +4,7 @@ import { Suspense } from 'preact/compat';
 import { Link, Redirect, Route, Router, Switch, useLocation } from 'wouter-preact';
 import { consolePathOf } from './data/nomad-address.js';
 import { inRegion, useLocationInRegion } from './data/region.js';
+import { token } from './data/session.js';
 import { hasAcl } from './data/use-allowed.js';
 import { IdentityContext, useIdentity } from './data/use-identity.js';
 import { PAGES } from './navigation.js';
@@ -43,7 +44,8 @@ function Console() {
     return <SignIn identity={identity} />;
   return (
     <IdentityContext.Provider value={identity}>
-      <Frame>
+      {/* What one token has read must not stay on the page under another. */}
+      <Frame key={token()}>
         <Suspense fallback={<Loading />}>
           <Switch>
             {PAGES.map(([pattern, component]) => (

@@ -72,6 +72,63 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     );
   });
 
+  test('signs in without a leader', () =>
+    cluster.visit(
+      'namespaces',
+      async (page) => {
+        const needsLeader = (url: URL) => url.pathname === '/v1/acl/token/self' && !url.searchParams.has('stale');
+        await page.route(needsLeader, (route) => route.fulfill({ status: 500, body: 'No cluster leader' }));
+        await enter(page, root);
+        await heading(page, 'Namespaces').waitFor();
+      },
+      { expected: /status of (403|500)/ },
+    ));
+
+  test('forgets the draft of a job at sign-out, and what a token no longer allows', async () => {
+    cluster.token = root;
+    const setRules = (Rules: string) => cluster.request('PUT', '/v1/acl/policy/vault', { Name: 'vault', Rules });
+    await setRules('namespace "default" { variables { path "*" { capabilities = ["read"] } } }');
+    await cluster.request('PUT', '/v1/var/safe', { Items: { combination: '1234' } });
+    const { SecretID } = await createToken({ Type: 'client', Policies: ['vault'] });
+    await cluster.visit(
+      'jobs/run',
+      async (page) => {
+        await signIn(page, root);
+        await page.getByLabel('Variable values').fill('password = "hunter2"');
+        await press(page, 'Sign out');
+        await signIn(page, root);
+        expect(await page.getByLabel('Variable values').inputValue()).toBe('');
+        await press(page, 'Sign out');
+
+        await page.goto(`${cluster.agent.url}/ui/variables/var/safe@default`);
+        await signIn(page, SecretID);
+        await page.getByText('combination').waitFor();
+        await setRules(READ_JOBS.replace('default', 'other'));
+        await page.getByText('combination').waitFor({ state: 'detached' });
+      },
+      { expected },
+    );
+  });
+
+  test('keeps the node pools of a namespace whose description is edited', async () => {
+    cluster.token = root;
+    const NodePoolConfiguration = { Default: 'default', Allowed: [] };
+    await cluster.request('PUT', '/v1/namespace', { Name: 'confined', NodePoolConfiguration });
+    await cluster.visit(
+      'namespaces',
+      async (page) => {
+        await signIn(page, root);
+        await press(page.getByRole('row', { name: /confined/ }), 'Edit');
+        await page.getByLabel('Description').fill('One pool only');
+        await press(page, 'Save namespace');
+        await page.getByText('Namespace saved.').waitFor();
+      },
+      { expected },
+    );
+    const saved = await cluster.request('GET', '/v1/namespace/confined');
+    expect(saved).toMatchObject({ Description: 'One pool only', NodePoolConfiguration });
+  });
+
   test('stays usable without a token if the anonymous policy allows reading', async () => {
     cluster.token = root;
     await cluster.request('PUT', '/v1/acl/policy/anonymous', { Name: 'anonymous', Rules: READ_JOBS });

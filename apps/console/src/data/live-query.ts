@@ -1,6 +1,6 @@
 import type { Page } from '@steppe/api';
-import { reportIn } from '@steppe/api';
 import { QueryConnection } from './connections/query-connection.js';
+import { healthReportIn } from './health-report.js';
 import { currentOutage } from './outage/watch-outage.js';
 import { pause } from './pause.js';
 import { failureOf } from './problem-of.js';
@@ -39,6 +39,10 @@ const REST_MS = 500;
 const PAUSE_MS = 3_000;
 /** Status with which a client agent refuses a server-only route. Retrying is pointless. */
 const NOT_IMPLEMENTED = 501;
+/** From this age, the value of a page that was hidden is stale until it has been read again, milliseconds. */
+const OLD_MS = 30_000;
+/** A refresh within this time spares the page the flash of a banner, milliseconds. */
+const GRACE_MS = 1_000;
 
 export const NOTHING_YET: Live<never> = { value: undefined };
 
@@ -98,6 +102,7 @@ export class LiveQuery<T> {
   async #follow(signal: AbortSignal): Promise<void> {
     let index = 0;
     const connection = new QueryConnection(signal);
+    void this.#markIfOld(signal);
     while (!signal.aborted) {
       connection.setWanted(index > 0);
       if (index > 0 && connection.turn === undefined) await nextPoll(signal);
@@ -115,8 +120,8 @@ export class LiveQuery<T> {
         // Another tab or a stream needs the connection.
         if (signal.aborted || turn?.aborted === true) continue;
         const failure = failureOf(error);
-        // The last state of a deleted object is of no use.
-        if (failure.status === 404) this.#show({ value: undefined, ...failure });
+        // Neither a deleted object nor what the token no longer allows is kept.
+        if (failure.status === 404 || failure.status === 403) this.#show({ value: undefined, ...failure });
         else this.#fail(failure);
         connection.setWanted(false);
         if (failure.status === NOT_IMPLEMENTED) return;
@@ -126,9 +131,16 @@ export class LiveQuery<T> {
     }
   }
 
+  async #markIfOld(signal: AbortSignal): Promise<void> {
+    const shown = this.live.value;
+    if (shown.value === undefined || shown.problem !== undefined || Date.now() - this.#readAt < OLD_MS) return;
+    await pause(GRACE_MS, signal);
+    if (!signal.aborted && this.live.value === shown) this.#fail({ problem: 'It is being refreshed' });
+  }
+
   #readOnce(change: Parameters<Read<T>>[0], signal: AbortSignal): Promise<Page<T>> {
     // Health routes report an unhealthy state with an error status.
-    const reported = (error: unknown): Page<T> => ({ value: reportIn(error) as T });
+    const reported = (error: unknown): Page<T> => ({ value: healthReportIn(error) as T });
     return readWithTimeout((attempt) => this.#read(change, attempt).catch(reported), {
       signal,
       expectedMs: change.wait === undefined ? 0 : WAIT_S * 1_000,

@@ -1,9 +1,17 @@
 const KEY = 'steppe.token';
 /** Where the command palette keeps its recent items, which the next user must not see. */
 export const RECENT_KEY = 'steppe.recent';
+/** Prefix of the keys of the job editor's draft, which may hold a job's variables. */
+export const DRAFT_PREFIX = 'steppe.job-';
 const listeners = new Set<() => void>();
 
+function forgetDraft(): void {
+  for (const key of Object.keys(sessionStorage)) if (key.startsWith(DRAFT_PREFIX)) sessionStorage.removeItem(key);
+}
+
 function announce(): void {
+  // Replacing an expired token keeps the draft; signing out does not.
+  if (token() === '') forgetDraft();
   for (const listener of listeners) listener();
 }
 

@@ -5,9 +5,13 @@ import { useEach } from './use-each.js';
 /** The latest results of health checks, by the allocation that they belong to. */
 export type Checks = ReadonlyMap<string, readonly CheckResult[]>;
 
+/** Allocations are read one after another, so a silent node must not hold up the others for long. */
+export const CHECKS_TIMEOUT_MS = 5_000;
+
 /** Follows the health checks of allocations. */
 export const useChecks = (ids: readonly string[]): Checks =>
-  useEach(ids, async (id, signal) => {
+  useEach(ids, async (id, leave) => {
+    const signal = AbortSignal.any([leave, AbortSignal.timeout(CHECKS_TIMEOUT_MS)]);
     // A terminal allocation has none, and a node may be unreachable.
     const results = await client.get('/v1/client/allocation/{id}/checks', { id }, { signal }).catch(() => ({}));
     return Object.values(results);

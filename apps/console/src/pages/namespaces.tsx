@@ -35,17 +35,19 @@ const draftOf = (from: Namespace): Draft => ({
   pools: (from.NodePoolConfiguration?.Allowed ?? []).join(', '),
 });
 
+/** The field shows only a part of the configuration; the rest stays as it is. */
+function poolConfigurationOf(pools: string, from: Namespace | undefined): Namespace['NodePoolConfiguration'] {
+  const before = from?.NodePoolConfiguration ?? null;
+  if (pools === (from === undefined ? '' : draftOf(from).pools)) return before;
+  const Allowed = namesIn(pools);
+  const { Default = 'default', Denied = null } = before ?? {};
+  if (Allowed.length > 0) return { Default, Allowed, Denied: null };
+  return Denied === null && Default === 'default' ? null : { Default, Allowed: null, Denied };
+}
+
 async function save({ from, name, description, pools }: Draft): Promise<void> {
   const others = from === undefined ? await client.get('/v1/namespaces') : [];
   if (others.some(({ Name }) => Name === name)) throw new Error(`There is already a namespace "${name}".`);
-  const Allowed = namesIn(pools);
-  const { Default = 'default', Denied = null } = from?.NodePoolConfiguration ?? {};
-  const NodePoolConfiguration =
-    Allowed.length > 0
-      ? { Default, Allowed, Denied: null }
-      : Denied === null
-        ? null
-        : { Default, Allowed: null, Denied };
   await client.put(
     '/v1/namespace',
     {},
@@ -54,7 +56,7 @@ async function save({ from, name, description, pools }: Draft): Promise<void> {
       Description: description,
       Capabilities: from?.Capabilities ?? null,
       Meta: from?.Meta ?? null,
-      NodePoolConfiguration,
+      NodePoolConfiguration: poolConfigurationOf(pools, from),
     },
   );
 }

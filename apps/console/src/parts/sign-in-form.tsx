@@ -12,13 +12,24 @@ const REFUSALS = {
   unknown: 'There is no token with this secret ID.',
 } as const;
 
+async function checkToken(token: string, signal: AbortSignal): Promise<void> {
+  const client = new ApiClient({ address: apiAddress, token, region });
+  try {
+    await client.get('/v1/acl/token/self', {}, { signal });
+  } catch (error) {
+    if (signal.aborted || refusalIn(error) !== undefined) throw error;
+    // Operators sign in during outages too, when only the server's own copy of the state can tell.
+    await client.get('/v1/acl/token/self', { stale: true }, { signal });
+  }
+}
+
 /** Why the user cannot sign in with a secret ID; `undefined` if nothing prevents it. */
 async function problemWith(secret: string): Promise<string | undefined> {
   if (secret === '') return 'Enter the secret ID of an ACL token.';
   if (/[^!-~]/.test(secret)) return 'A secret ID contains no spaces or special characters.';
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    await new ApiClient({ address: apiAddress, token: secret, region }).get('/v1/acl/token/self', {}, { signal });
+    await checkToken(secret, signal);
     return undefined;
   } catch (error) {
     const refusal = refusalIn(error);

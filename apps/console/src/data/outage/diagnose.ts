@@ -1,3 +1,4 @@
+import { shortened } from '../message-text.js';
 import type { Quorum } from './quorum.js';
 
 /** What the agent's responses have shown. */
@@ -50,8 +51,7 @@ const STARTING = /^the server is starting/;
 /** Whether a server's health message says that it has not loaded the state yet. */
 export const isStarting = (trouble: string | undefined): boolean => STARTING.test(trouble ?? '');
 
-const bounded = (text: string): string => (text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}...` : text);
-const quoted = (message: string): string => `${bounded(message.trim().replace(/\.$/, ''))}.`;
+const quoted = (message: string): string => `${shortened(message.trim().replace(/\.$/, ''), MAX_TEXT)}.`;
 const stale = (title: string, cause: string, remedy: string): Outage => ({ title, cause, remedy, isStale: true });
 
 /** Names the outage that the evidence shows; `undefined` if there is none. */
@@ -77,7 +77,7 @@ export function diagnose(evidence: Evidence, { host, region }: Place): Outage | 
       );
     case 'no-region':
       return stale(
-        `The region ${bounded(region)} is unreachable`,
+        `The region ${shortened(region, MAX_TEXT)} is unreachable`,
         `The agent at ${host} reaches none of its servers. It reports: ${quoted(evidence.reason)}`,
         'Check that the servers of that region run and have joined, and that ports 4647 and 4648 are open between the regions.',
       );
@@ -96,7 +96,7 @@ export function diagnose(evidence: Evidence, { host, region }: Place): Outage | 
 
 function countOf({ alive, total, needed, failed }: Quorum): string {
   const more = failed.length > MAX_NAMES ? ` and ${failed.length - MAX_NAMES} more` : '';
-  const names = bounded(failed.slice(0, MAX_NAMES).join(', '));
+  const names = shortened(failed.slice(0, MAX_NAMES).join(', '), MAX_TEXT);
   return `${alive} of ${total} servers ${alive === 1 ? 'is' : 'are'} alive, and ${needed} ${needed === 1 ? 'is' : 'are'} needed. Failed: ${names}${more}.`;
 }
 
@@ -157,7 +157,7 @@ function withLeader({
   if (!isReachable) {
     return stale(
       'The leader is unreachable',
-      `Requests do not reach the leader at ${bounded(address)}. If it has failed, the other servers elect a new one within seconds. Tasks keep running.`,
+      `Requests do not reach the leader at ${shortened(address, MAX_TEXT)}. If it has failed, the other servers elect a new one within seconds. Tasks keep running.`,
       'If this lasts, check that port 4647 is open between the servers.',
     );
   }

@@ -1,5 +1,6 @@
 import type { AgentMember, ApiClient } from '@steppe/api';
-import { ConnectionFailed, reportIn, UnexpectedResponse } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { healthReportIn } from '../health-report.js';
 import type { Evidence } from './diagnose.js';
 import { isStarting } from './diagnose.js';
 import type { Quorum } from './quorum.js';
@@ -46,7 +47,7 @@ function reasonOf(error: unknown): string {
 type Health = { readonly server?: { readonly ok: boolean; readonly message: string } };
 
 const troubleIn = ({ server }: Health): string | undefined => (server?.ok === false ? server.message : undefined);
-const asReport = (error: unknown): Health => reportIn(error) as Health;
+const asReport = (error: unknown): Health => healthReportIn(error) as Health;
 /** The health message of an agent that is not a server. */
 const NO_SERVER = 'server not enabled';
 

@@ -1,14 +1,15 @@
 import type { JobFile } from '../../data/job-source.js';
+import { DRAFT_PREFIX } from '../../data/session.js';
 import { EXAMPLE } from './example.js';
 
 /** Keep the draft while the tab is open, so that following a link does not lose it. */
 const KEYS = {
-  source: 'steppe.job-file',
-  variables: 'steppe.job-variables',
-  namespace: 'steppe.job-namespace',
+  source: `${DRAFT_PREFIX}file`,
+  variables: `${DRAFT_PREFIX}variables`,
+  namespace: `${DRAFT_PREFIX}namespace`,
 } as const;
 /** The text that the console has put into the editor. */
-const UNCHANGED = 'steppe.job-unchanged';
+const UNCHANGED = `${DRAFT_PREFIX}unchanged`;
 
 /** Whether a text is the user's work, which is worth keeping. */
 export const isDraft = (source: string): boolean => source !== EXAMPLE && source.trim() !== '';

@@ -1,6 +1,6 @@
 import { client } from '../../data/client.js';
 import { shortened } from '../../data/message-text.js';
-import { healthOf } from '../../data/use-checks.js';
+import { CHECKS_TIMEOUT_MS, healthOf } from '../../data/use-checks.js';
 import type { InstanceHealth } from './service-health.js';
 
 export interface Checked {
@@ -9,13 +9,11 @@ export interface Checked {
   readonly cause: string;
 }
 
-/** Instances are read one after another, so a silent node must not hold up the others for long. */
-const LIMIT_MS = 5_000;
 const MAX_CAUSE = 200;
 
 /** Asks the node of an allocation for the results of a service's checks. */
 export async function readChecks(id: string, service: string, leave: AbortSignal): Promise<Checked> {
-  const signal = AbortSignal.any([leave, AbortSignal.timeout(LIMIT_MS)]);
+  const signal = AbortSignal.any([leave, AbortSignal.timeout(CHECKS_TIMEOUT_MS)]);
   const results = await client.get('/v1/client/allocation/{id}/checks', { id }, { signal }).catch(() => undefined);
   if (results === undefined) return { health: 'unknown', cause: '' };
   const own = Object.values(results).filter(({ Service }) => Service === service);
