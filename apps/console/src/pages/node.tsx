@@ -1,5 +1,6 @@
 import type { Allocation, Node as NodeObject } from '@steppe/api';
 import { Link, useParams } from 'wouter-preact';
+import { shortened } from '../data/message-text.js';
 import type { Live } from '../data/use-live.js';
 import { useLive } from '../data/use-live.js';
 import type { Fact } from '../parts/facts.js';
@@ -14,7 +15,6 @@ import { NodeLabel } from './node/node-label.js';
 import { NodeState } from './node/node-state.js';
 import { nodeStatus } from './node/node-status.js';
 import { SchedulingControls } from './node/scheduling-controls.js';
-import { shortened } from './node/shortened.js';
 
 const MAX_TITLE = 100;
 

@@ -15,6 +15,8 @@ export interface AllocationStatus {
   readonly problem?: AllocationProblem;
 }
 
+export const WORST_FIRST: readonly Tone[] = ['danger', 'warning', 'info', 'success', 'neutral'];
+
 const PLAIN_TONES: Readonly<Record<Reported['ClientStatus'], Tone>> = {
   pending: 'info',
   running: 'success',
@@ -72,8 +74,6 @@ export function statusAt(allocation: Reported, nowMs: number): AllocationStatus 
   }
   return { ...plain, problem };
 }
-
-const WORST_FIRST: readonly Tone[] = ['danger', 'warning', 'info', 'success', 'neutral'];
 
 /** Sorts allocations that need attention to the front, and otherwise keeps their order. */
 export const worstFirst = <T extends Reported>(allocations: readonly T[], nowMs: number): readonly T[] =>

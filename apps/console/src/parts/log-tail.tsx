@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
+import { pause } from '../data/pause.js';
 import { useAllowed } from '../data/use-allowed.js';
 import { whileVisible } from '../data/while-visible.js';
 import type { Line } from './logs/line-buffer.js';
@@ -46,7 +47,7 @@ export function LogTail({ allocationId, namespace, task, lines: count = 8 }: Log
       while (!signal.aborted) {
         const tail = await readTail(allocationId, task, signal).catch(() => undefined);
         if (tail !== undefined && !signal.aborted) setLines(tail);
-        await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
+        await pause(REFRESH_MS, signal);
       }
     };
     whileVisible((signal) => void refresh(signal), leave.signal);

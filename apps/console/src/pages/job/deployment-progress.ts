@@ -1,8 +1,8 @@
 import type { Deployment, DeploymentState, Job } from '@steppe/api';
 
-const ENDED: ReadonlySet<Deployment['Status']> = new Set(['successful', 'cancelled', 'failed']);
+export const ENDED: readonly Deployment['Status'][] = ['successful', 'failed', 'cancelled'];
 
-export const isActive = ({ Status }: Pick<Deployment, 'Status'>): boolean => !ENDED.has(Status);
+export const isActive = ({ Status }: Pick<Deployment, 'Status'>): boolean => !ENDED.includes(Status);
 
 export const hasCanaries = ({ DesiredCanaries, Promoted }: DeploymentState): boolean =>
   DesiredCanaries > 0 && !Promoted;

@@ -1,6 +1,7 @@
 import type { DriverInfo, Node, NodeEvent } from '@steppe/api';
 import { Tags } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { shortened } from '../../data/message-text.js';
 import { Card } from '../../parts/card.js';
 import { DataTable } from '../../parts/data-table.js';
 import { Empty } from '../../parts/empty.js';
@@ -8,7 +9,6 @@ import { Facts } from '../../parts/facts.js';
 import { Label } from '../../parts/label.js';
 import { Moment } from '../../parts/moment.js';
 import { Clipped } from './clipped.js';
-import { shortened } from './shortened.js';
 
 const MAX_PAIRS = 300;
 const MAX_TEXT = 2_000;

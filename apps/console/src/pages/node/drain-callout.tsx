@@ -1,4 +1,5 @@
 import type { Allocation, DrainStrategy } from '@steppe/api';
+import { shortened } from '../../data/message-text.js';
 import { counted } from '../../data/units.js';
 import { Callout } from '../../parts/callout.js';
 import { Facts } from '../../parts/facts.js';
@@ -6,7 +7,6 @@ import { Moment } from '../../parts/moment.js';
 import type { DrainProgress } from './drain-progress.js';
 import { drainProgress } from './drain-progress.js';
 import { CancelDrain } from './scheduling-controls.js';
-import { shortened } from './shortened.js';
 
 const MAX_MESSAGE = 300;
 

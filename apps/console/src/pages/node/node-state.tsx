@@ -1,10 +1,10 @@
 import type { Allocation, Node } from '@steppe/api';
+import { shortened } from '../../data/message-text.js';
 import { counted } from '../../data/units.js';
 import { Callout } from '../../parts/callout.js';
 import { Moment } from '../../parts/moment.js';
 import { DrainCallout } from './drain-callout.js';
 import { drainMessage, nodeStatus, unhealthyDrivers } from './node-status.js';
-import { shortened } from './shortened.js';
 
 const MAX_TEXT = 300;
 

@@ -1,14 +1,13 @@
 import { Link } from 'wouter-preact';
 import { counted } from '../../data/units.js';
 import type { Live } from '../../data/use-live.js';
+import { WORST_FIRST } from '../../parts/allocation-status.js';
 import type { Tone } from '../../parts/label.js';
 import { toneOf } from '../../parts/label.js';
 import { ALL_KINDS, KINDS } from './kinds.js';
 import type { Kind } from './problem.js';
 import type { Counts, RegionState } from './use-region-state.js';
 import { sumOf } from './use-region-state.js';
-
-const WORST_FIRST: readonly Tone[] = ['danger', 'warning', 'info', 'success', 'neutral'];
 
 interface TallyProps {
   readonly kind: Kind;

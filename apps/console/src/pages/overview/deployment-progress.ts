@@ -1,6 +1,5 @@
 import type { Deployment, DeploymentState } from '@steppe/api';
-
-export const ENDED: readonly string[] = ['successful', 'failed', 'cancelled'];
+import { hasCanaries } from '../job/deployment-progress.js';
 
 interface Progress {
   /** Allocations; only canaries while there are some to promote. */
@@ -13,11 +12,11 @@ interface Progress {
 
 export function progressOf({ TaskGroups, Status }: Pick<Deployment, 'TaskGroups' | 'Status'>): Progress {
   const all = Object.values(TaskGroups ?? {});
-  const canarying = all.filter(({ DesiredCanaries, Promoted }) => DesiredCanaries > 0 && !Promoted);
-  const hasCanaries = canarying.length > 0;
+  const canarying = all.filter(hasCanaries);
+  const isCanarying = canarying.length > 0;
   const sum = (count: (group: DeploymentState) => number): number =>
-    (hasCanaries ? canarying : all).reduce((total, group) => total + count(group), 0);
-  const desiredIn = (group: DeploymentState): number => (hasCanaries ? group.DesiredCanaries : group.DesiredTotal);
+    (isCanarying ? canarying : all).reduce((total, group) => total + count(group), 0);
+  const desiredIn = (group: DeploymentState): number => (isCanarying ? group.DesiredCanaries : group.DesiredTotal);
   const desired = sum(desiredIn);
   const healthy = sum((group) => Math.min(group.HealthyAllocs, desiredIn(group)));
   // Replacements can fail too, so that there are more failures than places.
@@ -25,7 +24,7 @@ export function progressOf({ TaskGroups, Status }: Pick<Deployment, 'TaskGroups'
     desired - healthy,
     sum(({ UnhealthyAllocs }) => UnhealthyAllocs),
   );
-  const noun = hasCanaries ? (desired === 1 ? ' canary' : ' canaries') : '';
+  const noun = isCanarying ? (desired === 1 ? ' canary' : ' canaries') : '';
   return {
     healthy,
     unhealthy,

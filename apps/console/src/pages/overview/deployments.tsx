@@ -10,7 +10,8 @@ import type { Tone } from '../../parts/label.js';
 import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
-import { ENDED, progressOf } from './deployment-progress.js';
+import { ENDED } from '../job/deployment-progress.js';
+import { progressOf } from './deployment-progress.js';
 import type { Problem } from './problem.js';
 
 const ROWS = 5;

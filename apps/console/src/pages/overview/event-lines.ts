@@ -1,8 +1,10 @@
 import type { Deployment, Event, Job, Node } from '@steppe/api';
 import { jobLink } from '../../data/job-link.js';
+import { shortened } from '../../data/message-text.js';
 import type { Tone } from '../../parts/label.js';
-import { ENDED, progressOf } from './deployment-progress.js';
-import { clipped, timeOf } from './problem.js';
+import { ENDED } from '../job/deployment-progress.js';
+import { progressOf } from './deployment-progress.js';
+import { timeOf } from './problem.js';
 
 /** Something that has happened. A later event with the same key replaces it. */
 export interface EventLine {
@@ -89,7 +91,7 @@ const ofNode = ({ ID, Name, Events }: Node, index: number): readonly EventLine[]
           : 'neutral',
       subject: Name,
       href: `/clients/${ID}`,
-      text: clipped(Message, MAX_TEXT),
+      text: shortened(Message, MAX_TEXT),
       atMs: timeOf(Timestamp),
     }));
 

@@ -1,6 +1,7 @@
 import type { Node, NodeListStub } from '@steppe/api';
+import { shortened } from '../../data/message-text.js';
 import type { Problem } from './problem.js';
-import { clipped, timeOf } from './problem.js';
+import { timeOf } from './problem.js';
 
 export const LOST_NODES = 'Status == "down" or Status == "disconnected"';
 /** Selects the nodes for which {@link nodeProblem} finds something. A draining node is ineligible. */
@@ -17,7 +18,7 @@ type Finding = Pick<Problem, 'status' | 'cause' | 'sinceMs' | 'deadlineMs'>;
 
 const MAX_TEXT = 160;
 
-const withText = (lead: string, text = ''): string => (text === '' ? lead : `${lead}: ${clipped(text, MAX_TEXT)}`);
+const withText = (lead: string, text = ''): string => (text === '' ? lead : `${lead}: ${shortened(text, MAX_TEXT)}`);
 
 function ofStatus({ Status: status, StatusDescription }: NodeListStub, details?: NodeDetails): Finding | undefined {
   const sinceMs = (details?.StatusUpdatedAt ?? 0) * 1_000;
@@ -45,7 +46,7 @@ function ofDrivers({ Drivers }: NodeListStub): Finding | undefined {
   const [first, ...others] = Object.entries(Drivers ?? {}).filter(([, { Detected, Healthy }]) => Detected && !Healthy);
   if (first === undefined) return undefined;
   const [name, { HealthDescription, UpdateTime }] = first;
-  const lead = `Driver ${clipped(name, 32)} ${others.length === 0 ? 'is' : `and ${others.length} more are`} unhealthy`;
+  const lead = `Driver ${shortened(name, 32)} ${others.length === 0 ? 'is' : `and ${others.length} more are`} unhealthy`;
   return { status: 'unhealthy', cause: withText(lead, HealthDescription), sinceMs: timeOf(UpdateTime) };
 }
 

@@ -56,6 +56,3 @@ export function shownOf(problems: readonly Problem[]): readonly Problem[] {
 
 /** Unix milliseconds of a time of the API; 0 if there is none. */
 export const timeOf = (text: string | undefined): number => Math.max(0, Date.parse(text ?? '') || 0);
-
-/** Bounds text from jobs and nodes. */
-export const clipped = (text: string, max: number): string => (text.length > max ? `${text.slice(0, max)}...` : text);

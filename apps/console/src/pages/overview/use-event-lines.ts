@@ -2,6 +2,7 @@ import type { Events } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
+import { pause } from '../../data/pause.js';
 import { onSession } from '../../data/session.js';
 import type { Live } from '../../data/use-live.js';
 import { failureOf } from '../../data/use-live.js';
@@ -48,7 +49,7 @@ async function follow(show: (update: (last: Lines) => Lines) => void, signal: Ab
     } finally {
       clearTimeout(replayed);
     }
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await pause(PAUSE_MS, signal);
   }
 }
 

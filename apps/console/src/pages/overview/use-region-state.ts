@@ -30,9 +30,6 @@ export interface RegionState {
   readonly hasOutage: boolean;
 }
 
-/** What a token no longer allows is not kept. */
-const allowed = <T>(live: Live<T>): Live<T> => (live.status === 403 ? { ...live, value: undefined } : live);
-
 /** Whether nothing is hidden from the user. Lists silently omit the namespaces that a client token does not allow. */
 function useSeesAll(): boolean | undefined {
   const secret = token();
@@ -68,12 +65,12 @@ const TROUBLED_CONDITIONS = ['down', 'disconnected', 'draining', 'unhealthy', 'i
 
 /** Everything on which the verdict of the overview rests. */
 export function useRegionState(): RegionState {
-  const jobs = allowed(useWatch('job problems', readJobProblems));
-  const nodes = allowed(useWatch('node problems', useMemo(nodeProblemReader, [])));
-  const jobCounts = allowed(useLive('/v1/jobs/counts', { namespace: '*', by: 'health' }));
-  const nodeCounts = allowed(useLive('/v1/nodes/counts'));
-  const autopilot = allowed(useLive('/v1/operator/autopilot/health'));
-  const members = allowed(useMembers());
+  const jobs = useWatch('job problems', readJobProblems);
+  const nodes = useWatch('node problems', useMemo(nodeProblemReader, []));
+  const jobCounts = useLive('/v1/jobs/counts', { namespace: '*', by: 'health' });
+  const nodeCounts = useLive('/v1/nodes/counts');
+  const autopilot = useLive('/v1/operator/autopilot/health');
+  const members = useMembers();
   const isHome = region === '' || region === homeRegion;
   const agent = useLive(isHome ? '/v1/agent/health' : undefined);
   const hasOutage = useOutage() !== undefined;

@@ -3,13 +3,13 @@ import type { AllocationListStub, NodeListStub } from '@steppe/api';
 import { allocationItem, nodeItem } from './describe.js';
 
 const NOW = Date.parse('2030-01-01T12:00:00Z');
-const restartedAt = (LastRestart: string) => ({ TaskStates: { a: { State: 'running', Restarts: 3, LastRestart } } });
+const restarted = (Until: string) => ({ Problem: { Status: 'restarted', Until } });
 
 test.each([
   [{}, 'running'],
-  [restartedAt('2030-01-01T11:59:00Z'), 'restarted'],
-  [restartedAt('2030-01-01T09:00:00Z'), 'running'],
-  [{ ClientStatus: 'pending', TaskStates: { a: { State: 'pending', Restarts: 1 } } }, 'restarting'],
+  [restarted('2030-01-01T12:09:00Z'), 'restarted'],
+  [restarted('2030-01-01T09:00:00Z'), 'running'],
+  [{ ClientStatus: 'pending', Problem: { Status: 'restarting' } }, 'restarting'],
   [{ DeploymentStatus: { Healthy: false } }, 'unhealthy'],
   [{ DesiredStatus: 'stop' }, 'stopping'],
   [{ DesiredStatus: 'stop', ClientStatus: 'failed' }, 'failed'],
@@ -23,5 +23,5 @@ test.each([
   [{ Status: 'ready', SchedulingEligibility: 'ineligible' }, 'ineligible'],
   [{ Status: 'down', Drain: true }, 'down'],
 ])('a node with %j is %s', (fields, text) => {
-  expect(nodeItem({ ID: 'a', ...fields } as NodeListStub).status?.text).toBe(text);
+  expect(nodeItem({ ID: 'a', Drivers: {}, ...fields } as NodeListStub).status?.text).toBe(text);
 });

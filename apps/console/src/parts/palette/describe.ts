@@ -1,23 +1,13 @@
 import type { AllocationListStub, NodeListStub } from '@steppe/api';
+import { nodeStatus } from '../../pages/node/node-status.js';
+import { statusAt } from '../allocation-status.js';
 import type { Item } from './item.js';
-
-/** How long a restart keeps an allocation from looking healthy, milliseconds. */
-const RECENT_MS = 10 * 60_000;
 
 export const shortId = (id: string): string => id.slice(0, 8);
 
-function statusOf(
-  { ClientStatus, DesiredStatus, DeploymentStatus, TaskStates }: AllocationListStub,
-  now: number,
-): Item['status'] {
-  if (!['running', 'pending'].includes(ClientStatus)) return { text: ClientStatus };
-  if (DesiredStatus !== 'run') return { text: 'stopping', tone: 'neutral' };
-  const isRestarting = Object.values(TaskStates ?? {}).some(
-    ({ State, Restarts, LastRestart }) =>
-      Restarts > 0 && (State === 'pending' || now - Date.parse(LastRestart ?? '') < RECENT_MS),
-  );
-  if (isRestarting) return { text: ClientStatus === 'running' ? 'restarted' : 'restarting', tone: 'warning' };
-  return { text: DeploymentStatus?.Healthy === false ? 'unhealthy' : ClientStatus };
+function statusOf(allocation: AllocationListStub, now: number): Item['status'] {
+  const { label, tone } = statusAt(allocation, now);
+  return { text: label, tone };
 }
 
 /** @param now - Unix milliseconds */
@@ -32,14 +22,15 @@ export const allocationItem = (allocation: AllocationListStub, now: number): Ite
   href: `/allocations/${allocation.ID}`,
 });
 
-export function nodeItem({ ID, Name, Address, Datacenter, Status, Drain, SchedulingEligibility }: NodeListStub): Item {
-  const whileReady = Drain ? 'draining' : SchedulingEligibility === 'ineligible' ? 'ineligible' : Status;
+export function nodeItem(node: NodeListStub): Item {
+  const { ID, Name, Address, Datacenter, Status } = node;
+  const { status, tone } = nodeStatus(node);
   return {
     kind: 'Nodes',
     title: Name,
     details: [shortId(ID), Address, Datacenter],
     ids: [ID, Address],
-    status: { text: Status === 'ready' ? whileReady : Status },
+    status: { text: status, tone },
     isPast: Status === 'down',
     href: `/clients/${ID}`,
   };
