@@ -7,6 +7,9 @@ const SIZES: readonly RegionSize[] = [
   { nodes: 5_000, allocations: 100_000 },
 ];
 
+const METHOD =
+  'Each row is one minute. The minute without reports comes first, sooner after the placements, so the figures show no cost that is smaller than the difference between two such minutes.';
+
 const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
 
 export async function run(): Promise<string> {
@@ -22,5 +25,6 @@ export async function run(): Promise<string> {
       ]);
     }
   }
-  return table(['nodes', 'allocations', 'nodes that report usage', 'CPU of the leader per idle second', 'RSS'], rows);
+  const head = ['nodes', 'allocations', 'nodes that report usage', 'CPU of the leader per idle second', 'RSS'];
+  return `${table(head, rows)}\n\n${METHOD}`;
 }

@@ -152,8 +152,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
     await cluster.run(release('echo no such table >&2; exit 2', 8, '4m'));
     await cluster.visit('jobs/released@default/versions', async (page) => {
       await page.getByText('Version 1 failed and was reverted to version 0').waitFor();
-      await page.getByText('no such table').first().waitFor();
-      await page.getByText('Task "program" of group "app": Exit Code: 2').waitFor();
+      await page.locator('.job-state').getByText('no such table').first().waitFor();
+      await hasStatus(page, 'degraded');
+      await eventually(20_000, async () =>
+        expect(await page.getByText('Task "program" of group "app": Exit Code: 2').count()).toBe(1),
+      );
       const version = page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: 'Version 1' }) });
       await version.getByText('deployment failed').waitFor();
       await version.getByText('added workers = 8').waitFor();

@@ -2,12 +2,12 @@
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   const power = bytes < 1 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));
-  return `${(bytes / 1_024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
+  return `${Number((bytes / 1_024 ** power).toFixed(power === 0 ? 0 : 1))} ${units[power]}`;
 }
 
 /** An amount of CPU with its unit. */
 export const formatMhz = (mhz: number): string =>
-  mhz < 1_000 ? `${Math.round(mhz)} MHz` : `${(mhz / 1_000).toFixed(1)} GHz`;
+  mhz < 1_000 ? `${Math.round(mhz)} MHz` : `${Number((mhz / 1_000).toFixed(1))} GHz`;
 
 /** A count with its noun, which has a regular plural. */
 export const counted = (count: number, noun: string): string =>

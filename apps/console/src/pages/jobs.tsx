@@ -10,6 +10,7 @@ import { IfAllowed } from '../parts/if-allowed.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
+import { UsageKey } from '../parts/usage/usage-bar.js';
 import type { Asked } from './jobs/job-query.js';
 import { healthIn, healthQuery, plainQuery, TYPES } from './jobs/job-query.js';
 import type { JobRow } from './jobs/job-table.js';
@@ -75,6 +76,7 @@ export function Jobs() {
           options={(namespaces.value ?? []).map(({ Name }) => Name)}
           choose={filterBy('namespace')}
         />
+        <UsageKey />
       </form>
       {hasHealth ? null : (
         <p class="note">The servers are too old to report the health of jobs. A running job may still be failing.</p>

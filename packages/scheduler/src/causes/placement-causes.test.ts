@@ -119,6 +119,17 @@ test.each<[Case, string]>([
   expect(messages(await failure('service', given))).toEqual([expected]);
 });
 
+test('the shortage that rules out the most nodes comes first', async () => {
+  const harness = new SchedulerHarness();
+  harness.node('a');
+  harness.node('b', { reserved: { ...reserved, cpuShares: 3_000 } });
+  harness.job(jobOf({ TaskGroups: [groupOf({}, { Resources: { CPU: 2_000, MemoryMB: 9_000 } })] }));
+  expect(messages(await harness.process())).toEqual([
+    expect.stringMatching(/^Not enough memory on 2 feasible nodes/),
+    expect.stringMatching(/^Not enough CPU on 1 of 2 feasible nodes/),
+  ]);
+});
+
 test('causes stay small with many groups and long values', async () => {
   const harness = new SchedulerHarness();
   for (let i = 0; i < 50; i += 1) harness.node(`n${i}`, { meta: { v: `${i}`.padEnd(5_000, 'x') } });

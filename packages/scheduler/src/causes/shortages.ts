@@ -56,7 +56,8 @@ export function shortageCauses(full: readonly FullNode[], namespace: string): re
     .toSorted(([, a], [, b]) => b.length - a.length)
     .slice(0, MAX_PORTS)
     .map(([dimension, some]) => portCause(dimension, some, namespace) ?? limitCause(dimension, some));
-  return [...others, ...resources];
+  // The first cause is the job's reason, so it is the one that rules out the most nodes.
+  return [...others, ...resources].toSorted((a, b) => b.nodes - a.nodes);
 }
 
 function resourceCause({ kind, amount, asked, free }: Resource, full: readonly FullNode[]): PlacementCause | undefined {

@@ -45,6 +45,10 @@ function useUnplaced({ of, job, health, isLarge }: JobView): Evaluation['FailedT
   return Object.keys(failed ?? {}).length === 0 ? undefined : failed;
 }
 
+/** Whether the health names an allocation of a failed deployment, which may have been reverted since. */
+const isAbout = ({ ID, JobVersion }: Deployment, health: JobHealth, version: number): boolean =>
+  health.AllocID !== undefined && (JobVersion === version || health.DeploymentID === ID);
+
 /** Whether the reason of the health tells what no other part does. */
 function needsReason({ job, failed, rollout, deployments }: JobView, health: JobHealth, isUnplaced: boolean): boolean {
   const { Status, AllocID, ChildID, DeploymentID, EvalID, Group } = health;
@@ -52,7 +56,7 @@ function needsReason({ job, failed, rollout, deployments }: JobView, health: Job
   if (Status === 'deploying') return DeploymentID === undefined && rollout === undefined;
   if (!isTroubled(health)) return false;
   if (ChildID !== undefined) return true;
-  if (AllocID !== undefined) return failed?.JobVersion !== job.Version;
+  if (AllocID !== undefined) return failed === undefined || !isAbout(failed, health, job.Version);
   if (EvalID !== undefined) return !isUnplaced;
   const isAboutRelease = DeploymentID !== undefined && Group === undefined;
   return !isAboutRelease || deployments.problem !== undefined;
@@ -113,8 +117,8 @@ function FailedRelease({ view, deployment }: { readonly view: JobView; readonly 
   const target = revertedTo(deployment);
   const outcome = target === undefined ? 'failed to deploy' : `failed and was reverted to version ${target}`;
   const found = causeOfVersion(allocations.value ?? [], JobVersion);
-  // The health knows more about the current version, such as that a task keeps restarting.
-  const known = JobVersion === job.Version && health?.AllocID !== undefined ? health : undefined;
+  // The health knows more, such as that a task keeps restarting.
+  const known = health !== undefined && isAbout(deployment, health, job.Version) ? health : undefined;
   const [id, task] = known === undefined ? [found?.allocation.ID, found?.task] : [known.AllocID, known.Task];
   const subject = task === undefined ? 'Group' : `Task "${task}" of group`;
   const reason = known?.Reason ?? (found && `${subject} "${found.allocation.TaskGroup}": ${found.reason}`);
@@ -122,7 +126,7 @@ function FailedRelease({ view, deployment }: { readonly view: JobView; readonly 
     <Callout tone="danger" title={`Version ${JobVersion} ${outcome}`}>
       <p>
         {StatusDescription.replace(/ - rolling back to .*/, '')}.{' '}
-        {reason?.replace(`Version ${JobVersion} failed to deploy. `, '')}
+        {reason?.replace(/^Version \d+ (failed to deploy|was reverted)\. /, '')}
       </p>
       <Facts
         isInline

@@ -4,6 +4,7 @@ import { peakOf } from './history.js';
 
 /** The height of an axis when nothing is reserved or limited, so that noise stays flat. */
 const LEAST_TOP: Readonly<Record<Resource, number>> = { CPU: 100, Memory: 16 * 2 ** 20 };
+const LEAST_SPAN_S = 300;
 const MAX_STEPS = 4;
 /** Keeps the highest line clear of the edge. */
 const HEADROOM = 1.06;
@@ -19,6 +20,12 @@ export function valueAxis(resource: Resource, { Used, Reserved, Total }: Series)
   const top = Math.max(bound, peakOf(Used) ?? 0) * HEADROOM;
   const step = roundStep(resource, Math.max(1, top / (MAX_STEPS + 1)));
   return { top, ticks: Array.from({ length: Math.floor(top / step) + 1 }, (_, index) => index * step) };
+}
+
+/** The span of the history, so that a young one is not a sliver at the edge of an empty hour. */
+export function timeAxis(times: readonly number[]): [start: number, end: number] {
+  const [first = 0, end = 0] = [times[0], times.at(-1)];
+  return [Math.min(first, end - LEAST_SPAN_S), end];
 }
 
 function roundStep(resource: Resource, least: number): number {

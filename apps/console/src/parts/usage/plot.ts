@@ -2,7 +2,7 @@ import UPlot from 'uplot';
 import styles from 'uplot/dist/uPlot.min.css' with { type: 'text' };
 import type { Resource, TotalName } from './amounts.js';
 import { formatAmount } from './amounts.js';
-import { apart, valueAxis } from './axis.js';
+import { apart, timeAxis, valueAxis } from './axis.js';
 import type { Series } from './history.js';
 import { currentAmounts, dottedIndexes } from './history.js';
 
@@ -11,11 +11,10 @@ const sheet = new CSSStyleSheet();
 sheet.replaceSync(`@layer uplot { ${styles} }`);
 document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
 
-const HOUR_S = 3_600;
 /** Sizes in CSS pixels. */
 const FONT_SIZE = 11;
 const LABEL_WIDTH = 56;
-const CURSOR_REACH = 8;
+const CURSOR_REACH = 16;
 
 const clock = new Intl.DateTimeFormat('en', { timeStyle: 'short', hourCycle: 'h23' });
 
@@ -84,7 +83,6 @@ export class Plot {
     const grid = { stroke: theme.grid, width: 1 };
     const stepped = UPlot.paths.stepped?.({ align: 1 });
     const bound = { width: 1.25, points: { show: false }, ...(stepped === undefined ? {} : { paths: stepped }) };
-    const end = (): number => this.#data.times.at(-1) ?? 0;
     const options: UPlot.Options = {
       ...sizeOf(this.#parent),
       padding: [FONT_SIZE, LABEL_WIDTH, 0, 0],
@@ -97,7 +95,7 @@ export class Plot {
         dataIdx: (chart, _series, index) => (isNearCursor(chart, index) ? index : null),
       },
       scales: {
-        x: { range: () => [end() - HOUR_S, end()] },
+        x: { range: () => timeAxis(this.#data.times) },
         y: { range: () => [0, valueAxis(resource, this.#data.series).top] },
       },
       axes: [
@@ -107,7 +105,7 @@ export class Plot {
           ticks: { ...grid, size: 4 },
           size: 24,
           space: 52,
-          incrs: [300, 600, 900, 1_800],
+          incrs: [60, 120, 300, 600, 900, 1_800],
           values: (_, ticks) => ticks.map((seconds) => clock.format(seconds * 1_000)),
         },
         {
@@ -205,7 +203,7 @@ const columnsOf = ({ times, series }: PlotData): UPlot.AlignedData => [
   [...series.Used],
 ];
 
-/** In a young history, the nearest sample can be most of an hour away. */
+/** In a young history, the nearest sample can be minutes away. */
 const isNearCursor = (chart: UPlot, index: number): boolean =>
   Math.abs(chart.valToPos(chart.data[0][index] ?? 0, 'x') - (chart.cursor.left ?? 0)) <= CURSOR_REACH;
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { UnexpectedResponse } from '@steppe/api';
 import { absenceOf } from './absence.js';
 import { describeAmounts, formatAmount } from './amounts.js';
-import { apart, valueAxis } from './axis.js';
+import { apart, timeAxis, valueAxis } from './axis.js';
 import { batchesOf } from './batches.js';
 import { currentAmounts, dottedIndexes } from './history.js';
 
@@ -65,4 +65,12 @@ test.each([
 ])('explains the status %i %s', (status, code, text) => {
   const header = (name: string): string | null => (name === 'x-steppe-error' ? code : null);
   expect(absenceOf(new UnexpectedResponse({ status, header }, 'the reason'))).toMatch(text);
+});
+
+test.each([
+  [[10_000], 300],
+  [[9_900, 10_000], 300],
+  [[6_400, 10_000], 3_600],
+])('the time axis holds the history %j in %d seconds', (times, span) => {
+  expect(timeAxis(times)).toEqual([10_000 - span, 10_000]);
 });
