@@ -19,7 +19,7 @@ export interface HealthRegionSize {
 }
 
 /** Milliseconds of CPU time, by the name of the measurement. */
-export type Costs = ReadonlyMap<string, number>;
+type Costs = ReadonlyMap<string, number>;
 
 export interface HealthCosts {
   readonly requests: Costs;
