@@ -17,6 +17,7 @@ export { closedPort } from './closed-port.js';
 export { ownLoopbackHost } from './loopback-host.js';
 export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';
 export type { SerfMember } from './serf-agent.js';
+export { hasVault, VaultServer } from './vault-server.js';
 export { TcpProxy } from './tcp-proxy.js';
 export type { NetworkFault, TcpEndpoint } from './tcp-proxy.js';
 export { isLinearizable } from './linearizability/check-register.js';
