@@ -1312,6 +1312,31 @@ importers:
         specifier: 2.10.0
         version: 2.10.0
 
+  packages/vault:
+    dependencies:
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
   test:
     dependencies:
       '@steppe/acl':

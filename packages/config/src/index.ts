@@ -6,6 +6,8 @@ export type { AgentConfig } from './schema/agent-schema.js';
 export { artifactSettings } from './schema/artifact-settings.js';
 export { consulSettings, consulUrl } from './schema/consul-settings.js';
 export type { ConsulSettings } from './schema/consul-settings.js';
+export { vaultSettings } from './schema/vault-settings.js';
+export type { VaultSettings } from './schema/vault-settings.js';
 export { templateSettings } from './schema/template-settings.js';
 export type { TemplateSettings } from './schema/template-settings.js';
 export type { ArtifactSettings } from './schema/artifact-settings.js';

@@ -6,6 +6,7 @@ import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
+import { VAULT_SETTINGS } from './vault-settings.js';
 import {
   block,
   bool,
@@ -320,28 +321,6 @@ const telemetry = {
   circonus_broker_select_tag: noEffect(string()),
 };
 
-const vault = {
-  name: string('default'),
-  enabled: nullableBool(false, { nullByDefault: true }),
-  address: string('https://vault.service.consul:8200', { wire: 'Addr' }),
-  token: secret(),
-  role: string(),
-  namespace: string(),
-  ca_path: string('', { wire: 'TLSCaPath' }),
-  ca_file: string('', { wire: 'TLSCaFile' }),
-  cert_file: string('', { wire: 'TLSCertFile' }),
-  key_file: string('', { wire: 'TLSKeyFile' }),
-  tls_server_name: string('', { wire: 'TLSServerName' }),
-  tls_skip_verify: nullableBool(false, { wire: 'TLSSkipVerify', nullByDefault: true }),
-  jwt_auth_backend_path: string('jwt-nomad', { wire: 'JWTAuthBackendPath' }),
-  connection_retry_interval: duration('30s', { wire: 'ConnectionRetryIntv' }),
-  default_identity: free(),
-  // Legacy setting that predates workload identities.
-  allow_unauthenticated: nullableBool(true, { wire: false }),
-  create_from_role: string('', { wire: false }),
-  task_token_ttl: string('', { wire: false }),
-};
-
 const UI = {
   enabled: nullableBool(true),
   show_cli_hints: nullableBool(true, { wire: 'ShowCLIHints' }),
@@ -454,7 +433,7 @@ export const AGENT_SCHEMA = {
   }),
   eventlog: noEffect(block({ enabled: bool(), level: string('info') }, OPEN)),
   consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls' }),
-  vault: noEffect(namedBlocks(vault, { ...OPEN, defaultName: 'default', wire: 'Vaults' })),
+  vault: noEffect(namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' })),
   plugin: namedBlocks(
     { args: noEffect(strings('replace')), config: free() },
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },

@@ -1,0 +1,31 @@
+import type { ConfigOf } from './field.js';
+import { duration, free, nullableBool, secret, string } from './field.js';
+
+/** What a `vault` block may contain. */
+export const VAULT_SETTINGS = {
+  name: string('default'),
+  enabled: nullableBool(false, { nullByDefault: true }),
+  address: string('https://vault.service.consul:8200', { wire: 'Addr' }),
+  token: secret(),
+  role: string(),
+  namespace: string(),
+  ca_path: string('', { wire: 'TLSCaPath' }),
+  ca_file: string('', { wire: 'TLSCaFile' }),
+  cert_file: string('', { wire: 'TLSCertFile' }),
+  key_file: string('', { wire: 'TLSKeyFile' }),
+  tls_server_name: string('', { wire: 'TLSServerName' }),
+  tls_skip_verify: nullableBool(false, { wire: 'TLSSkipVerify', nullByDefault: true }),
+  jwt_auth_backend_path: string('jwt-nomad', { wire: 'JWTAuthBackendPath' }),
+  connection_retry_interval: duration('30s', { wire: 'ConnectionRetryIntv' }),
+  default_identity: free(),
+  // Legacy setting that predates workload identities.
+  allow_unauthenticated: nullableBool(true, { wire: false }),
+  create_from_role: string('', { wire: false }),
+  task_token_ttl: string('', { wire: false }),
+};
+
+export type VaultSettings = ConfigOf<typeof VAULT_SETTINGS>;
+
+/** How to reach Vault; `undefined` if it is not enabled. */
+export const vaultSettings = ({ vault }: { readonly vault: readonly VaultSettings[] }): VaultSettings | undefined =>
+  vault.find(({ enabled, name }) => name === 'default' && enabled);

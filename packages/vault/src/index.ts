@@ -1,0 +1,5 @@
+/**
+ * Vault tokens and secrets for tasks, by workload identity.
+ * @packageDocumentation
+ */
+export {};
