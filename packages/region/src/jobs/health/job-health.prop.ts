@@ -215,6 +215,12 @@ test('a parent has the problems of its last run, and is otherwise healthy', () =
   expect(after('complete', 'complete').status).toBe('healthy');
 });
 
+test('a parent is failing until a later run has ended', () => {
+  const failed = { id: 'old', health: assess({ job: ENDED_BATCH, allocations: rows('failed', 'failed') }).health };
+  const running = { id: 'new', health: assess({ job: jobOf(), allocations: rows('up', 'up') }).health };
+  expect(parentHealth(jobOf(), running, failed)).toMatchObject({ status: 'failing', childId: 'old' });
+});
+
 describe('for any job', () => {
   const anyFacts = fc.record({
     job: fc

@@ -68,11 +68,17 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
   };
 }
 
-/** The health of a periodic or parameterized job. @param last - its newest child, unless that has been collected */
-export function parentHealth(
-  job: Job,
-  last: { readonly id: string; readonly health: JobHealth } | undefined,
-): JobHealth {
+export interface ChildHealth {
+  readonly id: string;
+  readonly health: JobHealth;
+}
+
+/**
+ * The health of a periodic or parameterized job. A failure counts until a later run has ended.
+ * @param children - its newest child and the newest that has ended, unless they have been collected
+ */
+export function parentHealth(job: Job, ...children: readonly ChildHealth[]): JobHealth {
+  const last = children.find(({ health }) => WORST_FIRST.includes(health.status)) ?? children[0];
   if (job.stop) return STOPPED;
   if (job.periodic?.enabled === false) return { status: 'stopped', reason: 'Periodic launches are disabled' };
   if (last === undefined) {

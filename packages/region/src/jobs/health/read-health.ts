@@ -7,7 +7,7 @@ import { NODES } from '@steppe/state';
 import { childrenOf } from '../../launches/job-children.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
-import type { Assessment } from './job-health.js';
+import type { Assessment, ChildHealth } from './job-health.js';
 import { jobHealth, parentHealth } from './job-health.js';
 
 interface HealthReading {
@@ -24,10 +24,14 @@ const MAX_COMPARED_CHILDREN = 100;
 export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment> {
   const { reader, nowMs, didReadNodes } = reading;
   if (isLaunchedOnly(job)) {
-    const child = lastChild(reader, job);
-    if (child === undefined) return { health: parentHealth(job, undefined), untilMs: Infinity };
-    const { health, untilMs } = yield* readHealth(jobOfRow(reader, child), reading);
-    return { health: parentHealth(job, { id: child.id, health }), untilMs };
+    const children: ChildHealth[] = [];
+    let untilMs = Infinity;
+    for (const child of lastChildren(reader, job)) {
+      const assessed = yield* readHealth(jobOfRow(reader, child), reading);
+      children.push({ id: child.id, health: assessed.health });
+      untilMs = Math.min(untilMs, assessed.untilMs);
+    }
+    return { health: parentHealth(job, ...children), untilMs };
   }
   return yield* jobHealth({
     job,
@@ -42,13 +46,16 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
   });
 }
 
-function lastChild(reader: StateReader, parent: Job): JobRow | undefined {
+/** The newest child, and if that is still running, the newest that has ended. */
+function lastChildren(reader: StateReader, parent: Job): readonly JobRow[] {
   let last: JobRow | undefined;
+  let ended: JobRow | undefined;
   let compared = 0;
   for (const child of childrenOf(reader, parent)) {
     last = newer(child, last);
+    if (child.status === 'dead') ended = newer(child, ended);
     compared += 1;
     if (compared === MAX_COMPARED_CHILDREN) break;
   }
-  return last;
+  return [...new Set([last, ended])].filter((child) => child !== undefined);
 }
