@@ -100,4 +100,29 @@ skipUnless(
     };
     await browser.visit(`${url}/ui/servers`, visit, { viewport, expected: /status of (429|500)/ });
   });
+
+  test('lets an operator sign in without a quorum', async () => {
+    await agents.killAll();
+    const seeds = [ownLoopbackHost(), ownLoopbackHost()];
+    const settings = { seeds, region: 'one', server: 'bootstrap_expect = 2', rest: 'acl { enabled = true }' };
+    const start = (name: string, host = ''): Promise<RunningAgent> => agents.server({ ...settings, name, host });
+    browser ??= await ConsoleBrowser.start();
+    const [{ url }, other] = await Promise.all([start('elm', seeds[0]), start('fir', seeds[1])]);
+    const secret = '11111111-1111-4111-8111-111111111111';
+    await eventually(REGION_MS, async () => {
+      await request(`${url}/v1/acl/bootstrap`, { method: 'PUT', body: { BootstrapSecret: secret } });
+      const own = await fetch(`${url}/v1/acl/token/self?stale`, { headers: { 'X-Nomad-Token': secret } });
+      expect(own.status).toBe(200);
+    });
+    await agents.end(other, 'SIGKILL');
+    killTasksIn(join(agents.folder, other.name));
+
+    const visit = async (page: Page): Promise<void> => {
+      page.setDefaultTimeout(REGION_MS);
+      await page.getByLabel('Secret ID').fill(secret);
+      await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+      await page.getByRole('complementary', { name: 'Outage' }).getByText('The region has lost its quorum').waitFor();
+    };
+    await browser.visit(`${url}/ui/`, visit, { viewport, expected: /status of (403|429|500)/ });
+  });
 });

@@ -29,20 +29,28 @@ export function useOwnToken(): ACLToken | undefined {
   return identity.state === 'signed-in' ? identity.self : undefined;
 }
 
+/** Whether lists are complete. They silently omit the namespaces that a client token does not allow. */
+export function useIsUnrestricted(): boolean {
+  return useOwnToken()?.Type === 'management' || !hasAcl;
+}
+
 /** Whether the anonymous policy grants anything. */
 export async function isOpenToAnonymous(signal: AbortSignal): Promise<boolean> {
   const anonymous = new ApiClient({ address: apiAddress, region });
   const options = { signal };
-  const policies = await anonymous.get('/v1/acl/policies', { prefix: 'anonymous' }, options);
+  const policies = await anonymous.get('/v1/acl/policies', { prefix: 'anonymous', stale: true }, options);
   if (policies.length === 0) return false;
-  return grantsAnything((await anonymous.get('/v1/acl/policy/{name}', { name: 'anonymous' }, options)).RulesJSON);
+  return grantsAnything(
+    (await anonymous.get('/v1/acl/policy/{name}', { name: 'anonymous', stale: true }, options)).RulesJSON,
+  );
 }
 
-/** @returns `undefined` if the servers do not tell */
+/** Reads stale data, so that it needs no leader. @returns `undefined` if the servers do not tell */
 async function identify(signal: AbortSignal): Promise<Identity | undefined> {
   const hasToken = token() !== '';
   try {
-    if (hasToken) return { state: 'signed-in', self: await client.get('/v1/acl/token/self', {}, { signal }) };
+    if (hasToken)
+      return { state: 'signed-in', self: await client.get('/v1/acl/token/self', { stale: true }, { signal }) };
     return { state: (await isOpenToAnonymous(signal)) ? 'anonymous' : 'signed-out' };
   } catch (error) {
     const refusal = hasToken ? refusalIn(error) : undefined;

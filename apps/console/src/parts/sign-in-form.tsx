@@ -14,13 +14,8 @@ const REFUSALS = {
 
 async function checkToken(token: string, signal: AbortSignal): Promise<void> {
   const client = new ApiClient({ address: apiAddress, token, region });
-  try {
-    await client.get('/v1/acl/token/self', {}, { signal });
-  } catch (error) {
-    if (signal.aborted || refusalIn(error) !== undefined) throw error;
-    // Operators sign in during outages too, when only the server's own copy of the state can tell.
-    await client.get('/v1/acl/token/self', { stale: true }, { signal });
-  }
+  // Operators sign in during outages too, when only the server's own copy of the state can tell.
+  await client.get('/v1/acl/token/self', { stale: true }, { signal });
 }
 
 /** Why the user cannot sign in with a secret ID; `undefined` if nothing prevents it. */

@@ -55,7 +55,7 @@ function probeOf(replies: Readonly<Record<string, Reply>>, region = 'home') {
     region,
     homeRegion: 'home',
     timeout: () => new AbortController().signal,
-    onNoLeader: () => undefined,
+    onLeaderInDoubt: () => undefined,
   });
   const outage = async (doubtsLeader = false): Promise<Outage | undefined> => {
     const evidence = await probe.run(doubtsLeader);

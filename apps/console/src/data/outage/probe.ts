@@ -15,8 +15,8 @@ interface ProbeOptions {
   readonly homeRegion: string;
   /** A signal that aborts after a time. */
   readonly timeout: (ms: number) => AbortSignal;
-  /** Called as soon as that is known, before the cause. */
-  readonly onNoLeader: () => void;
+  /** Called as soon as requests may be waiting for a leader in vain, before the cause is known. */
+  readonly onLeaderInDoubt: () => void;
 }
 
 /** An agent answers these questions from its memory. */
@@ -67,7 +67,7 @@ export class Probe {
    * @returns `undefined` if the responses prove nothing
    */
   async run(doubtsLeader: boolean): Promise<Evidence | undefined> {
-    const { anonymous, timeout, onNoLeader, region, homeRegion } = this.#options;
+    const { anonymous, timeout, onLeaderInDoubt, region, homeRegion } = this.#options;
     let address: string;
     try {
       address = await anonymous.get('/v1/status/leader', { stale: true }, { signal: timeout(PATIENCE_MS) });
@@ -77,7 +77,7 @@ export class Probe {
     const ownTrouble = async (): Promise<string | undefined> =>
       region === homeRegion && !this.#isClientAgent ? this.#ownTrouble().catch(() => undefined) : undefined;
     if (address === '') {
-      onNoLeader();
+      onLeaderInDoubt();
       const trouble = await ownTrouble();
       // A starting server cannot check tokens, and keeps such requests waiting.
       return { state: 'no-leader', trouble, quorum: isStarting(trouble) ? undefined : await this.#quorum(false) };
@@ -91,7 +91,9 @@ export class Probe {
 
   /** Tells a failure of the agent from one behind it. The second request also rules out a single lost connection. */
   async #explain(error: unknown): Promise<Evidence | undefined> {
-    const { region, homeRegion } = this.#options;
+    const { region, homeRegion, onLeaderInDoubt } = this.#options;
+    // Reads that wait for a leader can take all of the browser's connections, and make the agent seem silent.
+    if (isTimeout(error)) onLeaderInDoubt();
     try {
       await this.#ownTrouble();
     } catch (second) {

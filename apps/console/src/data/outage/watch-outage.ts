@@ -27,7 +27,7 @@ const newProbe = (): Probe =>
     region: place.region,
     homeRegion,
     timeout: (ms) => AbortSignal.timeout(ms),
-    onNoLeader: () => staleReads.setEnabled(true),
+    onLeaderInDoubt: () => staleReads.setEnabled(true),
   });
 
 function publish(evidence: Evidence): void {
