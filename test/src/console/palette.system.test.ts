@@ -127,6 +127,21 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
       expect(await name.inputValue()).toBe('gj/?');
     }));
 
+  test('stops jobs and drains nodes from any page, after a confirmation', () =>
+    cluster.visit(`allocations/${allocation}`, async (page) => {
+      await page.getByRole('button', { name: /^Stop/ }).first().waitFor();
+      await page.keyboard.press('/');
+      await (await find(page, 'stop sho', 'Actions', 'Stop shop')).click();
+      await page.getByRole('dialog', { name: 'Stop' }).getByText('The job can be started again.').waitFor();
+      await press(page.getByRole('dialog', { name: 'Stop' }), 'Cancel');
+      await page.keyboard.press('/');
+      await (await find(page, 'drain', 'Actions', 'Drain alder')).click();
+      await page
+        .getByRole('dialog', { name: /^Drain/ })
+        .getByText('alder')
+        .waitFor();
+    }));
+
   test('leads to namespaces, which are created without replacing others, and deleted', () =>
     cluster.visit('namespaces', async (page) => {
       const create = async (): Promise<void> => {

@@ -14,7 +14,7 @@ import { EVERYWHERE, fuzzy, PAGE } from './source.js';
 const withQuery = (path: string, query: Readonly<Record<string, string>>): string =>
   `${path}?${new URLSearchParams(query).toString()}`;
 
-const nodes: Source = async ({ text, signal }) => {
+export const nodes: Source = async ({ text, signal }) => {
   const found = await narrow(text, { names: ['Name'], ids: ['ID', 'Address'] }, (filter) =>
     client.page('/v1/nodes', { ...PAGE, filter }, { signal }),
   );

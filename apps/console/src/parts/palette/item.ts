@@ -46,6 +46,8 @@ export interface Item {
   readonly icon?: LucideIcon;
   /** A path of the console. */
   readonly href?: string;
+  /** A button in the header of that page, which is then pressed. It must ask for a confirmation. */
+  readonly button?: string;
   /** What it does, if it has no path. */
   readonly run?: () => void;
   readonly isDestructive?: boolean;

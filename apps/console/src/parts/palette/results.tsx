@@ -9,6 +9,7 @@ import type { Item } from './item.js';
 import { keyOf } from './item.js';
 import { Option } from './option.js';
 import { pageItems } from './page-items.js';
+import { pressAfter } from './press-after.js';
 import type { Group } from './rank.js';
 import { groupsOf, RANK, rankOf } from './rank.js';
 import { recentIn, withRecent } from './recent.js';
@@ -72,8 +73,10 @@ export function Results({ text, field, isEntered, onDeclined, onActive, close }:
   const choose = (item: Item): void => {
     // The page is inert while the dialog is open.
     close();
-    if (item.href === undefined) return item.run?.();
-    go(item.href);
+    const { href, button } = item;
+    if (href === undefined) return item.run?.();
+    if (button !== undefined) return pressAfter(() => go(href), button);
+    go(href);
     if (item.kind === 'Pages' || item.kind === 'Actions') return;
     localStorage.setItem(RECENT_KEY, withRecent(localStorage.getItem(RECENT_KEY), shownRegion, item));
   };
@@ -85,7 +88,8 @@ export function Results({ text, field, isEntered, onDeclined, onActive, close }:
     if (!isSettled) return void (hasWaited.current = true);
     onDeclined();
     // A user who has typed ahead has not seen the result, which therefore runs no action that they have not named.
-    if (active !== undefined && (isNamed || !hasWaited.current || active.href !== undefined)) choose(active);
+    const isLink = active?.href !== undefined && active.button === undefined;
+    if (active !== undefined && (isNamed || !hasWaited.current || isLink)) choose(active);
   });
 
   const summary = isSearching ? 'Searching…' : text === '' ? '' : counted(items.length, 'result');

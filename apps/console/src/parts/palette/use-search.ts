@@ -1,13 +1,14 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { hasAcl } from '../../data/use-allowed.js';
 import { problemOf } from '../../data/use-live.js';
+import { actions } from './action-source.js';
 import { ACL_SOURCES, CLUSTER_SOURCES } from './cluster-sources.js';
 import type { Item } from './item.js';
 import type { Query, Source } from './source.js';
 import { hasStatus } from './source.js';
 import { WORK_SOURCES } from './work-sources.js';
 
-const SOURCES = [...WORK_SOURCES, ...CLUSTER_SOURCES, ...(hasAcl ? ACL_SOURCES : [])];
+const SOURCES = [actions, ...WORK_SOURCES, ...CLUSTER_SOURCES, ...(hasAcl ? ACL_SOURCES : [])];
 const MIN_LENGTH = 2;
 const DEBOUNCE_MS = 150;
 /** When a search begins to count as slow, and when it is given up. */

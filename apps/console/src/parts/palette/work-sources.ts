@@ -31,7 +31,7 @@ async function healthOf(found: readonly JobListStub[], signal: AbortSignal): Pro
   return client.get('/v1/jobs/health', { ...EVERYWHERE, prefix, filter, per_page: 100 }, { signal }).catch(() => []);
 }
 
-const jobs: Source = async ({ text, signal }) => {
+export const jobs: Source = async ({ text, signal }) => {
   // The launches of a periodic job would crowd out all other jobs. Their IDs contain a slash.
   const scope = text.includes('/') ? '' : 'ParentID == "" and ';
   const found = await narrow(text, { names: ['ID', 'Name'] }, (filter) =>
