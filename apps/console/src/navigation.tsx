@@ -20,7 +20,7 @@ import type { ComponentType } from 'preact';
 import { lazy } from 'preact/compat';
 import { Jobs } from './pages/jobs.js';
 import { Overview } from './pages/overview.js';
-import { Callout } from './parts/callout.js';
+import { UnloadedPage } from './parts/unloaded-page.js';
 
 /** An entry of the navigation, built in or contributed. */
 export interface Section {
@@ -38,19 +38,9 @@ export interface Section {
   readonly more?: Readonly<Record<string, ComponentType>>;
 }
 
-/** Fallback for a page that failed to load, for example because the agent was upgraded and its chunk is gone. */
-const Missing = () => (
-  <Callout tone="danger" isAlert title="This page could not be loaded">
-    <p>The agent cannot be reached, or it was upgraded since the console was opened.</p>
-    <div class="actions">
-      <button onClick={() => location.reload()}>Try again</button>
-    </div>
-  </Callout>
-);
-
 /** Pages that are loaded lazily. */
 const later = (load: () => Promise<ComponentType>) =>
-  lazy(async () => ({ default: await load().catch(() => Missing) }));
+  lazy(async () => ({ default: await load().catch(() => UnloadedPage) }));
 
 const Variables = later(async () => (await import('./pages/variables.js')).Variables);
 const Volumes = later(async () => (await import('./pages/volumes.js')).Volumes);

@@ -94,10 +94,13 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       'jobs/run',
       async (page) => {
         await signIn(page, root);
-        await page.getByLabel('Variable values').fill('password = "hunter2"');
+        const editor = page.locator('.cm-content');
+        await editor.fill('variable "password" { default = "hunter2" }');
+        await page.getByLabel('Variable values').fill('password = "hunter3"');
         await press(page, 'Sign out');
         await signIn(page, root);
-        expect(await page.getByLabel('Variable values').inputValue()).toBe('');
+        await editor.getByText('An example').waitFor();
+        expect(await page.evaluate('JSON.stringify(sessionStorage)')).not.toContain('hunter');
         await press(page, 'Sign out');
 
         await page.goto(`${cluster.agent.url}/ui/variables/var/safe@default`);
@@ -112,13 +115,16 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
 
   test('keeps the node pools of a namespace whose description is edited', async () => {
     cluster.token = root;
-    const NodePoolConfiguration = { Default: 'default', Allowed: [] };
+    const NodePoolConfiguration = { Default: 'default', Denied: ['gpu'] };
     await cluster.request('PUT', '/v1/namespace', { Name: 'confined', NodePoolConfiguration });
     await cluster.visit(
       'namespaces',
       async (page) => {
         await signIn(page, root);
-        await press(page.getByRole('row', { name: /confined/ }), 'Edit');
+        await page
+          .getByRole('row', { name: /confined/ })
+          .getByRole('link', { name: 'Edit' })
+          .click();
         await page.getByLabel('Description').fill('One pool only');
         await press(page, 'Save namespace');
         await page.getByText('Namespace saved.').waitFor();

@@ -216,7 +216,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         await page.getByRole('link', { name: 'web', exact: true }).waitFor();
         expect(await page.getByRole('link', { name: 'purged' }).count()).toBe(0);
         await page.goBack();
-        await page.getByText('job not found').waitFor();
+        await page.getByText('This job does not exist.').waitFor();
         expect(await page.getByRole('button', { name: 'Start' }).count()).toBe(0);
       },
       { expected: /status of 404/ },

@@ -31,7 +31,10 @@ const HAS_USED_PIXEL = `(() => {
   const canvas = document.querySelector('.usage-plot canvas');
   if (canvas === null || canvas.width === 0) return false;
   const colour = Number.parseInt(getComputedStyle(canvas).getPropertyValue('--used').slice(1), 16);
-  const pixels = new DataView(canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer);
+  // Chromium warns if one canvas is read repeatedly.
+  const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d');
+  copy.drawImage(canvas, 0, 0);
+  const pixels = new DataView(copy.getImageData(0, 0, canvas.width, canvas.height).data.buffer);
   for (let at = 0; at < pixels.byteLength; at += 4) if (pixels.getUint32(at) >>> 8 === colour) return true;
   return false;
 })()`;

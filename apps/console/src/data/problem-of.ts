@@ -11,6 +11,14 @@ const KNOWN: Readonly<Record<string, string>> = {
   REGION_UNKNOWN: 'No server of this region can be reached.',
 };
 
+/** Objects that the servers delete by themselves, by the word in their errors. */
+const COLLECTED: ReadonlyMap<string, string> = new Map([
+  ['job not found', 'job'],
+  ['alloc not found', 'allocation'],
+  ['eval not found', 'evaluation'],
+  ['node not found', 'node'],
+]);
+
 /** Why a read failed. */
 export const failureOf = (error: unknown): { readonly problem: string; readonly status?: number } => ({
   problem: problemOf(error),
@@ -24,6 +32,8 @@ export function problemOf(error: unknown): string {
     const known = KNOWN[error.code];
     if (known !== undefined) return known;
     const text = error.body.trim();
+    const missing = COLLECTED.get(text);
+    if (missing !== undefined) return `This ${missing} does not exist. It may have been purged or garbage collected.`;
     if (text === 'Permission denied' && hasAcl)
       return token() === '' ? 'A token is required.' : 'Your token does not allow this.';
     return text || `The agent responded with status ${error.status}.`;

@@ -1,5 +1,6 @@
 import type { Allocation, AllocationListStub } from '@steppe/api';
 import { Boxes } from 'lucide-preact';
+import { useIsUnrestricted } from '../../data/use-identity.js';
 import { ALLOCATION_COLUMNS, isTerminal } from '../../parts/allocation-columns.js';
 import type { Column } from '../../parts/data-table.js';
 import { DataTable } from '../../parts/data-table.js';
@@ -40,11 +41,12 @@ const COLUMNS: readonly Column<AllocationListStub>[] = [
 
 /** The allocations of a node. */
 export function AllocationsTab({ allocations }: { readonly allocations: readonly Allocation[] }) {
+  const isUnrestricted = useIsUnrestricted();
   return (
     <DataTable<AllocationListStub>
       caption="Allocations"
       icon={Boxes}
-      nothing="No allocations on this node."
+      nothing={`No allocations on this node${isUnrestricted ? '' : ' that your token can see'}.`}
       rows={(allocations as readonly AllocationListStub[]).toSorted(presentFirst)}
       keyOf={({ ID }) => ID}
       columns={COLUMNS}

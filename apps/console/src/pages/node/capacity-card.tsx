@@ -17,7 +17,7 @@ function resourceColumns(resource: Resource, noun: string): readonly Column<Capa
   return [
     { name: `${resource} used`, show: ({ usage }) => <UsageBar of={usage} resource={resource} /> },
     {
-      name: `Available ${noun}`,
+      name: `Free ${noun}`,
       by: ({ free }) => -(free?.[resource] ?? 0),
       show: ({ free, usage }) => (
         <>
@@ -62,7 +62,7 @@ interface CapacityCardProps {
 export function CapacityCard({ nodes, isPartial }: CapacityCardProps) {
   const usageOf = useNodeUsage(nodes.map(({ ID }) => ID));
   return (
-    <Card title="Capacity" actions={<span class="quiet">Available: not yet reserved on ready nodes</span>}>
+    <Card title="Capacity" actions={<span class="quiet">Free: not yet reserved on ready nodes</span>}>
       {isPartial ? (
         <p class="note">
           These sums cover only the first {nodes.length} nodes. Choose a pool or a datacenter to narrow them.

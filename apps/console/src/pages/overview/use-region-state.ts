@@ -1,5 +1,6 @@
 import type { JobCount } from '@steppe/api';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { refreshAll } from '../../data/live-query.js';
 import { homeRegion, region } from '../../data/region.js';
 import { token } from '../../data/session.js';
 import { hasAcl } from '../../data/use-allowed.js';
@@ -61,6 +62,8 @@ export const sumOf = (counts: Counts): number => counts.reduce((sum, { Count }) 
 const countsOf = (statuses: readonly string[]): Counts =>
   [...new Set(statuses)].map((Status) => ({ Status, Count: statuses.filter((each) => each === Status).length }));
 
+/** In a region that changes faster than this, the usual polls suffice. */
+const CATCH_UP_MS = 300;
 const TROUBLED_CONDITIONS = ['down', 'disconnected', 'draining', 'unhealthy', 'ineligible'];
 
 /** Everything on which the verdict of the overview rests. */
@@ -84,6 +87,12 @@ export function useRegionState(): RegionState {
   const jobTotal = totalOf(jobs.value, jobCounts.value, TROUBLED);
   const nodeTotal = totalOf(nodes.value, nodeCounts.value, TROUBLED_CONDITIONS);
   const totals = { job: jobTotal ?? ofJobs.length, node: nodeTotal ?? ofNodes.length, server: ofServers.length };
+  // Some sources are polled, and would contradict the others for seconds.
+  const counted = JSON.stringify([totals, jobCounts.value, nodeCounts.value]);
+  useEffect(() => {
+    const timer = setTimeout(refreshAll, CATCH_UP_MS);
+    return () => clearTimeout(timer);
+  }, [counted]);
   // Only servers know the members of the gossip pool.
   const serverSources = [autopilot, ...(members.status === 501 ? [] : [members]), ...(isHome ? [agent] : [])];
   const verdict = verdictOf({
@@ -102,7 +111,7 @@ export function useRegionState(): RegionState {
     hasNoNodes: nodeCounts.value?.length === 0,
   });
   const source = autopilot.status === 403 ? members : autopilot;
-  const isKnown = source.value !== undefined || (source.problem !== undefined && members.value !== undefined);
+  const isKnown = source.value !== undefined || (source.problem !== undefined && (members.value?.length ?? 0) > 0);
   const server = { ...source, value: isKnown ? countsOf(serversOf(servers).map(({ status }) => status)) : undefined };
   return {
     verdict,
