@@ -13,10 +13,12 @@ import { ContainerModule } from 'inversify';
 import { createServer } from 'node:http';
 import { mkdtempSync, rmSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { memoryCheckModule } from './add-a-health-check.js';
 import { webhookModule } from './add-a-log-sink.js';
+import { metricsWebhookModule } from './add-a-metric-sink.js';
 import { greetingModule } from './add-a-route.js';
 import { TimerDriver, timerModule } from './add-a-task-driver.js';
 import { batchHoursModule } from './hold-batch-work.js';
@@ -82,6 +84,24 @@ describe('extending an agent', () => {
     const lines: string[] = [];
     await start(loggerModule(({ name, message }) => lines.push(`${name}: ${message}`)));
     expect(lines).toContain('nomad: cluster leadership acquired');
+  });
+
+  test('add a metric sink', async () => {
+    const service = createServer();
+    const received = new Promise<string>((resolve) => {
+      service.on(
+        'request',
+        (request, response) =>
+          void text(request)
+            .then(resolve)
+            .finally(() => response.end()),
+      );
+    });
+    await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
+    await start(metricsWebhookModule(`http://127.0.0.1:${(service.address() as AddressInfo).port}`));
+    expect(await received).toContain('"kind":"gauge","name":"nomad.');
+    await agent?.stop();
+    service.close().closeAllConnections();
   });
 
   test('add a log sink', async () => {

@@ -26,6 +26,7 @@ export type { Random } from './random/random.js';
 export { LOG_LEVELS, parseLogLevel, silentLogger } from './logger/logger.js';
 export type { LogFields, Logger, LogLevel, RecordLevel } from './logger/logger.js';
 
+export type { MetricPoint, MetricSink } from './metrics/metric-sink.js';
 export type { MetricSource } from './metrics/metric-source.js';
 export { measure } from './metrics/measure.js';
 export { noMetrics } from './metrics/metrics.js';

@@ -2,4 +2,14 @@ export { runtimeModule } from './module.js';
 export { many, namedLogger, optional, provide } from './provide.js';
 export type { Dependencies, Injected, Injection } from './provide.js';
 export { token } from './token.js';
-export { Clock, DefaultMetrics, Logger, Metrics, MetricSource, MetricsReader, Random, Startable } from './tokens.js';
+export {
+  Clock,
+  DefaultMetrics,
+  Logger,
+  Metrics,
+  MetricSink,
+  MetricSource,
+  MetricsReader,
+  Random,
+  Startable,
+} from './tokens.js';

@@ -25,6 +25,10 @@ export const DefaultMetrics = token<core.MetricsRegistry>('@steppe/runtime/Defau
 export type MetricSource = core.MetricSource;
 export const MetricSource = token<core.MetricSource>('@steppe/runtime/MetricSource');
 
+/** Contribution point: destinations to which metrics are pushed. */
+export type MetricSink = core.MetricSink;
+export const MetricSink = token<core.MetricSink>('@steppe/runtime/MetricSink');
+
 /** Contribution point: components that the agent starts and stops. */
 export type Startable = core.Startable;
 export const Startable = token<core.Startable>('@steppe/runtime/Startable');

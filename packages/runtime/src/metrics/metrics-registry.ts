@@ -83,6 +83,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   readonly #samples = new Map<string, Total>();
   /** Cache of full names by short name; `undefined` for metrics that are filtered out. */
   readonly #names = new Map<string, string | undefined>();
+  readonly #sampleListeners = new Set<(sample: GaugeReading) => void>();
   /** Interval in which idle series were last removed. */
   #tidiedIn = -1;
 
@@ -114,7 +115,15 @@ export class MetricsRegistry implements Metrics, MetricsReader {
 
   addSample(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
     const full = this.#keptName(name);
-    if (full !== undefined) this.#aggregate('samples', this.#samples, full, value, labels);
+    if (full === undefined) return;
+    this.#aggregate('samples', this.#samples, full, value, labels);
+    for (const listener of this.#sampleListeners) listener({ name: full, value, labels: this.#allLabels(labels) });
+  }
+
+  /** Reports each sample, whose distribution the readings only summarize. @returns a function that removes the listener */
+  onDidAddSample(listener: (sample: GaugeReading) => void): () => void {
+    this.#sampleListeners.add(listener);
+    return () => void this.#sampleListeners.delete(listener);
   }
 
   setGauge(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
