@@ -116,6 +116,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   output('ui', 'consul.ui_url vault.ui_url', 'the console links to the ui_url of Consul and Vault'),
   output('audit_log', 'enabled path', 'audit_log records a change in its file'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
+  own('statsd.integration')(
+    'telemetry',
+    'statsd_address statsite_address datadog_address datadog_tags',
+    'pushes metrics to StatsD, Statsite and DogStatsD, also after they were down',
+  ),
   output('telemetry', 'filter_default prefix_filter', 'filter_default and prefix_filter select the metrics'),
   output(
     'telemetry',
@@ -463,11 +468,11 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored('rpc', 'accept_backlog stream_open_timeout stream_close_timeout', 'RPC does not use Yamux.'),
   ignored(
     'telemetry',
-    `statsite_address statsd_address datadog_address datadog_tags circonus_api_token circonus_api_app circonus_api_url
+    `circonus_api_token circonus_api_app circonus_api_url
      circonus_submission_interval circonus_submission_url circonus_check_id circonus_check_force_metric_activation
      circonus_check_instance_id circonus_check_search_tag circonus_check_tags circonus_check_display_name circonus_broker_id
      circonus_broker_select_tag`,
-    'Metrics are not pushed; read them from `/v1/metrics`.',
+    'There is no sink for Circonus.',
   ),
   ignored('telemetry', 'in_memory_retention_period', 'Only the last interval can be read.'),
   ignored(

@@ -7,6 +7,7 @@ import { rpcClientModule } from '@steppe/rpc/di';
 import { runtimeModule } from '@steppe/runtime/di';
 import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
+import { statsdModule } from '../statsd/module.js';
 import { commonModule } from './common-module.js';
 import { hostModule, httpListenerModule } from './host-module.js';
 
@@ -26,6 +27,7 @@ export function baseModules(options: {
     profilingModule,
     rpcClientModule,
     commonModule,
+    statsdModule(options.config),
     httpListenerModule(options.httpListener),
   ];
 }

@@ -3,6 +3,7 @@ import {
   DefaultMetrics,
   many,
   Metrics,
+  MetricSink,
   MetricSource,
   MetricsReader,
   namedLogger,
@@ -14,12 +15,13 @@ import { AgentConfig } from '@steppe/config/di';
 import { MetricsRegistry } from '@steppe/runtime';
 import { MetricsCache } from '../metrics/metrics-cache.js';
 import { MetricsCollector } from '../metrics/metrics-collector.js';
+import { MetricsPusher } from '../metrics/metrics-pusher.js';
 import { registryOptions } from '../metrics/registry-options.js';
 import { RuntimeGauges } from '../metrics/runtime-gauges.js';
 import { MetricsRoutes } from '../routes/metrics-routes.js';
 import { AgentHost, HttpRouteContribution } from './tokens.js';
 
-/** The metrics registry, and the route that reads it. */
+/** The metrics registry, the route that reads it, and the push to sinks. */
 export const metricsModule = new ContainerModule(({ bind, rebind }) => {
   provide(
     rebind(DefaultMetrics),
@@ -44,6 +46,18 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
     ({ config, ...deps }) => new MetricsCache({ intervalMs: config.telemetry.collectionIntervalMs }, deps),
   );
   bind(Startable).toService(MetricsCache);
+  provide(
+    bind(Startable),
+    {
+      config: AgentConfig,
+      sinks: many(MetricSink),
+      registry: DefaultMetrics,
+      collector: MetricsCollector,
+      clock: Clock,
+      logger: namedLogger('agent'),
+    },
+    ({ config, ...deps }) => new MetricsPusher({ intervalMs: config.telemetry.collectionIntervalMs }, deps),
+  );
   provide(
     bind(RuntimeGauges),
     { config: AgentConfig, clock: Clock, metrics: Metrics },

@@ -256,11 +256,11 @@ describe('existing configuration files', () => {
       no_host_uuid = false
       gc_parallel_destroys = 2
     }
-    telemetry { statsd_address = "127.0.0.1:8125" }
+    telemetry { circonus_api_app = "steppe" }
     consul { address = "127.0.0.1:8501" tags = ["a"] }
     vault { address = "https://vault:8200" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.tags, vault',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.circonus_api_app, consul.tags, vault',
     );
   });
 

@@ -5,6 +5,7 @@ import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
+import { statsdProblem, statsdWarnings } from '../schema/statsd-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientIntroductionProblem } from './client-introduction.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
@@ -109,6 +110,7 @@ const RULES: readonly Rule[] = [
       ? undefined
       : ['telemetry.prefix_filter', `telemetry.prefix_filter: "${bad}" must begin with "+" or "-"`];
   },
+  statsdProblem,
   ({ tls }) => {
     const unknown = unknownCipher(tls.tlsCipherSuites);
     return unknown === undefined
@@ -151,7 +153,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
-  warnings.push(...issuingWarnings(config));
+  warnings.push(...issuingWarnings(config), ...statsdWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }
