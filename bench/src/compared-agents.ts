@@ -28,6 +28,8 @@ export interface ComparedAgentOptions {
   readonly driverConfig: string;
   /** `main.mjs` of another build of Steppe; default: this one. */
   readonly main?: string;
+  /** URL of a Vault for its tasks. */
+  readonly vault?: string;
   /** Whether to pass `-dev`. */
   readonly isDev?: boolean;
   /** For regions with several nodes. With the host of a `server`, the agent is only a client. */
@@ -74,8 +76,20 @@ interface NodeStub {
   readonly Drivers: Readonly<Record<string, { readonly Healthy: boolean }>>;
 }
 
+const vaultBlock = (address: string): string => `vault {
+    enabled = true
+    address = "${address}"
+    default_identity {
+      aud = ["vault.io"]
+      ttl = "1h"
+    }
+  }`;
+
 /** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, { folder, driver, driverConfig, node, isDev }: ComparedAgentOptions): string => `
+const configuration = (
+  host: string,
+  { folder, driver, driverConfig, node, isDev, vault }: ComparedAgentOptions,
+): string => `
   ${node === undefined ? '' : `name = "${node.name}"`}
   bind_addr = "${host}"
   advertise {
@@ -96,7 +110,7 @@ const configuration = (host: string, { folder, driver, driverConfig, node, isDev
     network_interface = "lo"
     options = {
       "driver.allowlist" = "${driver}"
-      "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce"
+      "fingerprint.denylist" = "consul,${vault === undefined ? 'vault,' : ''}env_aws,env_azure,env_digitalocean,env_gce"
     }
   }
   consul {
@@ -105,6 +119,7 @@ const configuration = (host: string, { folder, driver, driverConfig, node, isDev
     client_auto_join = false
     server_auto_join = false
   }
+  ${vault === undefined ? '' : vaultBlock(vault)}
   plugin "${driver}" {
     config {
       ${driverConfig}

@@ -34,7 +34,7 @@ export const hasNomad = programOnPath('nomad') !== undefined;
 /** Starts a server without the client role. Both programs read the same configuration. */
 export async function startServer(
   product: 'Steppe' | 'Nomad',
-  { withAcls = false, withPrometheus = false } = {},
+  { withAcls = false, withPrometheus = false, telemetry = '' } = {},
 ): Promise<ListServer> {
   const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const host = ownLoopbackHost();
@@ -59,6 +59,7 @@ export async function startServer(
      }
      telemetry {
        prometheus_metrics = ${withPrometheus}
+       ${telemetry}
      }
      limits {
        http_max_conns_per_client = 0

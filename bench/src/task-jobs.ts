@@ -20,6 +20,8 @@ interface JobOptions {
   readonly count?: number;
   readonly command: string;
   readonly args?: readonly string[];
+  /** Further fields of the task. */
+  readonly more?: object;
 }
 
 export async function ask<T>(agent: ComparedAgent, path: string, options?: RequestInit): Promise<T> {
@@ -30,7 +32,7 @@ export async function ask<T>(agent: ComparedAgent, path: string, options?: Reque
 
 export async function register(
   agent: ComparedAgent,
-  { id, type, count = 1, command, args = [] }: JobOptions,
+  { id, type, count = 1, command, args = [], more }: JobOptions,
 ): Promise<void> {
   const task = {
     Name: 'main',
@@ -38,6 +40,7 @@ export async function register(
     Config: { command, args },
     Resources: { CPU: 1, MemoryMB: 10 },
     LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
+    ...more,
   };
   const group = { Name: 'main', Count: count, Tasks: [task], EphemeralDisk: { SizeMB: 10 } };
   const job = { ID: id, Name: id, Type: type, Datacenters: ['*'], TaskGroups: [group] };
@@ -59,11 +62,17 @@ export const reached = (
   });
 
 /** Registers batch jobs one after the other, and waits until the servers know that all their tasks have ended. */
-export async function runBatch(agent: ComparedAgent, name: string, jobs: number, count: number): Promise<Batch> {
+export async function runBatch(
+  agent: ComparedAgent,
+  name: string,
+  jobs: number,
+  count: number,
+  more: object = {},
+): Promise<Batch> {
   const ids = Array.from({ length: jobs }, (_, i) => `${name}-${i}`);
   const cpuMs = agent.cpuMs();
   const begunMs = Date.now();
-  for (const id of ids) await register(agent, { id, type: 'batch', count, command: '/bin/true' });
+  for (const id of ids) await register(agent, { id, type: 'batch', count, command: '/bin/true', more });
   const registeredMs = Date.now() - begunMs;
   for (const id of ids) await reached(agent, id, 'Complete', count);
   const all = await ask<readonly { JobID: string; ModifyTime: number }[]>(agent, '/v1/allocations');

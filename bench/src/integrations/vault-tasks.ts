@@ -1,0 +1,39 @@
+import { removeDirectory, trustWorkloads, VaultServer } from '@steppe/testing';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Product } from '../compared-agents.js';
+import { startComparedAgent } from '../compared-agents.js';
+import { runBatch } from '../task-jobs.js';
+
+const WITH_SECRET = {
+  Vault: { Env: true, ChangeMode: 'restart' },
+  Templates: [{ EmbeddedTmpl: '{{ with secret "secret/app" }}{{ .Data.data.key }}{{ end }}', DestPath: 'secrets/key' }],
+};
+const PER_JOB = 10;
+
+/** CPU time of an agent for each short task that logs in to Vault and renders a secret, in milliseconds, for each count. */
+export async function vaultTaskCosts(product: Product, counts: readonly number[]): Promise<readonly number[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const vault = await VaultServer.start();
+  const options = { folder, driver: 'raw_exec', driverConfig: 'enabled = true', vault: vault.address };
+  const agent = await startComparedAgent(product, options).catch(async (error: unknown) => {
+    await vault.stop();
+    throw error;
+  });
+  try {
+    const policy = 'path "secret/data/app" { capabilities = ["read"] }';
+    await trustWorkloads(vault, `${agent.url}/.well-known/jwks.json`, { policy });
+    await vault.request('PUT', 'secret/data/app', { data: { key: 'value' } });
+    await runBatch(agent, 'warm-up', 1, PER_JOB, WITH_SECRET);
+    const costs: number[] = [];
+    for (const count of counts) {
+      costs.push((await runBatch(agent, `batch${count}`, count / PER_JOB, PER_JOB, WITH_SECRET)).cpuMsPerTask);
+    }
+    return costs;
+  } finally {
+    await agent.stop();
+    await vault.stop();
+    removeDirectory(folder);
+  }
+}
