@@ -9,6 +9,9 @@ export const OWN_FOLDER = '.steppe';
 /** Name of the directory that the tasks of an allocation share. No task can have it. */
 export const SHARED_DIR = 'alloc';
 
+/** Name of the directory beside a task's `secrets` in which Nomad's tools expect its Vault token. */
+export const PRIVATE_DIR = 'private';
+
 /** The agent's private directory. @param allocations - the directory that contains all allocations */
 export const privateDirectory = (allocations: string): string => join(allocations, OWN_FOLDER);
 

@@ -1,5 +1,4 @@
 import type { AssignedAllocation, NodeRegistration, Task } from '@steppe/domain';
-import { DEFAULT_IDENTITY } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import { AttachedHooks } from '../hooks/attached-hooks.js';
@@ -90,7 +89,7 @@ export class AllocParts {
       network: this.network,
       starts: this.starts,
       tasks: [...this.tasks.values()],
-      tokenOf: (task) => this.identity.tokens.of(task, DEFAULT_IDENTITY),
+      tokenOf: (task, identity) => this.identity.tokens.of(task, identity),
       storedState: record?.hooks ?? {},
     });
     this.hooks = new AttachedHooks({

@@ -1,4 +1,5 @@
 import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
+import { DEFAULT_IDENTITY } from '@steppe/domain';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import type { AllocInput } from './alloc-phase.js';
@@ -8,6 +9,7 @@ import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
 import type { TaskRunner } from '../task/task-runner.js';
 import type { CurrentAllocation, AllocHookContext, TaskHookContext } from '../hooks/allocation-hook.js';
+import type { SignIdentities } from '../hooks/identity-hook.js';
 
 export interface HookContextsDeps {
   readonly allocId: string;
@@ -18,8 +20,9 @@ export interface HookContextsDeps {
   readonly network: AllocNetwork;
   readonly starts: TaskStarts;
   readonly tasks: readonly TaskRunner[];
-  /** The latest token of a task's default identity. */
-  readonly tokenOf: (task: string) => string | undefined;
+  /** The latest token of a task's identity. */
+  readonly tokenOf: (task: string, identity: string) => string | undefined;
+  readonly signIdentities: SignIdentities;
   /** What the hooks stored before the agent restarted, by name. */
   readonly storedState: Readonly<Record<string, unknown>>;
   /** Passes a request to the allocation's state machine. */
@@ -97,7 +100,7 @@ export class HookContexts {
   }
 
   #taskContext(runner: TaskRunner): TaskHookContext {
-    const { allocId, folders, request, starts, tokenOf } = this.#deps;
+    const { allocId, assigned, folders, request, signIdentities, starts, tokenOf } = this.#deps;
     const { name } = runner;
     return {
       name,
@@ -107,7 +110,12 @@ export class HookContexts {
       folderNames: () => starts.folderNames(runner.task, allocId),
       environment: () => starts.environment(name),
       interpolate: (text) => this.#interpolation.forTask(name, text, runner.running?.network),
-      token: () => tokenOf(name),
+      token: () => tokenOf(name, DEFAULT_IDENTITY),
+      tokenOf: (identity) => tokenOf(name, identity),
+      requestToken: async (identity) => {
+        const [signed] = await signIdentities(assigned().allocation, [{ task: name, identity }]);
+        return signed?.token;
+      },
       running: () => runner.running,
       execute: async (command) => {
         const task = runner.requireRunning();

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Entry } from '../alloc-fs/directory.js';
 import { Directory, hasCode, systemError, using } from '../alloc-fs/directory.js';
 import { listNames, Slices } from '../alloc-fs/listing.js';
-import { OWN_FOLDER } from '../alloc-fs/records.js';
+import { OWN_FOLDER, PRIVATE_DIR } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
 import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
@@ -196,6 +196,9 @@ export class AllocFiles {
       const second = process.platform === 'linux' ? name : name?.normalize('NFKC').toLowerCase();
       if (top !== SHARED_DIR && second === SECRETS_DIR) {
         throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
+      }
+      if (top !== SHARED_DIR && second === PRIVATE_DIR) {
+        throw refused(path, `Reading private file prohibited: ${JSON.stringify(path)}`);
       }
       if (second === OWN_FOLDER) throw refused(path, `not a path: ${JSON.stringify(path)}`);
     };

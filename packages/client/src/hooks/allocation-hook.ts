@@ -177,6 +177,13 @@ export interface TaskHookContext {
   interpolate(text: string): string;
   /** The latest token of the default identity, which the task uses for the API; `undefined` if there is none. */
   token(): string | undefined;
+  /** The latest token of any identity of the task; `undefined` if there is none, as after a restart of the agent. */
+  tokenOf?(identity: string): string | undefined;
+  /**
+   * Asks the servers for a new token, which only the caller gets. Rejects if they are unreachable or refuse.
+   * @returns `undefined` if the task has no such identity
+   */
+  requestToken?(identity: string): Promise<string | undefined>;
   /** `undefined` while the task does not run. */
   running(): RunningTask | undefined;
   /** Executes a command in the task. Rejects with CLIENT_TASK_NOT_RUNNING or CLIENT_COMMAND_UNSUPPORTED. */
