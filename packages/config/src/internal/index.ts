@@ -2,6 +2,7 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
+export { vaultUrl } from '../schema/vault-settings.js';
 export { drainSettings } from '../schema/drain-settings.js';
 export type { DrainSettings } from '../schema/drain-settings.js';
 export { dataDiskSpace } from '../load/data-disk-space.js';

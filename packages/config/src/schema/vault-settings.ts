@@ -29,3 +29,11 @@ export type VaultSettings = ConfigOf<typeof VAULT_SETTINGS>;
 /** How to reach Vault; `undefined` if it is not enabled. */
 export const vaultSettings = ({ vault }: { readonly vault: readonly VaultSettings[] }): VaultSettings | undefined =>
   vault.find(({ enabled, name }) => name === 'default' && enabled);
+
+const PROTOCOLS: ReadonlySet<string> = new Set(['http:', 'https:', 'unix:']);
+
+/** The address as a URL; `undefined` if it is not valid. */
+export function vaultUrl({ address }: Pick<VaultSettings, 'address'>): URL | undefined {
+  const url = URL.canParse(address) ? new URL(address) : undefined;
+  return url !== undefined && PROTOCOLS.has(url.protocol) ? url : undefined;
+}

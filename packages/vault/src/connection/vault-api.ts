@@ -1,3 +1,5 @@
+import { errorMessage } from '@steppe/domain';
+
 export interface VaultRequest {
   readonly method: 'GET' | 'PUT';
   /** Below `/v1/`, not yet encoded, such as `secret/data/app`. */
@@ -6,6 +8,12 @@ export interface VaultRequest {
   readonly body?: Readonly<Record<string, unknown>>;
   readonly token?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Counts from when the request has its turn; default one minute. */
+  readonly timeoutMs?: number;
+  /** Whether it keeps a token alive or creates one, and so must not queue behind reads of secrets. */
+  readonly isUrgent?: boolean;
+  /** Keys of the body whose values errors may contain. */
+  readonly publicKeys?: readonly string[];
 }
 
 /** The HTTP API of Vault. */
@@ -13,7 +21,7 @@ export interface VaultApi {
   /**
    * Sends one request, without retries. Messages of errors contain neither the token nor values of the body.
    * @returns the JSON object of the response; an empty one for a response without content
-   * @throws VaultRefusal for an error status, and an `Error` if there is no valid response
+   * @throws VaultRefusal for an error status or a path that is not valid, and an `Error` if there is no valid response
    */
   send(request: VaultRequest): Promise<Readonly<Record<string, unknown>>>;
 }
@@ -21,11 +29,14 @@ export interface VaultApi {
 /** Vault has responded with an error status. */
 export class VaultRefusal extends Error {
   readonly status: number;
+  /** The cause on one line, without the request. */
+  readonly summary: string;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, summary: string = message) {
     super(message);
     this.name = 'VaultRefusal';
     this.status = status;
+    this.summary = summary;
   }
 }
 
@@ -34,3 +45,7 @@ const TRANSIENT: ReadonlySet<number> = new Set([408, 412, 429]);
 /** Whether an error says nothing about the request, because Vault is unreachable, sealed, overloaded or broken. */
 export const isOutage = (error: unknown): boolean =>
   !(error instanceof VaultRefusal) || error.status >= 500 || TRANSIENT.has(error.status);
+
+/** The cause of a failed request on one line, for logs and events. */
+export const causeOf = (error: unknown): string =>
+  error instanceof VaultRefusal ? error.summary : errorMessage(error);

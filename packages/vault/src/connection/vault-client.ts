@@ -1,47 +1,156 @@
 import type { VaultSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import { vaultUrl } from '@steppe/config/internal';
+import { errorMessage, formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { request as httpRequest } from 'node:http';
+import { FairSemaphore } from '@steppe/runtime/internal';
+import { withTrustProblems } from '@steppe/runtime/tls/internal';
 import type { IncomingMessage } from 'node:http';
+import { request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { apiPath } from './api-path.js';
+import type { JsonObject } from './json-object.js';
+import { parseJsonObject } from './json-object.js';
+import { oneLine, refusalOf } from './refusal-text.js';
 import type { VaultApi, VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
+import { vaultTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
+const MAX_RESPONSE_MIB = 8;
+const MAX_REDIRECTS = 2;
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308]);
+/** Concurrent requests: in total, for the urgent ones and for the others, and with one token or without any. */
+const MAX_REQUESTS = [64, 32, 16];
+/** Exists only in the root namespace. */
+export const SEAL_STATUS = 'sys/seal-status';
+
+/** Where a request goes. */
+interface Target {
+  readonly url: URL;
+  readonly socketPath?: string;
+}
 
 /** Sends requests to the Vault of the configuration. */
 export class VaultClient implements VaultApi {
   readonly #settings: VaultSettings;
+  readonly #address: URL;
   readonly #clock: Clock;
+  readonly #turns = new FairSemaphore(MAX_REQUESTS);
 
   constructor(settings: VaultSettings, { clock }: { readonly clock: Clock }) {
+    const address = vaultUrl(settings);
+    if (address === undefined) throw new Error('the address of Vault is not valid');
     this.#settings = settings;
+    this.#address = address;
     this.#clock = clock;
   }
 
-  async send({ method, path, query, body, token, signal }: VaultRequest): Promise<Readonly<Record<string, unknown>>> {
-    const url = new URL(`/v1/${path.split('/').map(encodeURIComponent).join('/')}`, this.#settings.address);
+  async send(request: VaultRequest): Promise<JsonObject> {
+    const { isUrgent = false, token = '', signal } = request;
+    const target = this.#targetOf(request);
+    return this.#turns.run([`${isUrgent}`, token], () => this.#sendInTime(target, request), signal);
+  }
+
+  #targetOf({ path, query }: VaultRequest): Target {
+    const { protocol, pathname } = this.#address;
+    const isSocket = protocol === 'unix:';
+    const url = new URL(isSocket ? 'http://localhost' : this.#address);
+    url.pathname = `${url.pathname.replace(/\/+$/, '')}${apiPath(path)}`;
     url.search = new URLSearchParams(query).toString();
-    const late = new AbortController();
-    const timer = this.#clock.setTimer(TIMEOUT_MS, () => late.abort());
-    const options = {
-      method,
-      headers: token === undefined ? {} : { 'X-Vault-Token': token },
-      signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]),
-    };
+    return isSocket ? { url, socketPath: pathname } : { url };
+  }
+
+  async #sendInTime(target: Target, request: VaultRequest): Promise<JsonObject> {
+    const { signal, timeoutMs = TIMEOUT_MS } = request;
+    signal?.throwIfAborted();
+    // Not `AbortSignal.any`, which leaks in the long-lived signal of a task.
+    const end = new AbortController();
+    const abort = (): void => end.abort();
+    const timer = this.#clock.setTimer(timeoutMs, abort);
+    signal?.addEventListener('abort', abort);
     try {
-      const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        httpRequest(url, options, resolve).on('error', reject).end(JSON.stringify(body));
-      });
-      const text = Buffer.concat(await response.toArray()).toString();
-      const status = response.statusCode ?? 0;
-      if (status >= 300)
-        throw new VaultRefusal(status, `Error making API request.\n\nURL: ${method} ${url.href}\nCode: ${status}.`);
-      return JSON.parse(text || '{}') as Readonly<Record<string, unknown>>;
+      return await this.#follow(target, request, end.signal);
     } catch (error) {
+      signal?.throwIfAborted();
       if (error instanceof VaultRefusal) throw error;
-      throw new Error(`Vault did not respond: ${errorMessage(error)}`, { cause: error });
+      const limit = formatGoDuration(msToNanoseconds(Math.round(timeoutMs)));
+      const reason = end.signal.aborted ? `it took longer than ${limit}` : reasonOf(error);
+      const place = target.socketPath ?? target.url.origin;
+      throw new Error(`no valid response from Vault at ${place}: ${reason}`, { cause: error });
     } finally {
       timer.cancel();
+      signal?.removeEventListener('abort', abort);
     }
   }
+
+  /** A standby server redirects to the active one. */
+  async #follow(first: Target, request: VaultRequest, signal: AbortSignal): Promise<JsonObject> {
+    let target = first;
+    for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
+      const response = await this.#responseOf(target, request, signal);
+      if (!REDIRECTS.has(response.statusCode ?? 0)) return contentOf(response, target.url, request);
+      response.destroy();
+      target = redirected(target, response.headers.location);
+    }
+    throw new Error('it redirects too often');
+  }
+
+  async #responseOf({ url, ...socket }: Target, request: VaultRequest, signal: AbortSignal): Promise<IncomingMessage> {
+    const { method, path, body, token } = request;
+    const { namespace } = this.#settings;
+    const content = body === undefined ? undefined : JSON.stringify(body);
+    const headers = {
+      // Vault's own proxy can be set to require it.
+      'X-Vault-Request': 'true',
+      ...(token !== undefined && { 'X-Vault-Token': token }),
+      ...(namespace !== '' && path !== SEAL_STATUS && { 'X-Vault-Namespace': namespace }),
+      ...(content !== undefined && { 'Content-Type': 'application/json' }),
+    };
+    const isSecure = url.protocol === 'https:';
+    const tls = isSecure ? await vaultTls(this.#settings) : {};
+    // Requests are minutes apart, so no connection is kept.
+    const options = { method, headers, signal, agent: false, ...socket, ...tls };
+    return new Promise((resolve, reject) => {
+      (isSecure ? httpsRequest : httpRequest)(url, options, resolve)
+        .on('error', reject)
+        .on('close', () => reject(new Error('the connection was closed')))
+        .end(content);
+    });
+  }
+}
+
+function redirected(from: Target, location: string | undefined): Target {
+  const url = location !== undefined && URL.canParse(location, from.url.href) ? new URL(location, from.url) : undefined;
+  if (url?.protocol !== 'https:' && url?.protocol !== 'http:') throw new Error('it redirects to an invalid address');
+  if (from.url.protocol === 'https:' && url.protocol === 'http:') {
+    throw new Error(`it redirects to ${url.origin}, which would send secrets without TLS`);
+  }
+  return url.origin === from.url.origin ? { ...from, url } : { url };
+}
+
+async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
+  const status = response.statusCode ?? 0;
+  const text = await textOf(response);
+  if (status >= 400) throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, text });
+  if (status >= 300) throw new Error(`it has the status ${status}`);
+  const content = status === 204 ? {} : parseJsonObject(text);
+  if (content === undefined) throw new Error('it is not a JSON object');
+  return content;
+}
+
+async function textOf(response: IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_RESPONSE_MIB * 1_024 * 1_024) throw new Error(`it is larger than ${MAX_RESPONSE_MIB} MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+function reasonOf(error: unknown): string {
+  // A host with several addresses fails with an error for each, and no message.
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
+  return oneLine(errorMessage(first instanceof Error ? withTrustProblems(first) : first)).slice(0, 500);
 }

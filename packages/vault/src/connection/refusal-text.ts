@@ -1,0 +1,55 @@
+import { parseJsonObject } from './json-object.js';
+import type { VaultRequest } from './vault-api.js';
+import { VaultRefusal } from './vault-api.js';
+
+const MAX_ERRORS = 5;
+const MAX_ERROR_LENGTH = 500;
+/** Longer errors are dropped: cutting one before it is redacted could leave the start of a secret. */
+const MAX_SEARCHED_LENGTH = 65_536;
+/** Shorter values are redacted only as whole words, because they also occur within others. */
+const MIN_UNIQUE_LENGTH = 8;
+/** Tokens of Vault, and JWTs. */
+const TOKEN = /\bhv[sbr]\.[\w.-]{20,}|\beyJ[\w.-]{20,}/g;
+const REDACTED = '[redacted]';
+
+interface ErrorResponse {
+  /** Without credentials. */
+  readonly url: string;
+  readonly status: number;
+  readonly text: string;
+}
+
+/** The error for a response with an error status, in the words of Vault's own client. */
+export function refusalOf(request: VaultRequest, { url, status, text }: ErrorResponse): VaultRefusal {
+  // Other bodies are left out: the error page of a proxy may repeat the request.
+  const errors = parseJsonObject(text)?.['errors'];
+  const reasons = (Array.isArray(errors) ? errors : [])
+    .filter((error): error is string => typeof error === 'string' && error.length <= MAX_SEARCHED_LENGTH)
+    .slice(0, MAX_ERRORS)
+    .map((error) => oneLine(withoutSecrets(error, request)).slice(0, MAX_ERROR_LENGTH));
+  const list = reasons.map((reason) => `* ${reason}`).join('\n');
+  const message = `Error making API request.\n\nURL: ${request.method} ${url}\nCode: ${status}. Errors:\n\n${list}`;
+  const summary = `Vault responded with status ${status}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
+  return new VaultRefusal(status, message.trimEnd(), summary);
+}
+
+export const oneLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+
+function withoutSecrets(text: string, { token = '', body = {}, publicKeys = [] }: VaultRequest): string {
+  const values = Object.entries(body).flatMap(([key, value]) => (publicKeys.includes(key) ? [] : textsIn(value)));
+  // Vault quotes values in some of its errors.
+  const secrets = [token, ...values].flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)]);
+  return [...new Set(secrets)]
+    .filter((secret) => secret !== '')
+    .sort((a, b) => b.length - a.length)
+    .reduce((clean, secret) => clean.replaceAll(patternOf(secret), REDACTED), text)
+    .replaceAll(TOKEN, REDACTED);
+}
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}
+
+const patternOf = (secret: string): string | RegExp =>
+  secret.length >= MIN_UNIQUE_LENGTH ? secret : new RegExp(`(?<!\\w)${secret.replace(/\W/g, '\\$&')}(?!\\w)`, 'g');

@@ -1,0 +1,67 @@
+import type { Fingerprint, Fingerprinter } from '@steppe/client';
+import type { Clock } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { VaultApi } from './vault-api.js';
+import { causeOf } from './vault-api.js';
+import { SEAL_STATUS } from './vault-client.js';
+
+/** The start of the agent waits for the first attempt. */
+const FIRST_TIMEOUT_MS = 2_000;
+const TIMEOUT_MS = 30_000;
+/** Vault may be upgraded. */
+const REFRESH_MS = 10 * 60_000;
+const ATTRIBUTES = ['version', 'cluster_id', 'cluster_name'];
+const VALUE = /^[^\p{Cc}]{1,256}$/u;
+
+/**
+ * `vault.version` and other attributes, for the constraints of jobs. An outage removes none of them: it fails the
+ * fingerprint, for which the node has its stored result and tries again.
+ */
+export class VaultFingerprinter implements Fingerprinter {
+  readonly name = 'vault';
+  readonly #api: VaultApi;
+  readonly #clock: Clock;
+  #hasAsked = false;
+  #latest: Fingerprint | undefined;
+  #onFound: ((fingerprint: Fingerprint) => void) | undefined;
+
+  constructor({ api, clock }: { readonly api: VaultApi; readonly clock: Clock }) {
+    this.#api = api;
+    this.#clock = clock;
+  }
+
+  async fingerprint(signal?: AbortSignal): Promise<Fingerprint> {
+    const timeoutMs = this.#hasAsked ? TIMEOUT_MS : FIRST_TIMEOUT_MS;
+    this.#hasAsked = true;
+    const status = await this.#api
+      .send({ method: 'GET', path: SEAL_STATUS, timeoutMs, signal, isUrgent: true })
+      .catch((error: unknown) => Promise.reject(new Error(causeOf(error))));
+    const attributes: Record<string, string> = { 'vault.accessible': 'true' };
+    for (const key of ATTRIBUTES) {
+      const value = status[key];
+      if (typeof value === 'string' && VALUE.test(value)) attributes[`vault.${key}`] = value;
+    }
+    if (attributes['vault.version'] === undefined) throw new Error('the seal status of Vault has no version');
+    this.#report({ attributes });
+    // A sealed Vault tells its version, which suffices to place tasks, but not its cluster.
+    if (status['sealed'] === true) throw new Error('Vault is sealed');
+    return { attributes };
+  }
+
+  async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    this.#onFound = found;
+    if (this.#latest !== undefined) found(this.#latest);
+    while (!signal.aborted) {
+      await sleep(this.#clock, REFRESH_MS, { signal })
+        .then(() => this.fingerprint(signal))
+        // The attributes stay as they are.
+        .catch(() => undefined);
+    }
+  }
+
+  #report(fingerprint: Fingerprint): void {
+    if (JSON.stringify(fingerprint) === JSON.stringify(this.#latest)) return;
+    this.#latest = fingerprint;
+    this.#onFound?.(fingerprint);
+  }
+}

@@ -1,0 +1,58 @@
+import { AllocationHook, Fingerprinter } from '@steppe/client/di';
+import { vaultSettings } from '@steppe/config';
+import { AgentConfig } from '@steppe/config/di';
+import { Clock, Metrics, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
+import type { Bind } from 'inversify';
+import { VaultHook } from '../tokens/vault-hook.js';
+import { VaultApi, VaultSessions } from './tokens.js';
+import { VaultLoader } from './vault-loader.js';
+
+/** `undefined` if Vault is not enabled. */
+const Loader = token<VaultLoader | undefined>('@steppe/vault/Loader');
+
+/** Binds the connection to Vault, its fingerprint, and the tokens of tasks. */
+export function bindTokens(bind: Bind): void {
+  provide(
+    bind(Loader),
+    { config: AgentConfig, clock: Clock, random: Random, metrics: Metrics, logger: namedLogger('vault') },
+    ({ config, ...deps }) => {
+      const settings = vaultSettings(config);
+      return settings && new VaultLoader({ ...deps, settings });
+    },
+  );
+  provide(
+    bind(Startable),
+    { vault: Loader },
+    ({ vault }): Startable => ({
+      name: 'vault',
+      // Before the client node, which uses it at once.
+      phase: 'membership',
+      start: async () => vault?.load(),
+      stop: async () => undefined,
+    }),
+  );
+  provide(
+    bind(VaultApi),
+    { vault: Loader },
+    ({ vault }): VaultApi => vault && { send: async (request) => vault.parts.api.send(request) },
+  );
+  provide(
+    bind(VaultSessions),
+    { vault: Loader },
+    ({ vault }): VaultSessions => vault && { of: (allocationId, task) => vault.parts.sessions.of(allocationId, task) },
+  );
+  provide(
+    bind(AllocationHook),
+    { vault: Loader },
+    ({ vault }) => new VaultHook(vault && { attach: (allocation) => vault.parts.sessions.attach(allocation) }),
+  );
+  provide(
+    bind(Fingerprinter),
+    { vault: Loader },
+    ({ vault }): Fingerprinter => ({
+      name: 'vault',
+      fingerprint: async () => vault?.parts.fingerprinter.fingerprint() ?? { attributes: {} },
+      follow: async (found, options) => vault?.parts.fingerprinter.follow(found, options),
+    }),
+  );
+}

@@ -1,0 +1,214 @@
+import type { TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
+import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import { errorMessage } from '@steppe/domain';
+import { EventEmitter, once } from 'node:events';
+import { causeOf } from '../connection/vault-api.js';
+import { applyChangeMode } from './change-mode.js';
+import type { TokenFiles } from './token-files.js';
+import type { TokenKeeperDeps } from './token-keeper.js';
+import { TokenKeeper } from './token-keeper.js';
+import type { HeldToken } from './token-life.js';
+import { LoginRefused } from './token-requests.js';
+import type { VaultSession } from './vault-sessions.js';
+import { WaitingEvents } from './waiting-events.js';
+
+export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure'> {
+  readonly task: Pick<TaskHookContext, 'task' | 'running' | 'restart' | 'note'>;
+  readonly files: TokenFiles;
+  /** `vault.namespace` of the agent. */
+  readonly namespace: string;
+}
+
+/** How long a task waits for a slow Vault before an event says so. */
+const PATIENCE_MS = 3_000;
+
+/** Gives one task a Vault token before it starts, and keeps it supplied. Nothing here ends a running task. */
+export class TaskToken implements TaskHook, VaultSession {
+  readonly #deps: TaskTokenDeps;
+  readonly #waiting: WaitingEvents;
+  /** `result` has the error of a request that failed. */
+  readonly #events = new EventEmitter<{ result: [error?: unknown]; replaced: [] }>().setMaxListeners(0);
+  /** `undefined` while the task neither runs nor is about to. */
+  #keeper: TokenKeeper | undefined;
+  /** The latest token, also without a keeper. */
+  #token: HeldToken | undefined;
+  /** The token that the current run knows of; empty if it is not known which. */
+  #announced: string | undefined;
+  #writes: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: TaskTokenDeps) {
+    this.#deps = deps;
+    this.#waiting = new WaitingEvents(deps.task, deps);
+  }
+
+  async token(signal: AbortSignal): Promise<string> {
+    while (this.#token === undefined || this.#token.plan === 'invalid') await this.#nextResult(signal);
+    return this.#token.value;
+  }
+
+  onReplaced(listener: () => void, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#events.on('replaced', listener);
+    signal.addEventListener('abort', () => this.#events.off('replaced', listener), { once: true });
+  }
+
+  async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
+    this.#announced = undefined;
+    if (this.#token === undefined) await this.#load();
+    signal.throwIfAborted();
+    const keeper = this.#attend('start');
+    const patience = this.#deps.clock.setTimer(PATIENCE_MS, () => {
+      if (!this.#waiting.hasReported) this.#waiting.report('there is no response yet');
+    });
+    this.#waiting.reset();
+    try {
+      while (!keeper.isLive || keeper.token !== this.#token) {
+        const error = await this.#nextResult(signal);
+        if (!(error instanceof LoginRefused)) continue;
+        const event = TASK_EVENTS.killingBecause(`Vault: failed to derive vault token: ${error.message}`);
+        throw hookFailure({ ...event, details: { fails_task: 'true' } }, 'fail', error);
+      }
+    } finally {
+      patience.cancel();
+    }
+  }
+
+  references(): Variables {
+    const { namespace, task } = this.#deps;
+    if (this.#token === undefined || task.task().vault?.env !== true) return {};
+    return { VAULT_TOKEN: this.#token.value, ...(namespace !== '' && { VAULT_NAMESPACE: namespace }) };
+  }
+
+  async prepare(): Promise<Variables> {
+    const variables = this.references();
+    this.#announced = this.#token?.value;
+    await this.#save();
+    await this.#deliver();
+    return variables;
+  }
+
+  async resume(): Promise<Variables> {
+    const isChangePending = await this.#load();
+    this.#announced = isChangePending ? '' : (this.#token?.value ?? '');
+    // The agent may have stopped between the record and the files.
+    if (isChangePending) await this.#deliverToRunning();
+    this.#attend('resume');
+    return this.references();
+  }
+
+  /** The token may have been replaced while the task was starting. */
+  async started(): Promise<void> {
+    // Not awaited, because a restart waits for the hooks.
+    void this.#announce();
+  }
+
+  release(): void {
+    this.#keeper?.stop();
+    this.#keeper = undefined;
+  }
+
+  /** Removes the token from the disk, when the allocation has ended. Never rejects. */
+  discard(): Promise<void> {
+    this.release();
+    this.#token = undefined;
+    return this.#write(() => this.#deps.files.discard());
+  }
+
+  #attend(kind: 'start' | 'resume'): TokenKeeper {
+    this.#keeper ??= new TokenKeeper(
+      { token: this.#token, mayExpire: this.#deps.task.task().vault?.allowTokenExpiration === true },
+      {
+        ...this.#deps,
+        onToken: (token, earlier) => this.#take(token, earlier),
+        onFailure: (error) => this.#reportFailure(error),
+      },
+    );
+    this.#keeper.attend(kind);
+    this.#token = this.#keeper.token;
+    return this.#keeper;
+  }
+
+  async #take(token: HeldToken, earlier: HeldToken | undefined): Promise<void> {
+    const isNew = token.value !== earlier?.value;
+    this.#token = token;
+    if (this.#keeper?.isLive === true) this.#waiting.end();
+    if (isNew && (earlier !== undefined || this.#announced !== undefined)) this.#events.emit('replaced');
+    this.#events.emit('result');
+    await this.#save();
+    if (!isNew || this.#announced === undefined) return;
+    await this.#deliverToRunning();
+    // Not awaited, because the token has to be renewed while the task restarts.
+    void this.#announce();
+  }
+
+  #reportFailure(error: unknown): void {
+    const isRefusal = error instanceof LoginRefused;
+    const failsStart = isRefusal && this.#announced === undefined;
+    if (this.#keeper?.isLive === false && !failsStart) {
+      this.#waiting.report(causeOf(isRefusal ? (error.cause ?? error) : error));
+    }
+    this.#events.emit('result', error);
+  }
+
+  /** Never rejects. */
+  async #announce(): Promise<void> {
+    const { task } = this.#deps;
+    const token = this.#token;
+    if (token === undefined || token.plan === 'invalid' || token.value === this.#announced) return;
+    if (task.running() === undefined) return;
+    this.#announced = token.value;
+    await Promise.all([applyChangeMode(task), this.#save()]);
+  }
+
+  async #nextResult(signal: AbortSignal): Promise<unknown> {
+    const [error]: unknown[] = await once(this.#events, 'result', { signal }).catch(() =>
+      Promise.reject(signal.reason),
+    );
+    return error;
+  }
+
+  /** Never rejects. @returns whether a change of the token is pending */
+  async #load(): Promise<boolean> {
+    const { files, logger } = this.#deps;
+    try {
+      const record = await files.load();
+      this.#token ??= record?.token;
+      return record?.isChangePending === true;
+    } catch (error) {
+      logger.warn('failed to read stored Vault token', { error: errorMessage(error) });
+      return false;
+    }
+  }
+
+  /** Never rejects: without the record, a restarted agent logs in again. */
+  async #save(): Promise<void> {
+    const { files, logger } = this.#deps;
+    await this.#write(async () => {
+      const token = this.#token;
+      const isChangePending = this.#announced !== undefined && this.#announced !== token?.value;
+      if (token !== undefined) await files.save({ token, isChangePending });
+    }).catch((error: unknown) => logger.warn('failed to store Vault token', { error: errorMessage(error) }));
+  }
+
+  async #deliver(): Promise<void> {
+    const { files, task } = this.#deps;
+    await this.#write(async () => {
+      const isVisible = task.task().vault?.disableFile === false;
+      if (this.#token !== undefined) await files.deliver(this.#token.value, { isVisible });
+    }).catch((error: unknown) => {
+      throw new Error(`failed to write Vault token: ${errorMessage(error)}`, { cause: error });
+    });
+  }
+
+  async #deliverToRunning(): Promise<void> {
+    const { task } = this.#deps;
+    await this.#deliver().catch((error: unknown) => task.note(TASK_EVENTS.hookFailed('vault', errorMessage(error))));
+  }
+
+  /** One at a time, so that an earlier token cannot overwrite a later one. */
+  #write(work: () => Promise<void>): Promise<void> {
+    const done = this.#writes.then(work);
+    this.#writes = done.catch(() => undefined);
+    return done;
+  }
+}

@@ -1,0 +1,103 @@
+import type { TaskHookContext } from '@steppe/client';
+import type { VaultSettings } from '@steppe/config';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { JsonObject } from '../connection/json-object.js';
+import { isJsonObject } from '../connection/json-object.js';
+import type { VaultApi } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import type { Grant, HeldToken } from './token-life.js';
+
+export interface TokenRequestsDeps {
+  readonly api: VaultApi;
+  readonly settings: Pick<VaultSettings, 'createFromRole' | 'jwtAuthBackendPath'>;
+  readonly task: Pick<TaskHookContext, 'task' | 'tokenOf' | 'requestToken'>;
+}
+
+const IDENTITY = 'vault_default';
+const LOGIN_TIMEOUT_MS = 60_000;
+/** It has to fit into a header and into the environment. */
+export const VALID_TOKEN = /^[!-~]{1,16384}$/;
+/** Vault responds with 400 if it cannot fetch the region's public keys. */
+const KEYS_UNAVAILABLE = /fetching keys|get keys failed|error configuring token validator/i;
+/** Refusals that a new JWT may overcome: this one has expired, or its signing key has been removed. */
+const STALE_IDENTITY = /signature|expired|not yet valid|issued in the future/i;
+/** The servers and Vault may need a moment to agree on a new signing key. */
+const MAX_STALE_REFUSALS = 3;
+
+/** A login that would fail again. */
+export class LoginRefused extends Error {
+  constructor(reason: string, options?: ErrorOptions) {
+    super(`failed to derive Vault token for identity ${IDENTITY}: ${reason}`, options);
+  }
+}
+
+/** Logs one task in, and renews its token. */
+export class TokenRequests {
+  readonly #deps: TokenRequestsDeps;
+  #staleRefusals = 0;
+
+  constructor(deps: TokenRequestsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Rejects with {@link LoginRefused}, or with any other error if a later attempt may succeed. */
+  async login(signal: AbortSignal): Promise<Grant & { readonly value: string }> {
+    const { api, settings, task } = this.#deps;
+    const role = task.task().vault?.role || settings.createFromRole;
+    const body = { jwt: await this.#identity(), role };
+    const path = `auth/${settings.jwtAuthBackendPath}/login`;
+    const options = { signal, isUrgent: true, publicKeys: ['role'], timeoutMs: LOGIN_TIMEOUT_MS };
+    const response = await api
+      .send({ method: 'PUT', path, body, ...options })
+      .catch((error: unknown) => Promise.reject(this.#classified(error)));
+    this.#staleRefusals = 0;
+    const auth = authOf(response);
+    const value = auth['client_token'];
+    if (typeof value !== 'string' || !VALID_TOKEN.test(value)) throw malformed('auth.client_token');
+    return { value, ...grantOf(auth) };
+  }
+
+  async renew({ value, lifetimeMs }: HeldToken, options: { signal: AbortSignal; timeoutMs: number }): Promise<Grant> {
+    const body = { increment: Math.ceil(lifetimeMs / 1_000) };
+    const request = { path: 'auth/token/renew-self', token: value, body, isUrgent: true, ...options };
+    return grantOf(authOf(await this.#deps.api.send({ method: 'PUT', ...request })));
+  }
+
+  /** Agents do not store identities, so a restarted one may have to ask the servers. */
+  async #identity(): Promise<string> {
+    const { task } = this.#deps;
+    const known = this.#staleRefusals === 0 ? task.tokenOf?.(IDENTITY) : undefined;
+    const jwt =
+      known ??
+      (await task.requestToken?.(IDENTITY).catch((error: unknown) => {
+        const reason = `the servers did not sign the task's identity: ${errorMessage(error)}`;
+        throw new (isSteppeError(error, 'SIGNING_REFUSED') ? LoginRefused : Error)(reason, { cause: error });
+      }));
+    if (jwt === undefined) throw new LoginRefused('the task has no such identity');
+    return jwt;
+  }
+
+  #classified(error: unknown): unknown {
+    if (!(error instanceof VaultRefusal) || isOutage(error) || KEYS_UNAVAILABLE.test(error.summary)) return error;
+    if (STALE_IDENTITY.test(error.summary)) {
+      this.#staleRefusals += 1;
+      if (this.#staleRefusals <= MAX_STALE_REFUSALS) return error;
+    }
+    return new LoginRefused(`failed to login with JWT: ${error.message}`, { cause: error });
+  }
+}
+
+function authOf({ auth }: JsonObject): JsonObject {
+  if (!isJsonObject(auth)) throw malformed('auth');
+  return auth;
+}
+
+function grantOf({ lease_duration: seconds, renewable }: JsonObject): Grant {
+  if (typeof seconds !== 'number' || !Number.isSafeInteger(seconds) || seconds < 0) {
+    throw malformed('auth.lease_duration');
+  }
+  if (typeof renewable !== 'boolean') throw malformed('auth.renewable');
+  return { ttlMs: seconds * 1_000, isRenewable: renewable };
+}
+
+const malformed = (field: string): Error => new Error(`the response of Vault has no valid ${field}`);
