@@ -141,6 +141,9 @@ importers:
       '@steppe/task-files':
         specifier: workspace:*
         version: link:../../packages/task-files
+      '@steppe/vault':
+        specifier: workspace:*
+        version: link:../../packages/vault
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -220,6 +223,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../../packages/values
+      '@steppe/vault':
+        specifier: workspace:*
+        version: link:../../packages/vault
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

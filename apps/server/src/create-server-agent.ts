@@ -11,6 +11,7 @@ import {
 import { additionsOf, checkOptions, invalidOptions, wireAgent } from '@steppe/agent-core/internal';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
+import { vaultModule } from '@steppe/vault/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig, AgentSettings } from '@steppe/config';
 import { checkSettings, devAgentConfig } from '@steppe/config';
@@ -58,6 +59,7 @@ const CLIENT_MODULES = [
   servicesModule,
   artifactsModule,
   taskFilesModule,
+  vaultModule,
   reverseLinkModule,
   clientRoleModule,
 ];

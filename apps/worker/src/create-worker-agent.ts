@@ -5,6 +5,7 @@ import { baseModules, clientOnlyModule, clientRoleModule } from '@steppe/agent-c
 import { additionsOf, checkOptions, wireAgent } from '@steppe/agent-core/internal';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
+import { vaultModule } from '@steppe/vault/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
@@ -56,6 +57,7 @@ export function createWorkerAgent(options: WorkerAgentOptions): Agent {
     servicesModule,
     artifactsModule,
     taskFilesModule,
+    vaultModule,
     reverseLinkModule,
     clientRoleModule,
     contractsModule(),
