@@ -6,3 +6,4 @@ export { drainSettings } from '../schema/drain-settings.js';
 export type { DrainSettings } from '../schema/drain-settings.js';
 export { dataDiskSpace } from '../load/data-disk-space.js';
 export type { DiskSpace } from '../load/data-disk-space.js';
+export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';

@@ -1,5 +1,6 @@
 import type { ConfigOf } from './field.js';
 import { duration, free, nullableBool, secret, string } from './field.js';
+import { VAULT_IDENTITY_SETTINGS } from './vault-identity-settings.js';
 
 /** What a `vault` block may contain. */
 export const VAULT_SETTINGS = {
@@ -17,7 +18,7 @@ export const VAULT_SETTINGS = {
   tls_skip_verify: nullableBool(false, { wire: 'TLSSkipVerify', nullByDefault: true }),
   jwt_auth_backend_path: string('jwt-nomad', { wire: 'JWTAuthBackendPath' }),
   connection_retry_interval: duration('30s', { wire: 'ConnectionRetryIntv' }),
-  default_identity: free(),
+  default_identity: free({ contents: VAULT_IDENTITY_SETTINGS }),
   // Legacy setting that predates workload identities.
   allow_unauthenticated: nullableBool(true, { wire: false }),
   create_from_role: string('', { wire: false }),
