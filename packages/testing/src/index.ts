@@ -18,6 +18,7 @@ export { ownLoopbackHost } from './loopback-host.js';
 export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';
 export type { SerfMember } from './serf-agent.js';
 export { hasVault, VaultServer } from './vault-server.js';
+export { addWorkloadRole, trustWorkloads } from './vault-workloads.js';
 export { TcpProxy } from './tcp-proxy.js';
 export type { NetworkFault, TcpEndpoint } from './tcp-proxy.js';
 export { isLinearizable } from './linearizability/check-register.js';
