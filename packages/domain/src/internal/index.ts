@@ -44,3 +44,7 @@ export { capacityOf, reservationOf } from '../usage/usage.js';
 export type { Amounts, Reservation, Usage, UsagePoint, UsageReport } from '../usage/usage.js';
 export { NO_USAGE_HISTORY, USAGE_INTERVAL_MS, USAGE_POINTS, UsageRing, usageSlot } from '../usage/usage-ring.js';
 export type { UsageHistory } from '../usage/usage-ring.js';
+export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.js';
+export type { ClaimVariables } from '../job/claim-variables.js';
+export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
+export { IDENTITY_WIRE } from '../job/identity.js';

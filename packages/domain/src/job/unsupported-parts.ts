@@ -34,7 +34,6 @@ const ESSENTIAL: readonly Part<TaskGroup>[] = [
     ({ services, tasks }) =>
       [services, ...tasks.map((task) => task.services)].flat().some(({ connect }) => connect !== undefined),
   ],
-  ['vault', ({ tasks }) => tasks.some(({ vault }) => vault !== undefined)],
   [
     'consul namespace',
     (group, { consulNamespace }) =>

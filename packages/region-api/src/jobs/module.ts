@@ -18,18 +18,20 @@ import { ContainerModule } from 'inversify';
 import { JobSettings, SearchContext, ServerHost } from '../shared/tokens.js';
 import { JOBS_API } from './contract.js';
 import { jobsHandlers } from './handlers.js';
+import { vaultJobSettings } from './vault-settings.js';
 
 export const jobsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(JobSettings),
     { config: AgentConfig, identity: AgentIdentity },
-    ({ config: { server }, identity: { region } }) => ({
+    ({ config: { server }, config, identity: { region } }) => ({
       region,
       defaultPriority: server.jobDefaultPriority,
       maxPriority: server.jobMaxPriority,
       maxCount: server.jobMaxCount,
       maxSourceBytes: server.jobMaxSourceSizeBytes,
       trackedVersions: server.jobTrackedVersions,
+      ...vaultJobSettings(config),
     }),
   );
   provide(

@@ -11,7 +11,7 @@ import {
   problemText,
   sameSpecification,
 } from '@steppe/domain';
-import { scalingProblem, supportWarnings } from '@steppe/domain/internal';
+import { scalingProblem, supportWarnings, withVaultIdentity } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
@@ -21,6 +21,7 @@ import { deliveryProblems } from './job-delivery.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';
+import { vaultWarnings } from './vault-warnings.js';
 
 /** A job as it would be stored, with its validation problems. */
 export interface ExaminedJob {
@@ -44,14 +45,11 @@ export function checkJob(reader: StateReader, given: Job, settings: JobSettings)
   const namespace = readNamespace(reader, given.namespace || DEFAULT_NAMESPACE);
   // Nomad: `global` stands for the agent's own region.
   const region = given.region === 'global' ? '' : given.region;
-  const job = canonicalReadJob(
-    { ...given, region },
-    {
-      priority: settings.defaultPriority,
-      region: settings.region,
-      nodePool: namespace?.nodePoolConfiguration?.default || DEFAULT_NODE_POOL,
-    },
-  );
+  const job = canonicalReadJob(withVaultIdentity({ ...given, region }, settings.vaultIdentity), {
+    priority: settings.defaultPriority,
+    region: settings.region,
+    nodePool: namespace?.nodePoolConfiguration?.default || DEFAULT_NODE_POOL,
+  });
   const { memoryOversubscription } = schedulerConfiguration(reader);
   return {
     job,
@@ -63,6 +61,7 @@ export function checkJob(reader: StateReader, given: Job, settings: JobSettings)
     warnings: [
       ...jobWarnings(job, { memoryOversubscription }),
       ...consulWarnings(reader, job),
+      ...(settings.hasVault === true ? vaultWarnings(job) : []),
       ...supportWarnings(given, job),
     ],
   };

@@ -1,3 +1,5 @@
+import type { TaskIdentity } from '@steppe/domain';
+
 /** Job settings from the agent's configuration. */
 export interface JobSettings {
   /** The agent's region, which is the default for jobs. */
@@ -12,4 +14,8 @@ export interface JobSettings {
   readonly maxSourceBytes: number;
   /** `server.job_tracked_versions`. */
   readonly trackedVersions: number;
+  /** `vault.enabled`. */
+  readonly hasVault?: boolean;
+  /** `vault.default_identity`, for tasks that use Vault and have no identity for it. */
+  readonly vaultIdentity?: TaskIdentity | undefined;
 }

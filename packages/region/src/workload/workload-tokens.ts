@@ -1,7 +1,8 @@
 import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
 import { signedTokenInvalid, tokenMalformed } from '@steppe/acl';
-import type { Allocation, Job, Secret, SignedIdentity, TaskIdentity } from '@steppe/domain';
+import type { Allocation, Job, Secret, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
 import { API_AUDIENCE, errorMessage, identitiesOf, isClientTerminal } from '@steppe/domain';
+import { DEFAULT_VAULT_IDENTITY } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
@@ -10,11 +11,14 @@ import type { JWTPayload } from 'jose';
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose';
 import { requireKey } from './active-key.js';
 import { privateKeyOf, publicKeyOf } from './imported-keys.js';
+import { vaultClaims } from './vault-claims.js';
 
 export interface WorkloadTokensOptions {
   readonly region: string;
   /** `server.oidc_issuer`; empty for tokens without an issuer. */
   readonly issuer: string;
+  /** `vault.default_identity.extra_claims`. */
+  readonly vaultExtraClaims?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface WorkloadTokensDeps {
@@ -60,11 +64,11 @@ export class WorkloadTokens implements WorkloadVerifier {
     const wanted = tasks.flatMap((task) =>
       identitiesOf(task)
         .filter(({ name }) => wants(task.name, name))
-        .map((identity) => ({ task: task.name, identity })),
+        .map((identity) => ({ task, identity })),
     );
     return Promise.all(
       wanted.map(async ({ task, identity }) => ({
-        task,
+        task: task.name,
         identity: identity.name,
         token: await this.#sign(allocation, job, task, identity),
       })),
@@ -89,23 +93,25 @@ export class WorkloadTokens implements WorkloadVerifier {
     };
   }
 
-  async #sign(allocation: Allocation, job: Job, task: string, identity: TaskIdentity): Promise<string> {
+  async #sign(allocation: Allocation, job: Job, task: Task, identity: TaskIdentity): Promise<string> {
     const { id, namespace, taskGroup } = allocation;
     // Launches of a periodic or parameterized job share its identity, because their own ids cannot be predicted.
     const jobId = job.parentId || allocation.jobId;
     const { state, clock, random } = this.#deps;
     const key = requireKey(state.snapshot());
-    const { region, issuer } = this.#options;
+    const { region, issuer, vaultExtraClaims = {} } = this.#options;
     const { audience, name, ttlMs } = identity;
     const nowMs = clock.now();
     const token = new SignJWT({
       nomad_namespace: namespace,
       nomad_job_id: jobId,
       nomad_allocation_id: id,
-      nomad_task: task,
+      nomad_task: task.name,
+      ...(name === DEFAULT_VAULT_IDENTITY &&
+        vaultClaims(state.snapshot(), { region, allocation, job, jobId, task }, vaultExtraClaims)),
     })
       .setProtectedHeader({ alg: key.algorithm, kid: key.id, typ: 'JWT' })
-      .setSubject([region, namespace, jobId, taskGroup, task, name].join(':'))
+      .setSubject([region, namespace, jobId, taskGroup, task.name, name].join(':'))
       .setIssuedAt(seconds(nowMs))
       .setNotBefore(seconds(nowMs))
       .setJti(random.uuid());

@@ -1,7 +1,9 @@
 import { ServerTokenResolver } from '@steppe/acl';
 import { DefaultTokenResolver, TokenResolver, TokenResolverOptions } from '@steppe/acl/di';
 import { AgentIdentity } from '@steppe/agent-core/di';
+import { vaultSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
+import { vaultIdentitySettings } from '@steppe/config/internal';
 import { Authenticator } from '@steppe/extension';
 import { AclEndpoints, FreshTokenResolver, StateAclSource, WorkloadTokens } from '@steppe/region';
 import { RpcContribution } from '@steppe/rpc/di';
@@ -40,8 +42,10 @@ export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
   provide(
     bind(WorkloadTokens),
     { config: AgentConfig, identity: AgentIdentity, state: StateStore, clock: Clock, random: Random },
-    ({ config: { server }, identity: { region }, ...deps }) =>
-      new WorkloadTokens({ region, issuer: server.oidcIssuer }, deps),
+    ({ config, identity: { region }, ...deps }) => {
+      const vaultExtraClaims = vaultIdentitySettings(vaultSettings(config)?.defaultIdentity)?.extraClaims;
+      return new WorkloadTokens({ region, issuer: config.server.oidcIssuer, vaultExtraClaims }, deps);
+    },
   );
   provide(bind(AclEndpoints), { resolver: TokenResolver, state: StateStore }, (deps) => new AclEndpoints(deps));
   bind(RpcContribution).toService(AclEndpoints);

@@ -14,6 +14,24 @@ const REPEATED: ReadonlySet<string> = new Set(
   [SIGNALS, 'nomad.service_discovery', 'nomad.version', 'consul.partition'].map((name) => `\${attr.${name}}`),
 );
 
+/** Operators that no node satisfies without the attribute. */
+const NEEDS_ATTRIBUTE: ReadonlySet<string> = new Set([
+  '=',
+  '==',
+  'is',
+  '<',
+  '<=',
+  '>',
+  '>=',
+  'is_set',
+  'regexp',
+  'semver',
+  'version',
+  'set_contains',
+  'set_contains_all',
+  'set_contains_any',
+]);
+
 /**
  * Adds the constraints that result from the features a job's groups use. If a group has its own constraint on an
  * attribute, none is added, except for the attributes listed above.
@@ -79,7 +97,12 @@ const partition = (name = ''): readonly Constraint[] => when(name !== '', needed
 /** Whether an existing constraint makes a required one unnecessary. */
 const covers = (given: Constraint, need: Constraint): boolean =>
   given.left === need.left &&
+  !admitsNodesWithoutVault(given) &&
   (!REPEATED.has(need.left) || (given.operand === need.operand && given.right === need.right));
+
+/** A node without the attribute would start the task without its token. */
+const admitsNodesWithoutVault = ({ left, operand }: Constraint): boolean =>
+  left === '${attr.vault.version}' && !NEEDS_ATTRIBUTE.has(operand);
 
 const isOwnService = ({ provider }: Service): boolean => provider === 'nomad';
 

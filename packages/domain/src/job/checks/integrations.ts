@@ -16,12 +16,16 @@ export function integrationProblems(
     task.vault === undefined ? [] : [{ task, cluster: task.vault.cluster || DEFAULT_CLUSTER }],
   );
   const firstVault = vaults.find(({ cluster }) => !hasVault || cluster !== DEFAULT_CLUSTER);
+  const namespaces = [...new Set(tasks.map(({ task }) => task.vault?.namespace ?? ''))].filter((name) => name !== '');
   const clusters = [
     ...taskGroups.flatMap(({ consul, services }) => [consul, ...services]),
     ...tasks.flatMap(({ task }) => [task.consul, ...task.services]),
   ].map((each) => each?.cluster || DEFAULT_CLUSTER);
   return [
     ...(firstVault === undefined ? [] : [`Vault ${goQuote(firstVault.cluster)} not enabled but used in the job`]),
+    ...(firstVault === undefined && namespaces.length > 0
+      ? [`multiple Vault namespaces requires Nomad Enterprise, Namespaces: ${namespaces.join(', ')}`]
+      : []),
     ...vaults
       .filter(({ cluster, task }) => cluster !== DEFAULT_CLUSTER && !hasIdentity(task, VAULT_IDENTITY + cluster))
       .map(
