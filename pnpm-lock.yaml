@@ -670,6 +670,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      '@steppe/vault':
+        specifier: workspace:*
+        version: link:../vault
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7

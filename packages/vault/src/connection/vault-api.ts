@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 
 export interface VaultRequest {
-  readonly method: 'GET' | 'PUT';
+  readonly method: 'GET' | 'PUT' | 'DELETE';
   /** Below `/v1/`, not yet encoded, such as `secret/data/app`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
