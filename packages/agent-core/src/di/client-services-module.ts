@@ -1,13 +1,13 @@
 import { TokenResolver } from '@steppe/acl/di';
 import { ClientMetrics } from '@steppe/client';
-import { ClientRuntime, TaskApi } from '@steppe/client/di';
+import { ClientRuntime, Fingerprinter, TaskApi } from '@steppe/client/di';
 import { UsageSampler } from '@steppe/client/internal';
 import { drainSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { isClientTerminal } from '@steppe/domain';
 import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
-import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { FingerprintCheck, KnownServersCheck, RegionCheck, RegistrationCheck } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
@@ -15,7 +15,7 @@ import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
 import { UsageReporter } from '../client/usage-reporter.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
-import { AgentIdentity, HealthCheck, StatsSection } from './tokens.js';
+import { AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
 
 /** The Task API, the drain on shutdown, and the health, metrics and usage of the node. */
 export const clientServicesModule = new ContainerModule(({ bind }) => {
@@ -54,6 +54,12 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
       return settings && new ShutdownDrain({ ...settings, maxKillTimeoutMs }, deps);
     },
   );
+  provide(bind(Reloadable), { fingerprinters: many(Fingerprinter) }, ({ fingerprinters }) => ({
+    name: 'fingerprints',
+    reload: async () => {
+      await Promise.all(fingerprinters.map(async (fingerprinter) => fingerprinter.reload?.()));
+    },
+  }));
   provide(bind(KnownServersCheck), { client: ClientRuntime }, ({ client }) => new KnownServersCheck(client));
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));

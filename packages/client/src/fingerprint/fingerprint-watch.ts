@@ -147,6 +147,10 @@ export class FingerprintWatch {
 const lastResult = ({ current, stored }: Source): Fingerprint => current ?? stored ?? NOTHING;
 
 const overlaid = (base: Fingerprint = NOTHING, change: Fingerprint = NOTHING): Fingerprint => ({
-  attributes: { ...base.attributes, ...change.attributes },
+  attributes: {
+    ...Object.fromEntries(Object.entries(base.attributes).filter(([name]) => change.removed?.includes(name) !== true)),
+    ...change.attributes,
+  },
+  removed: [...new Set([...(base.removed ?? []), ...(change.removed ?? [])])],
   resources: { ...base.resources, ...change.resources },
 });

@@ -5,6 +5,8 @@ import type { Contribution } from '@steppe/runtime';
 export interface Fingerprint {
   /** Node attributes, such as `cpu.arch`; those that identify a single machine begin with `unique.`. */
   readonly attributes: Readonly<Record<string, string>>;
+  /** In a later change: the attributes that the node no longer has. */
+  readonly removed?: readonly string[];
   /** The node resources that this fingerprinter detects; networks from several fingerprinters are combined. */
   readonly resources?: Partial<NodeResources>;
   /** Logged once, for example if a value is only an estimate. */
@@ -23,4 +25,6 @@ export interface Fingerprinter extends Contribution {
   fingerprint(): Promise<Fingerprint>;
   /** Reports later changes until the signal aborts. Never rejects. */
   follow?(found: (fingerprint: Fingerprint) => void, options: { readonly signal: AbortSignal }): Promise<void>;
+  /** Called when the agent reloads its configuration, which waits for it. Changes are reported through `follow`. */
+  reload?(): Promise<void>;
 }
