@@ -19,7 +19,7 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['quota', enterprise('quotas')],
   ['recommendation', enterprise('recommendations')],
   ['sentinel', enterprise('Sentinel policies')],
-  ['setup', notYet('workload identities for Consul and Vault')],
+  ['setup consul', notYet('workload identities for Consul')],
   ['volume deregister', `${notYet('CSI volumes')}; use \`steppe volume delete\` for host volumes`],
   ['volume detach', notYet('CSI volumes')],
   ['volume snapshot', notYet('CSI volumes')],

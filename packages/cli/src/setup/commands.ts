@@ -1,6 +1,7 @@
 import type { CommandGroup } from '../shared/command-group.js';
 
 export const SETUP_GROUP: CommandGroup = {
+  synopses: { setup: 'prepare other programs to work with the cluster' },
   commands: [
     {
       name: 'env',
@@ -16,6 +17,11 @@ export const SETUP_GROUP: CommandGroup = {
       name: 'join',
       synopsis: 'add this machine to a cluster',
       load: async () => (await import('./init-and-join.js')).join,
+    },
+    {
+      name: 'setup vault',
+      synopsis: 'let tasks log in to Vault with their workload identities',
+      load: async () => (await import('./vault/setup-vault.js')).setupVault,
     },
   ],
 };
