@@ -4,6 +4,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import type { CliIo } from '../shared/cli-io.js';
 import type { Exchange } from './exchange.js';
 import { DENIED } from './exchange.js';
+import { refusalHint } from './refusal-hints.js';
 
 /** Streams that report a denial after their head. */
 const STREAMS = /^\/v1\/(?:event\/stream|agent\/monitor)/;
@@ -77,6 +78,7 @@ export class FailureCauses {
   #notice(text: string, suspect: Exchange | undefined): void {
     if (this.#failure !== undefined && text.includes(this.#failure.message))
       this.#reportedAdvice = this.#failure.advice;
+    this.#reportedAdvice ??= refusalHint(text);
     if (suspect !== undefined && DENIED.test(text)) this.#reportedDenial = suspect;
   }
 }

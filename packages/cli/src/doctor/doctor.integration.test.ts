@@ -103,6 +103,14 @@ const failing = (Name: string, OK: boolean): Script =>
 const jobs = (...list: readonly object[]): Script => ({ 'GET /v1/jobs/health': list });
 const job = (Status: string, ID = 'web'): object => ({ Namespace: 'shop', ID, Status, Reason: 'the reason' });
 
+const withVault = (...names: readonly string[]): Script => ({
+  ...selves(
+    Object.fromEntries(names.map((name) => [name, { config: { Vaults: [{ Name: 'default', Enabled: true }] } }])),
+  ),
+  'GET /v1/node/n1': { Attributes: {} },
+  'GET /v1/node/n2': { Attributes: { 'vault.version': '2.0.1' } },
+});
+
 const HEALTHY: Script = {
   'GET /v1/agent/health': { server: { ok: true, message: 'ok' } },
   'GET /v1/status/leader': () => ({ body: '"10.0.0.1:4647"' }),
@@ -188,6 +196,9 @@ test.each<[string, string, string, Script]>([
   ['nodes.resources', 'warning', N1, nodes(node('n1', { ReservedResources: resources(1_000) }))],
   ['nodes.resources', 'warning', N1, nodes(node('n1', { Status: 'initializing', StatusDescription: 'no CPU' }))],
   ['nodes.drivers', 'warning', N1, nodes(node('n1', { Drivers: { docker: { Detected: true, Healthy: false } } }))],
+  ['nodes.vault', 'warning', 'the region', withVault(...SERVERS)],
+  ['nodes.vault', 'warning', N1, withVault(...SERVERS, 'n1', 'n2')],
+  ['nodes.vault', 'warning', 'server c.global', withVault('a.global', 'b.global', 'n2')],
   ['jobs.failing', 'critical', 'job web in shop', jobs(job('failing'))],
   ['jobs.blocked', 'warning', 'job web in shop', jobs(job('blocked'))],
   ['jobs.degraded', 'warning', 'job web in shop', jobs(job('degraded'))],

@@ -41,7 +41,10 @@ export const JOB_FILE_FLAGS = {
     usage: 'file with values of variables; may be repeated, later files take precedence',
   },
   'hcl2-strict': { kind: 'bool', usage: 'reject values for undeclared variables; default true' },
-  'vault-namespace': { kind: 'string', usage: 'Vault namespace to store in the job; Steppe does not use it' },
+  'vault-namespace': {
+    kind: 'string',
+    usage: 'Vault namespace to store in the job; servers refuse it if a task uses Vault',
+  },
 } as const satisfies FlagTable;
 
 interface ReadOptions {

@@ -9,8 +9,11 @@ const DENIED = /permission denied|\b403\b/i;
 /** The reason that follows the requests if they have failed. */
 const READ_FAILURE = /(?:\)|more) \(.*$/;
 
+const VAULT_DENIAL = /vault\.(?:read|list|write|pki)\(.*(?:permission denied|\b403\b)/s;
+
 /** The remedies for a cause, a line for each step. @param namespace - of the job */
 export function remedies({ kind, reason }: AllocationCause, namespace: string): readonly string[] {
+  if (VAULT_DENIAL.test(reason)) return ['Grant the path in a policy of the Vault role that the task logs in with.'];
   if (kind === 'oom') return ['Raise memory or memory_max in the resources of the task.'];
   if (kind === 'template') {
     const key = /no entry for key "([\w.-]+)"/.exec(reason)?.[1];
@@ -42,10 +45,16 @@ function creation(request: string, argument: string, home: string): readonly str
     ];
   }
   if (request === 'kv.block') return [`Create it with: consul kv put ${shellWord(subject)} VALUE`];
-  if (request === 'vault.read') return [`Create it with: vault write ${shellWord(subject)} KEY=VALUE`];
+  if (request === 'vault.read') return [`Create it with: vault kv put ${kvLocation(subject)} KEY=VALUE`];
   if (request !== 'nomad.service' && request !== 'health.service') return [];
   const [service = ''] = subject.split(/[:|~]/);
   return [`Start the job that registers the service ${JSON.stringify(service)} with: steppe job run FILE`];
+}
+
+/** `vault kv put` inserts the `data/` of KV version 2 by itself. */
+function kvLocation(path: string): string {
+  const [, mount, rest] = /^([^/]+)\/data\/(.+)$/.exec(path) ?? [];
+  return shellWord(mount === undefined ? path : `${mount}/${rest}`);
 }
 
 /** The command that creates the variable of a `secret` block. */

@@ -5,6 +5,7 @@ import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
 import { SECURITY_CHECKS } from './security-checks.js';
 import { SERVER_CHECKS } from './server-checks.js';
+import { VAULT_CHECK } from './vault-check.js';
 
 /** Causes come before their effects, in the report too. Each check has a row in docs/operating/doctor.md. */
 export const CHECKS: readonly Check[] = [
@@ -13,5 +14,6 @@ export const CHECKS: readonly Check[] = [
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
   ...NODE_CHECKS,
+  VAULT_CHECK,
   ...JOB_CHECKS,
 ];

@@ -16,6 +16,8 @@ export interface AgentFacts {
   readonly flag: string;
   readonly settings: Fact<AgentSettings>;
   readonly diagnostics: Fact<Diagnostics>;
+  /** Only for a node that has Vault enabled. */
+  readonly hasReachedVault?: Fact<boolean>;
 }
 
 export interface AgentSettings {
@@ -29,6 +31,7 @@ export interface AgentSettings {
   readonly hasHttpTls: boolean;
   readonly hasRpcTls: boolean;
   readonly isGossipEncrypted: boolean;
+  readonly hasVault: boolean;
   /** Empty if the agent does not report them. */
   readonly certificates: readonly Expiring[];
   /** `undefined` if the agent does not report it. */
@@ -93,6 +96,9 @@ export async function readSettings(
     hasHttpTls: valueAt(self, 'config.TLSConfig.EnableHTTP') === true,
     hasRpcTls: valueAt(self, 'config.TLSConfig.EnableRPC') === true,
     isGossipEncrypted: textAt(self, 'stats.serf.encrypted') === 'true',
+    hasVault: itemsAt(self, 'config.Vaults').some(
+      (vault) => textAt(vault, 'Name') === 'default' && valueAt(vault, 'Enabled') === true,
+    ),
     certificates: certificatesOf(valueAt(self, 'stats.tls')),
     state: state === undefined ? undefined : stateOf(state),
   };

@@ -104,14 +104,23 @@ export class RegionReader {
     );
   }
 
-  async agent(target: AgentTarget): Promise<Pick<AgentFacts, 'settings' | 'diagnostics'>> {
+  async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
     const settings = await this.#read('agent:read', (options) => readSettings(this.#client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
+    const { hasVault, nodeId } = settings.value;
     // Second, so that its round trip, which limits the precision of the clock, has no handshake.
     return {
       settings,
       diagnostics: await this.#read('agent:read', (options) => readDiagnostics(this.#client, target, options)),
+      ...(hasVault && nodeId !== '' && { hasReachedVault: await this.#hasReachedVault(nodeId) }),
     };
+  }
+
+  #hasReachedVault(id: string): Promise<Fact<boolean>> {
+    return this.#read('node:read', async (options) => {
+      const { Attributes } = await this.#client.get('/v1/node/{id}', { id, stale: true }, options);
+      return jsonField(Attributes, 'vault.version') !== undefined;
+    });
   }
 
   async #pages<T>(

@@ -1,0 +1,60 @@
+import type { AgentFacts } from '../facts/agent-facts.js';
+import { valueOf } from '../facts/fact.js';
+import type { RegionFacts } from '../facts/region-facts.js';
+import type { Check, Outcome } from './check.js';
+import { given, isServer } from './check.js';
+
+const hasVault = ({ settings }: AgentFacts): boolean => valueOf(settings)?.hasVault === true;
+
+/** Each server admits jobs by its own configuration while it is the leader. */
+function serverFindings({ agents }: RegionFacts): readonly Outcome[] {
+  const servers = agents.filter((agent) => isServer(agent) && 'value' in agent.settings);
+  const cause = servers.some(hasVault) ? 'other servers have it' : 'nodes have it';
+  return servers
+    .filter((server) => !hasVault(server))
+    .map(({ subject }) => ({
+      severity: 'warning',
+      subject,
+      cause: `Vault is not enabled although ${cause}, so it refuses jobs with a vault block`,
+      remedy: 'Give it the vault block that `steppe setup vault` prints, and restart it.',
+    }));
+}
+
+function regionFindings({ agents, nodes, unaskedNodes }: RegionFacts): readonly Outcome[] {
+  if (valueOf(nodes)?.length === 0 || agents.some(({ hasReachedVault }) => hasReachedVault !== undefined)) return [];
+  if (unaskedNodes > 0 || 'missing' in nodes || agents.some(({ settings }) => 'missing' in settings)) {
+    return [{ subject: '', reason: 'no node that answered has Vault enabled, but not all were asked or answered' }];
+  }
+  return [
+    {
+      severity: 'warning',
+      subject: 'the region',
+      cause: 'Vault is enabled on servers but on no node, so tasks with a vault block cannot be placed',
+      remedy: 'Give the clients a vault block with enabled = true and the address of Vault, and restart them.',
+    },
+  ];
+}
+
+const nodeFindings = ({ subject, hasReachedVault = { value: true } }: AgentFacts): readonly Outcome[] =>
+  given(
+    hasReachedVault,
+    (hasReached) =>
+      hasReached
+        ? []
+        : [
+            {
+              severity: 'warning',
+              subject,
+              cause: 'It has Vault enabled but has not reached it, so it gets no tasks with a vault block',
+              remedy:
+                'Check vault.address and the TLS settings of its vault block; its log has the error. An agent from before the support for Vault needs an upgrade.',
+            },
+          ],
+    subject,
+  );
+
+export const VAULT_CHECK: Check = {
+  id: 'nodes.vault',
+  applies: ({ region }) => region.agents.some(hasVault),
+  judge: ({ region }) => [...serverFindings(region), ...regionFindings(region), ...region.agents.flatMap(nodeFindings)],
+};
