@@ -248,7 +248,7 @@ const client = {
   drain_on_shutdown: free({ ...OPEN, wire: 'Drain', contents: DRAIN_SETTINGS }),
   fingerprint: noEffect(free({ wire: 'Fingerprinters', reload: true })),
   node_max_allocs: int(),
-  common_plugin_dir: noEffect(string()),
+  common_plugin_dir: string(),
   intro_token: secret(),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
   key: secret({ wire: false, reload: true }),

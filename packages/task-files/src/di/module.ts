@@ -5,6 +5,8 @@ import { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
+import { bindSecretPrograms } from '../secret-programs/bindings.js';
+import { SecretPrograms } from '../secret-programs/secret-programs.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
 import { SecretsHook } from '../secrets/secrets-hook.js';
 import { variablesProvider } from '../secrets/variables-provider.js';
@@ -24,6 +26,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       api: TaskApi,
       consul: ConsulApi,
       secretProviders: many(SecretProvider),
+      secretPrograms: SecretPrograms,
       templateFunctions: many(TemplateFunction),
       clock: Clock,
       random: Random,
@@ -47,14 +50,16 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(bind(SecretProvider), { api: TaskApi }, ({ api }) => variablesProvider(api));
   provide(
     bind(AllocationHook),
-    { providers: many(SecretProvider), clock: Clock, random: Random },
-    ({ providers, ...deps }) => new SecretsHook({ ...deps, providers: new SecretProviders(providers) }),
+    { providers: many(SecretProvider), programs: SecretPrograms, clock: Clock, random: Random },
+    ({ providers, programs, ...deps }) =>
+      new SecretsHook({ ...deps, providers: new SecretProviders(providers, programs) }),
   );
   provide(
     bind(Fingerprinter),
     { providers: many(SecretProvider), functions: many(TemplateFunction) },
     pluginsFingerprinter,
   );
+  bindSecretPrograms(bind);
   bind(AllocationHook).toConstantValue(new DispatchPayloadHook());
   provide(bind(ApiSocketHook), { api: TaskApi }, ({ api }) => new ApiSocketHook(api));
   bind(AllocationHook).toService(ApiSocketHook);

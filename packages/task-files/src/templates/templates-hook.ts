@@ -2,6 +2,7 @@ import type { AllocationHook, AttachedHook, AllocHookContext } from '@steppe/cli
 import { HOOK_ORDER } from '@steppe/client';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
+import type { SecretPrograms } from '../secret-programs/secret-programs.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
 import { AgentFunctions } from './agent-functions.js';
 import { RenderPool } from './render/render-pool.js';
@@ -24,13 +25,14 @@ export class TemplatesHook implements AllocationHook {
   constructor(
     deps: TaskTemplatesDeps & {
       readonly secretProviders?: readonly SecretProvider[];
+      readonly secretPrograms?: SecretPrograms;
       readonly templateFunctions?: readonly TemplateFunction[];
     },
   ) {
     const { clock, logger = silentLogger, secretProviders = [], templateFunctions = [] } = deps;
     this.#functions = new AgentFunctions({
       functions: templateFunctions,
-      providers: new SecretProviders(secretProviders),
+      providers: new SecretProviders(secretProviders, deps.secretPrograms),
     });
     this.#deps = deps;
     this.#pool = new RenderPool({ clock, logger });
