@@ -4,6 +4,7 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 import type { Block, Field, FreeField, FreeForm } from '../schema/field.js';
 import { defaultOf, fieldName } from '../schema/field.js';
 import { isDeepStrictEqual } from 'node:util';
+import { VAULT_IDENTITY_SETTINGS, vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 import { goName } from './go-name.js';
 
 type Wire = Readonly<Record<string, unknown>>;
@@ -96,7 +97,11 @@ function encodeField(value: unknown, field: Field): unknown {
 }
 
 /** Adds the defaults of known settings to those that were given. */
-function encodeFree(form: FreeForm, { shown }: FreeField): unknown {
+function encodeFree(form: FreeForm, { shown, contents }: FreeField): unknown {
+  if (contents === VAULT_IDENTITY_SETTINGS) {
+    const identity = vaultIdentitySettings(form);
+    return identity === undefined ? null : encodeBlock(identity, contents);
+  }
   if (shown === undefined) return redactFree(form);
   // A block is a list with one object.
   const [given, ...others] = [form].flat();

@@ -1,0 +1,117 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { NODES } from '@steppe/state';
+import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
+import type { ConfiguredAgent } from '../settings/configured-agents.js';
+import { ConfiguredAgents, soon } from '../settings/configured-agents.js';
+import { WAIT_MS } from '../settings/observed-clock.js';
+
+jest.setTimeout(3 * WAIT_MS);
+
+interface Stored {
+  readonly Version: number;
+  readonly TaskGroups: readonly { readonly Constraints: readonly object[]; readonly Tasks: readonly object[] }[];
+}
+interface Plan {
+  readonly Diff: { readonly Type: string };
+  readonly Annotations: { readonly DesiredTGUpdates: { readonly g: object } };
+}
+
+const [WITH_VAULT, WITHOUT_VAULT] = [uuidOf(1), uuidOf(2)];
+const agents = new ConfiguredAgents();
+let server: ConfiguredAgent;
+
+beforeAll(async () => {
+  server = await agents.server(`vault {
+    enabled = true
+    token = "a-legacy-token"
+    default_identity { aud = ["vault.io"] ttl = "1h" file = true extra_claims { job = "\${job.id}" } }
+  }`);
+  const node = nodeOf(WITH_VAULT);
+  await server.state().transact((tx) => {
+    const attributes = { ...node.attributes, 'nomad.version': '2.0.0' };
+    tx.put(NODES, { ...node, attributes: { ...attributes, 'vault.version': '2.0.1' } });
+    tx.put(NODES, { ...nodeOf(WITHOUT_VAULT), attributes, computedClass: 'v1:without' });
+  });
+});
+afterAll(async () => {
+  await agents.stopAll();
+  agents.removeFiles();
+});
+
+const jobOf = (ID: string, task: object = {}, group: object = {}, rest: object = {}) => {
+  const main = { Name: 't', Driver: 'raw_exec', Config: { command: 'true' }, Resources: { CPU: 1, MemoryMB: 10 } };
+  return { Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [{ ...main, Vault: {}, ...task }], ...group }], ...rest } };
+};
+const stored = (id: string): Promise<Stored> => server.json(`/v1/job/${id}`);
+const plan = (id: string, job: object): Promise<Plan> => server.json(`/v1/job/${id}/plan`, { ...job, Diff: true });
+
+test('a task gets the default identity and the constraints, unless it has its own', async () => {
+  expect(await server.json('/v1/jobs', jobOf('default'))).toMatchObject({ Warnings: '' });
+  expect((await stored('default')).TaskGroups).toMatchObject([
+    {
+      Constraints: [
+        { LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 0.6.1' },
+        { LTarget: '${attr.nomad.version}', Operand: 'semver', RTarget: '>= 1.7.0-a' },
+      ],
+      Tasks: [{ Identities: [{ Name: 'vault_default', Audience: ['vault.io'], TTL: 3_600e9, File: true }] }],
+    },
+  ]);
+  const Identities = [{ Name: 'vault_default', Audience: ['own'] }];
+  const Constraints = [{ LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 2' }];
+  await server.json('/v1/jobs', jobOf('own', { Identities }, { Constraints }));
+  expect((await stored('own')).TaskGroups).toMatchObject([
+    { Constraints: [...Constraints, { LTarget: '${attr.nomad.version}' }], Tasks: [{ Identities }] },
+  ]);
+});
+
+test('a job that is submitted again is unchanged, and a new vault block replaces its tasks', async () => {
+  const job = jobOf('again', { Vault: { Role: 'a', Policies: ['old'] } });
+  await server.json('/v1/jobs', job);
+  await soon(async () => expect(await server.json('/v1/job/again/allocations')).toHaveLength(1));
+  for (const same of [job, { Job: await stored('again') }]) {
+    expect((await plan('again', same)).Diff.Type).toBe('None');
+    await server.json('/v1/jobs', same);
+  }
+  expect((await stored('again')).Version).toBe(0);
+  const { Diff, Annotations } = await plan('again', jobOf('again', { Vault: { Role: 'b' } }));
+  expect(JSON.stringify(Diff)).toMatch(/"Name":"Role","New":"b","Old":"a"/);
+  expect(Annotations.DesiredTGUpdates.g).toMatchObject({ DestructiveUpdate: 1, InPlaceUpdate: 0 });
+});
+
+test('no constraint of its own brings a task to a node without Vault', async () => {
+  const Constraints = [{ LTarget: '${attr.vault.version}', Operand: '!=', RTarget: '1.0.0' }];
+  await server.json('/v1/jobs', jobOf('everywhere', {}, { Constraints }, { Type: 'system' }));
+  await soon(async () => {
+    expect(await server.json('/v1/job/everywhere/allocations')).toMatchObject([{ NodeID: WITH_VAULT }]);
+  });
+});
+
+test.each([
+  [{ Cluster: 'other' }, 'Task t uses Vault cluster other but does not have an identity named vault_other'],
+  [{ Namespace: 'eng' }, 'multiple Vault namespaces requires Nomad Enterprise, Namespaces: eng'],
+  [{ ChangeMode: 'script' }, 'Unknown change mode "script"'],
+])('%j is refused', async (Vault, text) => {
+  const job = jobOf('refused', { Vault });
+  expect(await server.ask('/v1/jobs', job)).toMatchObject({ text: expect.stringContaining(text) });
+  expect(await server.json('/v1/validate/job', job)).toMatchObject({ Error: expect.stringContaining(text) });
+});
+
+test('a task without any identity is accepted with a warning', async () => {
+  const other = await agents.server('vault { enabled = true }');
+  expect(await other.json('/v1/jobs', jobOf('bare'))).toMatchObject({
+    Warnings: expect.stringContaining('task "t" cannot log in to Vault'),
+  });
+});
+
+test('the agent shows its default identity, and not its token', async () => {
+  const { config } = await server.json<{ config: { Vaults: object } }>('/v1/agent/self');
+  const DefaultIdentity = {
+    Audience: ['vault.io'],
+    Env: null,
+    File: true,
+    ExtraClaims: { job: '${job.id}' },
+    TTL: 3_600e9,
+  };
+  expect(config.Vaults).toMatchObject([{ DefaultIdentity }]);
+  expect(JSON.stringify(config)).not.toContain('a-legacy-token');
+});
