@@ -308,6 +308,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'with %s, an ended allocation is removed at the next gc_interval',
   ),
   node('client', 'default_ineligible', 'default_ineligible keeps work from a new node, but not after it was enabled'),
+  testedIn('test/src/settings/secret-programs.integration.test.ts')(
+    'client',
+    'common_plugin_dir',
+    'programs in common_plugin_dir provide secrets, and a reload finds changes',
+  ),
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
   node('client', 'preferred_address_family', 'with preferred_address_family = %s, ports get the address %s'),
   node('client', 'gc_volumes_on_node_gc', 'with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes'),
@@ -443,8 +448,8 @@ const OPTIONS: readonly SettingRow[] = [
 const UNSUPPORTED: readonly SettingRow[] = [
   ignored(
     '',
-    'plugin_dir plugin.args client.common_plugin_dir client.host_volume_plugin_dir',
-    'Agents start no plugin programs; extensions add drivers.',
+    'plugin_dir plugin.args client.host_volume_plugin_dir',
+    'Agents start no programs as drivers or volume plugins; extensions add drivers.',
   ),
   ignored('', 'disable_update_check disable_anonymous_signature', 'Agents never check for updates.'),
   ignored('', 'vault.*', 'There is no integration with Vault.'),

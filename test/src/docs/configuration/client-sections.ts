@@ -26,6 +26,10 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       meta: 'Metadata of the node, for constraints on `${meta.KEY}`.',
       default_ineligible: 'Registers a new node as ineligible for scheduling.',
       node_max_allocs: ['Maximum number of allocations that are placed on the node.', 'no limit'],
+      common_plugin_dir: [
+        'Its directory `secrets` contains [secret providers that are programs](../extending/secret-programs.md).',
+        '`common_plugins` in `data_dir`',
+      ],
       max_kill_timeout: 'Upper bound on the `kill_timeout` of tasks.',
       disable_remote_exec: 'Refuses `alloc exec` and job actions on this node.',
       nomad_service_discovery: 'Offers the node to groups that have services with `provider = "nomad"`.',
