@@ -19,6 +19,7 @@ const testedIn =
 const placement = testedIn('settings/job-placement.integration');
 const policies = testedIn('settings/job-policies.integration');
 const tasks = testedIn('settings/job-tasks.system');
+const vault = testedIn('vault/tokens.system');
 
 const withOutcome =
   (outcome: UnsupportedSettings['outcome']) =>
@@ -35,6 +36,7 @@ const CONDITION = 'attribute value operator version semver regexp set_contains s
 const UPDATE = inside('update', JOB, GROUP);
 const MIGRATE = inside('migrate', JOB, GROUP);
 const RESTART = inside('restart', GROUP, TASK);
+const VAULT = inside('vault', JOB, GROUP, TASK);
 const TASK_NETWORK = `${TASK}.resources.network`;
 
 const PLACEMENT: readonly SettingRow[] = [
@@ -194,6 +196,10 @@ const TASKS: readonly SettingRow[] = [
     'secret blocks fill the environment and the driver settings',
     at(inside('secret', JOB, GROUP, TASK), 'provider path config env'),
   ),
+  vault('an unknown role fails the task', at(VAULT, 'role')),
+  vault('another user of %s reads only the file meant for it; disable_file: %s', at(VAULT, 'env disable_file')),
+  vault('a revoked token is replaced, with change_mode %s', at(VAULT, 'change_mode change_signal')),
+  vault('the token of the job %s is not renewed', at(VAULT, 'allow_token_expiration')),
 ];
 
 const UNSUPPORTED: readonly SettingRow[] = [
@@ -207,7 +213,7 @@ const UNSUPPORTED: readonly SettingRow[] = [
   notPlaced('devices such as GPUs', at(TASK, 'resources.device.*')),
   notPlaced('CSI plugins', at(TASK, 'csi_plugin.*')),
 
-  refused('as in Nomad without Vault', at([JOB, GROUP, TASK], 'vault.*')),
+  refused('only in Nomad Enterprise, except for the cluster `default`', at(VAULT, 'cluster namespace')),
   refused('only in Nomad Enterprise, except for the value `default`', at([GROUP, TASK], 'consul.cluster')),
   refused('only in Nomad Enterprise', at(JOB, 'multiregion.region.*'), at(TASK, 'schedule.*')),
   refused('only in Nomad Enterprise, except for the affinity `none`', at(TASK, 'resources.numa.*')),
@@ -229,6 +235,7 @@ const UNSUPPORTED: readonly SettingRow[] = [
     at(TASK_NETWORK, 'mode hostname dns.* port.to port.host_network port.ignore_collision'),
   ),
   ignored('deprecated in Nomad', inside('mbits', `${GROUP}.network`, TASK_NETWORK), at(TASK, 'resources.iops')),
+  ignored('use `role`', at(VAULT, 'policies')),
   ignored('use `ephemeral_disk`', at(TASK, 'resources.disk')),
   ignored('use `disabled`', at(TASK, 'logs.enabled')),
   ignored('tokens have the standard claims of a task', at(`${TASK}.identity`, 'service_name extra_claims')),

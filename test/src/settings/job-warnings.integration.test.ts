@@ -16,13 +16,21 @@ jest.setTimeout(2 * WAIT_MS);
 let agent: SchedulingAgent;
 const api = new JobApi(() => agent.url);
 beforeAll(async () => {
-  agent = await startSchedulingAgent({ settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 1 } } });
+  const vault = [{ name: 'default', enabled: true }];
+  agent = await startSchedulingAgent({
+    settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 1 }, vault },
+  });
   const node = nodeOf(uuidOf(1));
   const plugins = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'].map((name) => [
     `plugins.cni.version.${name}`,
     '1.0.0',
   ]);
-  const attributes = { ...node.attributes, 'nomad.service_discovery': 'true', ...Object.fromEntries(plugins) };
+  const attributes = {
+    ...node.attributes,
+    'nomad.service_discovery': 'true',
+    'vault.version': '2.0.1',
+    ...Object.fromEntries(plugins),
+  };
   const addresses = [{ family: 'ipv4', alias: 'default', address: '10.0.0.1', reservedPorts: '' } as const];
   const interfaces = ['host', 'bridge'].map((mode) => ({
     mode,

@@ -57,7 +57,7 @@ test('a task gets the default identity and the constraints, unless it has its ow
     },
   ]);
   const Identities = [{ Name: 'vault_default', Audience: ['own'] }];
-  const Constraints = [{ LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 2' }];
+  const Constraints = [{ LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 2.0.0' }];
   await server.json('/v1/jobs', jobOf('own', { Identities }, { Constraints }));
   expect((await stored('own')).TaskGroups).toMatchObject([
     { Constraints: [...Constraints, { LTarget: '${attr.nomad.version}' }], Tasks: [{ Identities }] },

@@ -26,7 +26,7 @@ const attributeOf = (name: string): string => `plugins.secrets.${name}.version`;
 
 /** The secret providers that are programs. They are found when the node starts, and again at each reload. */
 export class SecretPrograms implements Fingerprinter {
-  readonly name = 'secret-programs';
+  readonly name = 'secrets_plugins';
   readonly #options: SecretProgramsOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
   #providers: Promise<Providers> | undefined;
