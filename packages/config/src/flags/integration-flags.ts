@@ -29,17 +29,17 @@ const CONSUL_FLAGS = {
 
 /** Flags for Vault, which set the keys of the same names in the block `vault`. */
 const VAULT_FLAGS = {
-  'vault-address': { kind: 'string', usage: 'no effect' },
+  'vault-address': { kind: 'string', usage: 'URL of Vault' },
   'vault-allow-unauthenticated': { kind: 'bool', usage: 'no effect' },
-  'vault-ca-file': { kind: 'string', value: 'file', usage: 'no effect' },
-  'vault-ca-path': { kind: 'string', value: 'directory', usage: 'no effect' },
-  'vault-cert-file': { kind: 'string', value: 'file', usage: 'no effect' },
-  'vault-create-from-role': { kind: 'string', usage: 'no effect' },
-  'vault-enabled': { kind: 'bool', usage: 'no effect' },
-  'vault-key-file': { kind: 'string', value: 'file', usage: 'no effect' },
-  'vault-namespace': { kind: 'string', usage: 'no effect' },
-  'vault-tls-server-name': { kind: 'string', usage: 'no effect' },
-  'vault-tls-skip-verify': { kind: 'bool', usage: 'no effect' },
+  'vault-ca-file': { kind: 'string', value: 'file', usage: 'PEM file of the CA that signed the certificate of Vault' },
+  'vault-ca-path': { kind: 'string', value: 'directory', usage: 'directory with PEM files of such CAs' },
+  'vault-cert-file': { kind: 'string', value: 'file', usage: 'PEM file of the certificate for Vault' },
+  'vault-create-from-role': { kind: 'string', usage: 'role in Vault for tasks that name none' },
+  'vault-enabled': { kind: 'bool', usage: 'let jobs use Vault' },
+  'vault-key-file': { kind: 'string', value: 'file', usage: 'PEM file of the key of that certificate' },
+  'vault-namespace': { kind: 'string', usage: 'Vault namespace for all requests' },
+  'vault-tls-server-name': { kind: 'string', usage: 'name that the certificate of Vault must have' },
+  'vault-tls-skip-verify': { kind: 'bool', usage: 'accept any certificate of Vault; insecure' },
   'vault-token': { kind: 'string', usage: 'no effect' },
 } as const satisfies FlagTable;
 

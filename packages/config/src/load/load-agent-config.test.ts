@@ -258,9 +258,9 @@ describe('existing configuration files', () => {
     }
     telemetry { statsd_address = "127.0.0.1:8125" }
     consul { address = "127.0.0.1:8501" tags = ["a"] }
-    vault { address = "https://vault:8200" }`;
+    vault { token = "t" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.tags, vault',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.tags, vault.token',
     );
   });
 

@@ -433,7 +433,7 @@ export const AGENT_SCHEMA = {
   }),
   eventlog: noEffect(block({ enabled: bool(), level: string('info') }, OPEN)),
   consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls' }),
-  vault: noEffect(namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' })),
+  vault: namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' }),
   plugin: namedBlocks(
     { args: noEffect(strings('replace')), config: free() },
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },

@@ -1,5 +1,5 @@
 import type { ConfigOf } from './field.js';
-import { duration, free, nullableBool, secret, string } from './field.js';
+import { duration, free, noEffect, nullableBool, secret, string } from './field.js';
 import { VAULT_IDENTITY_SETTINGS } from './vault-identity-settings.js';
 
 /** What a `vault` block may contain. */
@@ -7,8 +7,7 @@ export const VAULT_SETTINGS = {
   name: string('default'),
   enabled: nullableBool(false, { nullByDefault: true }),
   address: string('https://vault.service.consul:8200', { wire: 'Addr' }),
-  token: secret(),
-  role: string(),
+  create_from_role: string('', { wire: 'Role' }),
   namespace: string(),
   ca_path: string('', { wire: 'TLSCaPath' }),
   ca_file: string('', { wire: 'TLSCaFile' }),
@@ -17,12 +16,13 @@ export const VAULT_SETTINGS = {
   tls_server_name: string('', { wire: 'TLSServerName' }),
   tls_skip_verify: nullableBool(false, { wire: 'TLSSkipVerify', nullByDefault: true }),
   jwt_auth_backend_path: string('jwt-nomad', { wire: 'JWTAuthBackendPath' }),
-  connection_retry_interval: duration('30s', { wire: 'ConnectionRetryIntv' }),
+  connection_retry_interval: noEffect(duration('30s', { wire: 'ConnectionRetryIntv' })),
   default_identity: free({ contents: VAULT_IDENTITY_SETTINGS }),
-  // Legacy setting that predates workload identities.
-  allow_unauthenticated: nullableBool(true, { wire: false }),
-  create_from_role: string('', { wire: false }),
-  task_token_ttl: string('', { wire: false }),
+  // These predate workload identities.
+  token: noEffect(secret()),
+  role: noEffect(string('', { wire: false })),
+  allow_unauthenticated: noEffect(nullableBool(true, { wire: false })),
+  task_token_ttl: noEffect(string('', { wire: false })),
 };
 
 export type VaultSettings = ConfigOf<typeof VAULT_SETTINGS>;
@@ -36,5 +36,5 @@ const PROTOCOLS: ReadonlySet<string> = new Set(['http:', 'https:', 'unix:']);
 /** The address as a URL; `undefined` if it is not valid. */
 export function vaultUrl({ address }: Pick<VaultSettings, 'address'>): URL | undefined {
   const url = URL.canParse(address) ? new URL(address) : undefined;
-  return url !== undefined && PROTOCOLS.has(url.protocol) ? url : undefined;
+  return url !== undefined && PROTOCOLS.has(url.protocol) && url.pathname !== '' ? url : undefined;
 }

@@ -12,6 +12,7 @@ import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
+import { vaultConnectionProblem, vaultConnectionWarnings } from './vault-connection.js';
 import { vaultIdentityProblem, vaultIdentityWarnings } from './vault-identity.js';
 
 export interface ValidationOptions {
@@ -58,6 +59,7 @@ const RULES: readonly Rule[] = [
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
   clientIntroductionProblem,
+  vaultConnectionProblem,
   vaultIdentityProblem,
   ({ client }) => {
     const key = Object.keys(client.meta).find((name) => name === '' || /[\s\0]|^\.|\.$|\.\./.test(name));
@@ -153,7 +155,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
-  warnings.push(...issuingWarnings(config), ...vaultIdentityWarnings(config));
+  warnings.push(...issuingWarnings(config), ...vaultConnectionWarnings(config), ...vaultIdentityWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }
