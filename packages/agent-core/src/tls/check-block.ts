@@ -33,8 +33,8 @@ const warning = (message: string): TlsFinding => ({ isError: false, message });
 export function checkBlock(block: LoadedBlock, context: CheckContext): readonly TlsFinding[] {
   if (block.name === 'tls') return [...checkAgent(block, context)];
   const findings = [...checkOutgoing(block, context)];
-  // Without Consul, an agent still runs all other jobs.
-  return block.name === 'consul' ? findings.map(({ message }) => warning(message)) : findings;
+  // Without Consul or Vault, an agent still runs all other jobs.
+  return block.name === 'server.state.etcd' ? findings : findings.map(({ message }) => warning(message));
 }
 
 /** Whether the certificate of a block has a chain to one of its CAs. */
@@ -43,7 +43,7 @@ export function isSignedByCa({ own, cas }: LoadedBlock, nowMs: number): boolean 
   return leaf !== undefined && chainOf(leaf, { intermediates, trusted: cas.value ?? [] }, nowMs).isTrusted;
 }
 
-/** For etcd and Consul. Only they know whether they ask for a client certificate, and which CAs they accept. */
+/** For etcd, Consul and Vault. Only they know whether they ask for a client certificate, and which CAs they accept. */
 function* checkOutgoing(block: LoadedBlock, { nowMs }: CheckContext): Findings {
   const { certFile, keyFile, cas, own } = block;
   if ((certFile.path === '') !== (keyFile.path === '')) {

@@ -1,12 +1,12 @@
 import type { AgentConfig } from '@steppe/config';
-import { consulSettings, consulUrl } from '@steppe/config';
+import { consulSettings, consulUrl, vaultSettings } from '@steppe/config';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { FileContent, NamedFile } from './pem-files.js';
 import { readCertificates, readPrivateKey } from './pem-files.js';
 
 /** The files of a block of the configuration. A path is empty if it is not set. */
 export interface TlsBlock {
-  readonly name: 'tls' | 'server.state.etcd' | 'consul';
+  readonly name: 'tls' | 'server.state.etcd' | 'consul' | 'vault';
   readonly caFile: NamedFile;
   readonly certFile: NamedFile;
   readonly keyFile: NamedFile;
@@ -31,10 +31,12 @@ export function tlsBlocks(config: AgentConfig): readonly TlsBlock[] {
   const { engine, etcd } = server.state;
   const usesEtcd = server.enabled && engine === 'etcd' && etcd.addresses.length > 0 && hasFiles(etcd);
   const usesConsul = consul !== undefined && consulUrl(consul)?.protocol === 'https:' && hasFiles(consul);
+  const vault = client.enabled ? vaultSettings(config) : undefined;
   return [
     ...(tls.http || tls.rpc ? [block('tls', tls)] : []),
     ...(usesEtcd ? [block('server.state.etcd', etcd)] : []),
     ...(usesConsul ? [block('consul', consul)] : []),
+    ...(vault !== undefined && hasFiles(vault) ? [block('vault', vault)] : []),
   ];
 }
 
