@@ -7,7 +7,7 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
@@ -143,7 +143,11 @@ export class NodeAllocations {
     // Does not reveal whether another node has the allocation.
     if (found === undefined) throw regionError('SIGNING_REFUSED', allocId, 'it is not on this node');
     const { allocation, job } = found;
-    if (isTerminalAllocation(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
+    // Poststop tasks start after their allocation was stopped.
+    const tasks = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.tasks ?? [];
+    const poststop = new Set(tasks.filter(({ lifecycle }) => lifecycle?.hook === 'poststop').map(({ name }) => name));
+    const hasEnded = names.every(({ task }) => poststop.has(task)) ? isClientTerminal : isTerminalAllocation;
+    if (hasEnded(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
     const wanted = new Set(names.map(({ task, identity }) => JSON.stringify([task, identity])));
     return this.#tokens.sign(allocation, job, (task, identity) => wanted.has(JSON.stringify([task, identity])));
   }
