@@ -18,6 +18,8 @@ const exit = (code: number, more = {}): TaskEvent =>
   event('Terminated', `Exit Code: ${code}`, { exit_code: `${code}`, ...more });
 const STARTED = event('Started');
 const RESTARTING = event('Restarting');
+const NO_TOKEN = event('Vault', 'Waiting for a Vault token: sealed');
+const TOKEN = event('Vault', 'Vault token acquired');
 const CHECK = checkDetails({ name: 'up', service: 'web', result: 'HTTP 503' }, 1);
 const CHECK_TEXT = 'Check "up" of service "web" is not passing: HTTP 503';
 const UNHEALTHY = { deploymentStatus: { healthy: false, timestampMs: NOW_MS } };
@@ -49,6 +51,9 @@ test.each<[string, string, boolean, readonly TaskEvent[]]>([
   ['oom', 'OOM Killed', true, [STARTED, exit(137, { oom_killed: 'true' })]],
   ['missing', 'Missing: kv.block(a)', false, [event('Template', 'Missing: kv.block(a)')]],
   ['missing', 'Waiting for secret', false, [event('Secret', 'Waiting for secret')]],
+  ['missing', NO_TOKEN.displayMessage, false, [NO_TOKEN]],
+  ['missing', NO_TOKEN.displayMessage, false, [NO_TOKEN, TOKEN, STARTED, NO_TOKEN]],
+  ['setup', 'Vault: failed to derive', false, [NO_TOKEN, event('Killing', 'Vault: failed to derive')]],
   ['template', 'Template failed: x', false, [event('Killing', 'Template failed: x')]],
   ['artifact', '404', false, [event('Failed Artifact Download', '404'), RESTARTING]],
   ['driver', 'no image', false, [event('Driver Failure', 'no image'), RESTARTING, event('Driver', 'Downloading')]],
@@ -67,6 +72,8 @@ test.each<[string, readonly TaskEvent[]]>([
   ['is stopped', [STARTED, event('Killing', 'Sent interrupt'), exit(143), event('Killed')]],
   ['is restarted by a user', [STARTED, event('Restart Signaled', 'User'), exit(143), RESTARTING, STARTED]],
   ['has got its data', [event('Template', 'Missing: kv.block(a)'), STARTED]],
+  ['has got its Vault token', [NO_TOKEN, TOKEN]],
+  ['has got a new Vault token', [STARTED, NO_TOKEN, TOKEN]],
   ['survives the failure of a hook', [STARTED, event('Task hook failed', 'api: no')]],
   ['passes its check again', [STARTED, event('Check Failing', '', CHECK), event('Check Passing', '', CHECK)]],
   ['had a failing check in another version', [STARTED, event('Check Failing', '', { ...CHECK, job_version: '0' })]],

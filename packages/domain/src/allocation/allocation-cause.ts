@@ -59,7 +59,7 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
   const isUnhealthy = deploymentStatus?.healthy === false;
   const ofTask = (search: (state: TaskState) => Finding | undefined): AllocationCause | undefined => {
     for (const [task, state] of tasks) {
-      const found = search(state);
+      const found = search(withoutEndedWaits(state));
       if (found === undefined) continue;
       const reason = bounded(found.kind === 'oom' ? oomText(allocation, task) : found.reason);
       return { ...found, task, reason, logsHelp: state.startedAtMs > 0 && AFTER_START.has(found.kind) };
@@ -82,6 +82,12 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
 export const hasTimedOut = ({ clientDescription, taskStates }: CauseSource): boolean =>
   clientDescription.includes(TIME_LIMIT) ||
   Object.values(taskStates).some(({ events }) => events.some((event) => kindByText(event) === 'timeout'));
+
+/** Drops the events about a wait for a Vault token that has arrived since. */
+function withoutEndedWaits(state: TaskState): TaskState {
+  const end = state.events.findLastIndex((event) => event.type === 'Vault' && kindByText(event) === undefined);
+  return end < 0 ? state : { ...state, events: state.events.filter(({ type }, at) => type !== 'Vault' || at > end) };
+}
 
 const ofAllocation = (kind: CauseKind, reason: string): AllocationCause => ({
   kind,
@@ -192,9 +198,11 @@ function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | 
 /** For events whose type has several meanings. */
 function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | undefined {
   if (type === 'Secret' || (type === 'Template' && text.startsWith('Missing: '))) return 'missing';
+  if (type === 'Vault') return text.startsWith('Waiting ') ? 'missing' : undefined;
   if (type === 'Restart Signaled') return text.startsWith('healthcheck: ') ? 'check' : undefined;
   if (type !== 'Killing') return undefined;
   if (text.startsWith('Template ')) return 'template';
+  if (text.startsWith('Vault: ')) return 'setup';
   return text.includes(TIME_LIMIT) ? 'timeout' : undefined;
 }
 

@@ -20,6 +20,7 @@ export function remedies({ kind, reason }: AllocationCause, namespace: string): 
           `If a variable lacks this key, add it with: steppe var get -out=json PATH | steppe var put -in=json - ${key}=VALUE`,
         ];
   }
+  if (/^(?:Vault: |Waiting for a (?:new )?Vault token)/.test(reason)) return vaultRemedy(reason);
   if (kind !== 'missing') return [];
   const failure = READ_FAILURE.exec(reason)?.[0];
   if (failure === undefined)
@@ -28,6 +29,13 @@ export function remedies({ kind, reason }: AllocationCause, namespace: string): 
     ? [
         'A task reads only the variables of its job, under nomad/jobs. Grant others with: steppe acl policy apply -namespace=NAMESPACE -job=JOB NAME FILE',
       ]
+    : [];
+}
+
+function vaultRemedy(reason: string): readonly string[] {
+  if (reason.includes('Vault is sealed')) return ['Unseal Vault with: vault operator unseal'];
+  return /role .*could not be found|missing role/.test(reason)
+    ? ['Create the role in Vault, or name another one as role in the vault block of the job.']
     : [];
 }
 
