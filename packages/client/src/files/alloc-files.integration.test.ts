@@ -78,6 +78,7 @@ describe('allocation files', () => {
     ['web/local/up/other', 'Path escapes the alloc directory'],
     ['web/secrets/nomad_token', 'Reading secret file prohibited'],
     ['web/local/in', 'Reading secret file prohibited'],
+    ['web/private/vault_token', 'Reading private file prohibited'],
     ['web/.steppe', 'not a path'],
     ['web/local', 'not a file'],
     ['web/local/pipe', 'not a file'],

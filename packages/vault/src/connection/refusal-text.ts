@@ -1,4 +1,3 @@
-import { parseJsonObject } from './json-object.js';
 import type { VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
 
@@ -16,13 +15,11 @@ interface ErrorResponse {
   /** Without credentials. */
   readonly url: string;
   readonly status: number;
-  readonly text: string;
+  readonly errors: unknown;
 }
 
 /** The error for a response with an error status, in the words of Vault's own client. */
-export function refusalOf(request: VaultRequest, { url, status, text }: ErrorResponse): VaultRefusal {
-  // Other bodies are left out: the error page of a proxy may repeat the request.
-  const errors = parseJsonObject(text)?.['errors'];
+export function refusalOf(request: VaultRequest, { url, status, errors }: ErrorResponse): VaultRefusal {
   const reasons = (Array.isArray(errors) ? errors : [])
     .filter((error): error is string => typeof error === 'string' && error.length <= MAX_SEARCHED_LENGTH)
     .slice(0, MAX_ERRORS)

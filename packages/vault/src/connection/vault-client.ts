@@ -131,11 +131,15 @@ function redirected(from: Target, location: string | undefined): Target {
 async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
   const status = response.statusCode ?? 0;
   const text = await textOf(response);
-  if (status >= 400) throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, text });
-  if (status >= 300) throw new Error(`it has the status ${status}`);
   const content = status === 204 ? {} : parseJsonObject(text);
-  if (content === undefined) throw new Error('it is not a JSON object');
-  return content;
+  if (content === undefined) {
+    // Not a refusal: a proxy may respond with 403 or 404 while Vault is down. Its page may repeat the request.
+    const hint = text.includes('HTTP request to an HTTPS server') ? '; vault.address needs https' : '';
+    throw new Error(`it has status ${status} and is not a JSON object${hint}`);
+  }
+  if (status < 300) return content;
+  if (status < 400) throw new Error(`it has status ${status}`);
+  throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, errors: content['errors'] });
 }
 
 async function textOf(response: IncomingMessage): Promise<string> {

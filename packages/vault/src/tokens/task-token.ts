@@ -13,7 +13,7 @@ import type { VaultSession } from './vault-sessions.js';
 import { WaitingEvents } from './waiting-events.js';
 
 export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure'> {
-  readonly task: Pick<TaskHookContext, 'task' | 'running' | 'restart' | 'note'>;
+  readonly task: Pick<TaskHookContext, 'task' | 'state' | 'running' | 'restart' | 'note'>;
   readonly files: TokenFiles;
   /** `vault.namespace` of the agent. */
   readonly namespace: string;
@@ -34,6 +34,8 @@ export class TaskToken implements TaskHook, VaultSession {
   #token: HeldToken | undefined;
   /** The token that the current run knows of; empty if it is not known which. */
   #announced: string | undefined;
+  /** Whether `setUp` waits for a token. */
+  #isSettingUp = false;
   #writes: Promise<unknown> = Promise.resolve();
 
   constructor(deps: TaskTokenDeps) {
@@ -42,6 +44,8 @@ export class TaskToken implements TaskHook, VaultSession {
   }
 
   async token(signal: AbortSignal): Promise<string> {
+    // A token that is not renewed may expire while its task waits for secrets.
+    if (this.#keeper?.isLive === false && this.#deps.task.state().state === 'pending') this.#attend('start');
     while (this.#token === undefined || this.#token.plan === 'invalid') await this.#nextResult(signal);
     return this.#token.value;
   }
@@ -61,14 +65,16 @@ export class TaskToken implements TaskHook, VaultSession {
       if (!this.#waiting.hasReported) this.#waiting.report('there is no response yet');
     });
     this.#waiting.reset();
+    this.#isSettingUp = true;
     try {
-      while (!keeper.isLive || keeper.token !== this.#token) {
+      while (!keeper.isLive) {
         const error = await this.#nextResult(signal);
         if (!(error instanceof LoginRefused)) continue;
         const event = TASK_EVENTS.killingBecause(`Vault: failed to derive vault token: ${error.message}`);
         throw hookFailure({ ...event, details: { fails_task: 'true' } }, 'fail', error);
       }
     } finally {
+      this.#isSettingUp = false;
       patience.cancel();
     }
   }
@@ -142,11 +148,8 @@ export class TaskToken implements TaskHook, VaultSession {
   }
 
   #reportFailure(error: unknown): void {
-    const isRefusal = error instanceof LoginRefused;
-    const failsStart = isRefusal && this.#announced === undefined;
-    if (this.#keeper?.isLive === false && !failsStart) {
-      this.#waiting.report(causeOf(isRefusal ? (error.cause ?? error) : error));
-    }
+    const failsStart = error instanceof LoginRefused && this.#isSettingUp;
+    if (this.#keeper?.isLive === false && !failsStart) this.#waiting.report(causeOf(error));
     this.#events.emit('result', error);
   }
 

@@ -5,7 +5,6 @@ import { VAULT_METRICS } from '../metrics.js';
 import type { HeldToken, TokenInput, TokenLife } from './token-life.js';
 import { isLive, newTokenLife, tokenTransition, toRenew } from './token-life.js';
 import type { TokenRequests } from './token-requests.js';
-import { LoginRefused } from './token-requests.js';
 
 export interface TokenKeeperDeps {
   readonly requests: Pick<TokenRequests, 'login' | 'renew'>;
@@ -61,7 +60,7 @@ export class TokenKeeper {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const waitMs = this.#life.dueMs - this.#deps.clock.monotonic();
+      const waitMs = Math.ceil(this.#life.dueMs - this.#deps.clock.monotonic());
       await (waitMs > 0 ? this.#sleep.wait(Math.min(waitMs, MAX_SLEEP_MS)) : this.#ask(signal));
     }
   }
@@ -99,13 +98,14 @@ export class TokenKeeper {
       if (!(error instanceof VaultRefusal) || (error.status !== 400 && error.status !== 403)) throw error;
       this.#recordFailure('renewal', error);
       metrics.incrCounter(VAULT_METRICS.renewalRefused, 1);
+      if (error.summary.includes('invalid token')) return { kind: 'invalid' };
       return { kind: error.status === 403 ? 'denied' : 'unrenewable' };
     }
   }
 
   #recordFailure(request: 'login' | 'renewal', error: unknown): void {
     const { logger, metrics } = this.#deps;
-    const cause = causeOf(error instanceof LoginRefused ? (error.cause ?? error) : error);
+    const cause = causeOf(error);
     const message = request === 'login' ? 'failed to log in to Vault' : 'failed to renew Vault token';
     logger[cause === this.#lastCause ? 'debug' : 'warn'](message, { error: cause });
     metrics.incrCounter(request === 'login' ? VAULT_METRICS.loginFailed : VAULT_METRICS.renewalFailed, 1);

@@ -36,8 +36,8 @@ export type TokenInput =
   | { readonly kind: 'start' | 'resume' }
   | ({ readonly kind: 'loggedIn'; readonly value: string } & Grant)
   | ({ readonly kind: 'renewed' } & Grant)
-  /** Results of a renewal: Vault does not accept the token, or does not extend it. */
-  | { readonly kind: 'denied' | 'unrenewable' }
+  /** Refusals of a renewal. `denied` may mean either of the others: older versions of Vault do not say which. */
+  | { readonly kind: 'invalid' | 'unrenewable' | 'denied' }
   | { readonly kind: 'failed' };
 
 export interface TokenContext {
@@ -53,7 +53,8 @@ const NEVER = Number.POSITIVE_INFINITY;
 export const REQUEST_GAP_MS = 500;
 export const LOGIN_GAP_MS = 2_000;
 export const MAX_RETRY_MS = 15_000;
-/** A token that cannot be extended is replaced when a tenth of its lifetime is left, but at most this long before it expires. */
+/** A token that cannot be extended is replaced up to a tenth of its lifetime before it expires. */
+const MIN_MARGIN_MS = 1_000;
 const MAX_MARGIN_MS = 60_000;
 /** Vault rounds lifetimes to seconds, and responses take time. */
 const TOLERANCE_MS = 2_000;
@@ -92,10 +93,11 @@ export function tokenTransition(life: TokenLife, input: TokenInput, context: Tok
     }
     case 'renewed':
       return life.token === undefined ? life : scheduled(answered, renewed(life.token, input, nowMs), context);
-    case 'denied':
-    case 'unrenewable': {
-      // A token that was just issued lacks the permission to renew itself, and so would the next one.
-      const plan = input.kind === 'denied' && !life.isNew ? 'invalid' : 'replace';
+    case 'invalid':
+    case 'unrenewable':
+    case 'denied': {
+      // A new token that is denied lacks the permission to renew itself, and so would the next one.
+      const plan = input.kind === 'invalid' || (input.kind === 'denied' && !life.isNew) ? 'invalid' : 'replace';
       return life.token === undefined ? life : scheduled(answered, { ...life.token, plan }, context);
     }
     case 'failed':
@@ -111,23 +113,19 @@ function attended(life: TokenLife, context: TokenContext): TokenLife {
     const isNeeded = !mayExpire && !isLive(life, nowMs);
     return isNeeded ? scheduled(life, { ...token, plan: 'invalid' }, context) : life;
   }
-  if (token?.plan === 'renew') {
-    const isInDoubt = life.dueMs === NEVER || !isLive(life, nowMs);
-    return isInDoubt ? { ...life, dueMs: Math.min(life.dueMs, earliestRequest(life, nowMs)) } : life;
-  }
-  return token === undefined ? { ...life, dueMs: earliestRequest(life, nowMs) } : scheduled(life, token, context);
+  const isInDoubt = life.dueMs === NEVER || !isLive(life, nowMs);
+  if (!isInDoubt) return life;
+  const isAtOnce = token === undefined || token.plan === 'renew';
+  const dueMs = isAtOnce ? earliestRequest(life, nowMs) : scheduled(life, token, context).dueMs;
+  return { ...life, dueMs: Math.min(life.dueMs, dueMs) };
 }
 
 function renewed(token: HeldToken, { ttlMs, isRenewable }: Grant, nowMs: number): HeldToken {
   const expiresAtMs = nowMs + ttlMs;
-  // At its maximum lifetime, a token gets less than it asked for, and its expiry stays where it was.
-  const isAtLimit = ttlMs < token.lifetimeMs && Math.abs(expiresAtMs - token.expiresAtMs) <= TOLERANCE_MS;
-  const isUnchanged = token.lifetimeMs - ttlMs <= TOLERANCE_MS && ttlMs > token.lifetimeMs / 2;
-  return {
-    ...token,
-    expiresAtMs,
-    plan: (isAtLimit && !isUnchanged) || ttlMs === 0 || !isRenewable ? 'replace' : 'renew',
-  };
+  // At its maximum lifetime, a token gets clearly less than it asked for, and its expiry stays where it was.
+  const isShort = token.lifetimeMs - ttlMs > TOLERANCE_MS || ttlMs <= token.lifetimeMs / 2;
+  const isAtLimit = isShort && Math.abs(expiresAtMs - token.expiresAtMs) <= TOLERANCE_MS;
+  return { ...token, expiresAtMs, plan: isAtLimit || ttlMs === 0 || !isRenewable ? 'replace' : 'renew' };
 }
 
 function scheduled(life: TokenLife, token: HeldToken, { nowMs, random }: TokenContext): TokenLife {
@@ -137,7 +135,7 @@ function scheduled(life: TokenLife, token: HeldToken, { nowMs, random }: TokenCo
     const dueMs = nowMs + (token.expiresAtMs - nowMs) * (0.45 + 0.1 * random);
     return { ...life, token, dueMs: Math.max(earliestMs, dueMs) };
   }
-  const marginMs = Math.min(token.lifetimeMs / 10, MAX_MARGIN_MS) * (1 - random / 2) + TOLERANCE_MS / 2;
+  const marginMs = MIN_MARGIN_MS + Math.min(token.lifetimeMs / 10, MAX_MARGIN_MS) * (1 - random / 2);
   const wantedMs = token.plan === 'replace' ? token.expiresAtMs - marginMs : nowMs;
   return { ...life, token, dueMs: Math.max(earliestMs, wantedMs, life.loggedInAtMs + LOGIN_GAP_MS) };
 }

@@ -25,9 +25,9 @@ const STALE_IDENTITY = /signature|expired|not yet valid|issued in the future/i;
 const MAX_STALE_REFUSALS = 3;
 
 /** A login that would fail again. */
-export class LoginRefused extends Error {
-  constructor(reason: string, options?: ErrorOptions) {
-    super(`failed to derive Vault token for identity ${IDENTITY}: ${reason}`, options);
+export class LoginRefused extends VaultRefusal {
+  constructor(reason: string, summary: string = reason) {
+    super(400, `failed to derive Vault token for identity ${IDENTITY}: ${reason}`, summary);
   }
 }
 
@@ -71,7 +71,7 @@ export class TokenRequests {
       known ??
       (await task.requestToken?.(IDENTITY).catch((error: unknown) => {
         const reason = `the servers did not sign the task's identity: ${errorMessage(error)}`;
-        throw new (isSteppeError(error, 'SIGNING_REFUSED') ? LoginRefused : Error)(reason, { cause: error });
+        throw isSteppeError(error, 'SIGNING_REFUSED') ? new LoginRefused(reason) : new Error(reason, { cause: error });
       }));
     if (jwt === undefined) throw new LoginRefused('the task has no such identity');
     return jwt;
@@ -83,7 +83,7 @@ export class TokenRequests {
       this.#staleRefusals += 1;
       if (this.#staleRefusals <= MAX_STALE_REFUSALS) return error;
     }
-    return new LoginRefused(`failed to login with JWT: ${error.message}`, { cause: error });
+    return new LoginRefused(`failed to login with JWT: ${error.message}`, error.summary);
   }
 }
 

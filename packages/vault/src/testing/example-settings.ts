@@ -1,0 +1,8 @@
+import type { VaultSettings } from '@steppe/config';
+import { defaultAgentConfig } from '@steppe/config';
+
+export function exampleSettings(settings: Partial<VaultSettings> = {}): VaultSettings {
+  const [defaults] = defaultAgentConfig().vault;
+  if (defaults === undefined) throw new Error('the configuration has no vault block');
+  return { ...defaults, enabled: true, ...settings };
+}

@@ -1,0 +1,41 @@
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, request as forward } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+/** Stands between an agent and Vault, counts renewals, and disturbs the logins with one role. */
+export class LoginProxy {
+  /** The token of each renewal. */
+  readonly renewals: string[] = [];
+  /** By role: responds in place of Vault, or does not respond at all. */
+  readonly faults = new Map<string, (response: ServerResponse) => unknown>();
+  readonly #server = createServer((request, response) => {
+    this.#handle(request, response).catch(() => response.destroy());
+  });
+  #vault = '';
+
+  /** @returns its address */
+  async listen(vault: string): Promise<string> {
+    this.#vault = vault;
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  close(): void {
+    this.#server.close().closeAllConnections();
+  }
+
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method, headers, url = '' } = request;
+    const body = await text(request);
+    if (url.endsWith('/renew-self')) this.renewals.push(String(headers['x-vault-token']));
+    const fault = this.faults.get(/"role":"(.*?)"/.exec(body)?.[1] ?? '');
+    if (fault !== undefined) return void fault(response);
+    forward(`${this.#vault}${url}`, { method, headers, agent: false }, (reply) => {
+      reply.on('error', () => response.destroy()).pipe(response.writeHead(reply.statusCode ?? 502, reply.headers));
+    })
+      .on('error', () => response.destroy())
+      .end(body);
+  }
+}
