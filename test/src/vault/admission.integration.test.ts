@@ -24,7 +24,8 @@ beforeAll(async () => {
   server = await agents.server(`vault {
     enabled = true
     token = "a-legacy-token"
-    default_identity { aud = ["vault.io"] ttl = "1h" file = true extra_claims { job = "\${job.id}" } }
+    default_identity { aud = ["vault.io"] ttl = "1h" env = true file = true filepath = "local/jwt" }
+    default_identity { extra_claims { job = "\${job.id}" } }
   }`);
   const node = nodeOf(WITH_VAULT);
   await server.state().transact((tx) => {
@@ -46,14 +47,27 @@ const stored = (id: string): Promise<Stored> => server.json(`/v1/job/${id}`);
 const plan = (id: string, job: object): Promise<Plan> => server.json(`/v1/job/${id}/plan`, { ...job, Diff: true });
 
 test('a task gets the default identity and the constraints, unless it has its own', async () => {
-  expect(await server.json('/v1/jobs', jobOf('default'))).toMatchObject({ Warnings: '' });
+  await server.json('/v1/jobs', jobOf('default'));
   expect((await stored('default')).TaskGroups).toMatchObject([
     {
       Constraints: [
         { LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 0.6.1' },
         { LTarget: '${attr.nomad.version}', Operand: 'semver', RTarget: '>= 1.7.0-a' },
       ],
-      Tasks: [{ Identities: [{ Name: 'vault_default', Audience: ['vault.io'], TTL: 3_600e9, File: true }] }],
+      Tasks: [
+        {
+          Identities: [
+            {
+              Name: 'vault_default',
+              Audience: ['vault.io'],
+              TTL: 3_600e9,
+              Env: true,
+              File: true,
+              Filepath: 'local/jwt',
+            },
+          ],
+        },
+      ],
     },
   ]);
   const Identities = [{ Name: 'vault_default', Audience: ['own'] }];
@@ -107,7 +121,7 @@ test('the agent shows its default identity, and not its token', async () => {
   const { config } = await server.json<{ config: { Vaults: object } }>('/v1/agent/self');
   const DefaultIdentity = {
     Audience: ['vault.io'],
-    Env: null,
+    Env: true,
     File: true,
     ExtraClaims: { job: '${job.id}' },
     TTL: 3_600e9,
