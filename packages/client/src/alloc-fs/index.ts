@@ -10,7 +10,7 @@ export { listNamesSync } from './listing.js';
 export { isMountedFile, recordMountedFile } from './mounted-files.js';
 export { PinnedMounts } from './pinned-mounts.js';
 export { moveContents, moveEntry } from './move-tree.js';
-export { PRIVATE_DIR, recordsDirectory } from './records.js';
+export { recordsDirectory } from './records.js';
 export { openRegular, readRegular, readRegularSync, updateFile } from './regular-file.js';
 export type { FileAttributes } from './regular-file.js';
 export { removeTree } from './remove-tree.js';

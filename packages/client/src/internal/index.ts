@@ -2,6 +2,7 @@
  * Shared with Steppe's other packages and the fleet simulator. Not a public API: it may change in any release.
  * @packageDocumentation
  */
+export { PRIVATE_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';

@@ -6,14 +6,14 @@ import { FairSemaphore } from '@steppe/runtime/internal';
 import { withTrustProblems } from '@steppe/runtime/tls/internal';
 import type { IncomingMessage } from 'node:http';
 import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { apiPath } from './api-path.js';
 import type { JsonObject } from './json-object.js';
 import { parseJsonObject } from './json-object.js';
 import { oneLine, refusalOf } from './refusal-text.js';
 import type { VaultApi, VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
-import { vaultTls } from './vault-tls.js';
+import type { StartRequest } from './vault-tls.js';
+import { withTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
 const MAX_RESPONSE_MIB = 8;
@@ -106,12 +106,12 @@ export class VaultClient implements VaultApi {
       ...(namespace !== '' && path !== SEAL_STATUS && { 'X-Vault-Namespace': namespace }),
       ...(content !== undefined && { 'Content-Type': 'application/json' }),
     };
-    const isSecure = url.protocol === 'https:';
-    const tls = isSecure ? await vaultTls(this.#settings) : {};
+    const start: StartRequest = url.protocol === 'https:' ? await withTls(this.#settings) : httpRequest;
     // Requests are minutes apart, so no connection is kept.
-    const options = { method, headers, signal, agent: false, ...socket, ...tls };
+    const options = { method, headers, signal, agent: false, ...socket };
     return new Promise((resolve, reject) => {
-      (isSecure ? httpsRequest : httpRequest)(url, options, resolve)
+      start(url, options)
+        .on('response', resolve)
         .on('error', reject)
         .on('close', () => reject(new Error('the connection was closed')))
         .end(content);

@@ -140,11 +140,10 @@ export class TaskToken implements TaskHook, VaultSession {
     if (this.#keeper?.isLive === true) this.#waiting.end();
     if (isNew && (earlier !== undefined || this.#announced !== undefined)) this.#events.emit('replaced');
     this.#events.emit('result');
-    await this.#save();
-    if (!isNew || this.#announced === undefined) return;
-    await this.#deliverToRunning();
+    const isChange = isNew && this.#announced !== undefined;
+    await Promise.all([this.#save(), isChange && this.#deliverToRunning()]);
     // Not awaited, because the token has to be renewed while the task restarts.
-    void this.#announce();
+    if (isChange) void this.#announce();
   }
 
   #reportFailure(error: unknown): void {
@@ -157,6 +156,8 @@ export class TaskToken implements TaskHook, VaultSession {
   async #announce(): Promise<void> {
     const { task } = this.#deps;
     const token = this.#token;
+    // A signal must not arrive before the file.
+    await this.#writes;
     if (token === undefined || token.plan === 'invalid' || token.value === this.#announced) return;
     if (task.running() === undefined) return;
     this.#announced = token.value;

@@ -2,13 +2,13 @@ import type { Directory } from '@steppe/client/files';
 import {
   isMountedFile,
   openBelow,
-  PRIVATE_DIR,
   readRegular,
   recordsDirectory,
   taskOwner,
   updateFile,
   using,
 } from '@steppe/client/files';
+import { PRIVATE_DIR } from '@steppe/client/internal';
 import type { Clock } from '@steppe/runtime';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
