@@ -28,7 +28,7 @@ describe('samples in HCL', () => {
 
   test.each(samples.filter(({ text }) => isJob(text)))('are valid jobs: $name', ({ text }) => {
     const job = canonicalJob(parseJobHcl(text), { priority: 50, region: 'global' });
-    expect(jobProblems(job, { maxPriority: 100 })).toEqual([]);
+    expect(jobProblems(job, { maxPriority: 100, hasVault: true })).toEqual([]);
   });
 
   test.each(files.filter(({ text }) => fileOf(text)?.endsWith('.policy.hcl')))('are policies: $name', ({ text }) => {

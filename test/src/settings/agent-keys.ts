@@ -32,6 +32,7 @@ const machine = own('machine.system');
 const processes = testedIn('test/src/settings/driver-keys-processes.system.test.ts');
 const request = testedIn('packages/containers/src/settings/request-effects.integration.test.ts');
 const engine = testedIn('packages/containers/src/settings/engine-effects.integration.test.ts');
+const vaultClient = testedIn('packages/vault/src/connection/vault-client.integration.test.ts');
 const extensions = (file: string) => testedIn(`test/src/extensions/${file}.system.test.ts`);
 
 const OF_EVERY_AGENT: readonly SettingRow[] = [
@@ -374,6 +375,34 @@ const OF_CLIENTS: readonly SettingRow[] = [
   client('consul', 'enabled verify_ssl', 'with consul { %s }, a Consul with the wrong name is found: %s'),
   client('consul', 'name', 'only the consul block with the name default is used'),
   client('consul', 'timeout', 'a request to Consul ends at its timeout'),
+  testedIn('test/src/vault/tokens.system.test.ts')(
+    'vault',
+    'enabled address create_from_role',
+    'a task logs in with create_from_role, and keeps its token through an update',
+  ),
+  testedIn('packages/vault/src/tokens/task-token.test.ts')(
+    'vault',
+    'jwt_auth_backend_path',
+    'a task gets its token and the namespace, and keeps the token when it restarts',
+  ),
+  testedIn('packages/config/src/validate/vault-connection.test.ts')(
+    'vault',
+    'name',
+    'only the block named default is used',
+  ),
+  testedIn('test/src/vault/admission.integration.test.ts')(
+    'vault.default_identity',
+    'aud ttl env file filepath',
+    'a task gets the default identity and the constraints, unless it has its own',
+  ),
+  testedIn('test/src/vault/setup.system.test.ts')(
+    'vault.default_identity',
+    'extra_claims',
+    'the identity has the role and the extra claims, and a child has the ID of its parent',
+  ),
+  vaultClient('vault', 'namespace', 'requests have the namespace, except for the seal status'),
+  vaultClient('vault', 'ca_file tls_server_name tls_skip_verify', 'the settings %# decide whether Vault is trusted'),
+  vaultClient('vault', 'ca_path cert_file key_file', 'ca_path, cert_file and key_file are read for each request'),
   artifacts(
     'client.artifact',
     'http_max_size decompression_size_limit decompression_file_count_limit',
@@ -447,7 +476,8 @@ const UNSUPPORTED: readonly SettingRow[] = [
     'Agents start no plugin programs; extensions add drivers.',
   ),
   ignored('', 'disable_update_check disable_anonymous_signature', 'Agents never check for updates.'),
-  ignored('', 'vault.*', 'There is no integration with Vault.'),
+  ignored('vault', 'token role allow_unauthenticated task_token_ttl', 'Tasks log in with their workload identities.'),
+  ignored('vault', 'connection_retry_interval', 'Requests are retried with a backoff.'),
   ignored('', 'keyring.*', 'Root keys are encrypted with `server.state.secret_file`.'),
   ignored('', 'eventlog.*', 'There is no event log of Windows.'),
   ignored('', 'audit', 'Use `audit_log`.'),

@@ -182,4 +182,32 @@ export const AGENT_SECTIONS: readonly Section[] = [
       timeout: 'Timeout of a request to Consul.',
     },
   },
+  {
+    block: 'vault',
+    opening: 'Gives tasks [Vault tokens](../jobs/vault.md). Only client agents connect to Vault.',
+    keys: {
+      enabled: 'Lets a server accept jobs that use Vault, and a client agent run them.',
+      name: 'Name of the block; blocks with any other name than the default are ignored.',
+      address: 'A URL with `https` or `http`, or `unix://` and the path of a socket.',
+      jwt_auth_backend_path: "Where Vault's JWT auth method is mounted.",
+      create_from_role: ['Role for tasks that name none.', "the method's default role"],
+      namespace: 'Vault namespace for all requests. Tasks get it as `VAULT_NAMESPACE`.',
+      ca_file: [
+        "PEM file of the CA that signed Vault's certificate. TLS files are read for each request.",
+        "the system's CAs",
+      ],
+      ca_path: 'Directory with PEM files of such CAs, if there is no `ca_file`.',
+      cert_file: 'PEM file of the client certificate for Vault.',
+      key_file: "PEM file of that certificate's private key.",
+      tls_server_name: ["Name that Vault's certificate must have.", 'the host of `address`'],
+      tls_skip_verify: 'Accepts any certificate, which exposes tokens and secrets to the network.',
+      'default_identity.aud': 'Servers give tasks that lack the identity `vault_default` one with these audiences.',
+      'default_identity.ttl': ['Lifetime of its tokens.', 'no expiry'],
+      'default_identity.env': 'Gives the task that token as `NOMAD_TOKEN_vault_default`.',
+      'default_identity.file': 'Gives the task that token as `secrets/nomad_vault_default.jwt`.',
+      'default_identity.filepath': 'Another path for that file, in the directory of the task.',
+      'default_identity.extra_claims':
+        'Further claims, also for tasks with their own identity. Values may contain variables such as `${job.id}`.',
+    },
+  },
 ];

@@ -1,6 +1,7 @@
 /** The environment variables that agents read, and their effects. */
 export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] = [
   ['CONSUL_HTTP_ADDR CONSUL_HTTP_TOKEN', '`consul.address` and `consul.token`, unless a file or a flag sets them.'],
+  ['VAULT_NAMESPACE', '`vault.namespace`, unless a file or a flag sets it.'],
   ['DOCKER_HOST DOCKER_API_VERSION', 'Address and API version of the engine, if `plugin "docker"` has no `endpoint`.'],
   [
     'DOCKER_TLS_VERIFY DOCKER_CERT_PATH',
@@ -34,5 +35,5 @@ export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] 
     'NOMAD_CLIENT_INTRO_TOKEN',
     '`client.intro_token`, even if a file or a flag sets it. `STEPPE_` may replace `NOMAD_`.',
   ],
-  ['NOMAD_LICENSE NOMAD_LICENSE_PATH VAULT_NAMESPACE', 'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.'],
+  ['NOMAD_LICENSE NOMAD_LICENSE_PATH', 'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.'],
 ];
