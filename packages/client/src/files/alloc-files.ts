@@ -6,12 +6,11 @@ import { join } from 'node:path';
 import type { Entry } from '../alloc-fs/directory.js';
 import { Directory, hasCode, systemError, using } from '../alloc-fs/directory.js';
 import { listNames, Slices } from '../alloc-fs/listing.js';
-import { OWN_FOLDER } from '../alloc-fs/records.js';
+import { OWN_FOLDER, PRIVATE_DIR, SHARED_DIR } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
 import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
-import { SHARED_DIR } from '../alloc-fs/records.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { BINARY, contentTypeOf, SNIFFED_BYTES } from './content-type.js';
@@ -196,6 +195,9 @@ export class AllocFiles {
       const second = process.platform === 'linux' ? name : name?.normalize('NFKC').toLowerCase();
       if (top !== SHARED_DIR && second === SECRETS_DIR) {
         throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
+      }
+      if (top !== SHARED_DIR && second === PRIVATE_DIR) {
+        throw refused(path, `Reading private file prohibited: ${JSON.stringify(path)}`);
       }
       if (second === OWN_FOLDER) throw refused(path, `not a path: ${JSON.stringify(path)}`);
     };

@@ -2,9 +2,11 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
+export { vaultUrl } from '../schema/vault-settings.js';
 export { drainSettings } from '../schema/drain-settings.js';
 export type { DrainSettings } from '../schema/drain-settings.js';
 export { statsdTargets } from '../schema/statsd-settings.js';
 export type { StatsdTarget } from '../schema/statsd-settings.js';
 export { dataDiskSpace } from '../load/data-disk-space.js';
 export type { DiskSpace } from '../load/data-disk-space.js';
+export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
