@@ -2,4 +2,4 @@
  * Vault tokens and secrets for tasks, by workload identity.
  * @packageDocumentation
  */
-export {};
+export { VAULT_METRICS } from './metrics.js';
