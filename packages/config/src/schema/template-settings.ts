@@ -25,11 +25,12 @@ export const TEMPLATE_SETTINGS = {
   block_query_wait: duration(),
   nomad_retry: block(retry),
   consul_retry: noEffect(block(retry)),
-  vault_retry: noEffect(block(retry)),
+  vault_retry: block(retry),
   max_stale: noEffect(duration('87600h')),
   /** Whether templates read Consul with the agent's token, instead of without one. */
   use_client_consul_token: bool(),
-  vault_default_lease_duration: noEffect(duration('5m')),
+  /** How often secrets without a lease are read again. */
+  vault_default_lease_duration: duration('5m'),
 };
 
 export type TemplateSettings = ConfigOf<typeof TEMPLATE_SETTINGS>;

@@ -6,3 +6,12 @@ export { withDeadline } from '../calls/with-deadline.js';
 export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
 export { isolatedPlacementRules } from '../di/isolated-placement-rules.js';
 export { resolveModule } from '../loading/resolve-module.js';
+export { SecretStore } from '../secrets/secret-store.js';
+export type {
+  SecretRecord,
+  StoredSecret,
+  StoreFailure,
+  StoreListener,
+  StoreRequest,
+  StoreTask,
+} from '../secrets/secret-store.js';
