@@ -32,7 +32,13 @@ export type DataRequest =
   /** All keys in Consul that begin with `prefix`. */
   | { readonly kind: 'keys'; readonly prefix: string; readonly datacenter: string; readonly waits: boolean }
   /** A secret in Vault, with values to write if there are any. */
-  | { readonly kind: 'secret'; readonly path: string; readonly values: Readonly<Record<string, string>> }
+  | {
+      readonly kind: 'secret';
+      readonly path: string;
+      readonly values: Readonly<Record<string, string>>;
+      /** Whether it is a write, also without values, that must return a certificate; default false. */
+      readonly isCertificate?: boolean;
+    }
   | { readonly kind: 'secrets'; readonly path: string }
   /** The content of a file. */
   | { readonly kind: 'file'; readonly path: string };

@@ -29,6 +29,7 @@ export function requestName(request: DataRequest, home: VariablePlace): string {
       return `kv.list(${request.prefix}${after('@', request.datacenter)})`;
     case 'secret':
       // Written values may be secret.
+      if (request.isCertificate === true) return `vault.pki(${request.path})`;
       return `vault.${Object.keys(request.values).length === 0 ? 'read' : 'write'}(${request.path})`;
     case 'secrets':
       return `vault.list(${request.path})`;

@@ -2,6 +2,7 @@ import { compareBytes, trimSpace } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject } from '../values/go-value.js';
+import { JsonNumber } from '../values/json-number.js';
 import { StringBuilder } from '../values/string-builder.js';
 
 /**
@@ -17,7 +18,8 @@ export function tomlText(table: Table): string {
 type Table = GoMap | GoObject;
 type Entry = readonly [string, GoValue];
 
-const isTable = (value: GoValue): value is Table => value instanceof GoMap || value instanceof GoObject;
+const isTable = (value: GoValue): value is Table =>
+  value instanceof GoMap || (value instanceof GoObject && !(value instanceof JsonNumber));
 
 /** The elements of an array of tables. @throws an `Error` if an element is nil */
 function tablesOf(value: GoValue): readonly Table[] | undefined {
@@ -68,6 +70,7 @@ function writeTable(table: Table, path: readonly string[], parts: StringBuilder)
 }
 
 function writeValue(value: GoValue, parts: StringBuilder): void {
+  if (value instanceof JsonNumber) return writeValue(value.json, parts);
   if (value instanceof GoList) return writeAll('[]', value.items, parts, (item) => writeValue(item, parts));
   if (isTable(value)) {
     const { plain, tables } = entriesOf(value);

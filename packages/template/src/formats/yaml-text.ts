@@ -2,6 +2,7 @@ import { trimSpace, yamlBlock } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
 import type { GoKey, GoMap, GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoObject } from '../values/go-value.js';
+import { JsonNumber } from '../values/json-number.js';
 import { StringBuilder } from '../values/string-builder.js';
 import { compareYamlKeys } from './yaml-key-order.js';
 import { needsQuotes } from './yaml-scalar.js';
@@ -35,6 +36,7 @@ class YamlWriter {
   }
 
   write(value: GoValue, place: Place): void {
+    if (value instanceof JsonNumber) return this.write(value.json, place);
     if (value instanceof GoList && value.items.length > 0) {
       // Lists below a key are not indented.
       const indent = place.isBelowKey ? place.indent : place.indent + 2;

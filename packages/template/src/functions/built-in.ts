@@ -5,6 +5,7 @@ import type { GoFunctions } from '../values/go-function.js';
 import { goFunction, goVariadic } from '../values/go-function.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, integerOf, missingValue, typeName } from '../values/go-value.js';
+import { JsonNumber } from '../values/json-number.js';
 import { goPrintf } from '../values/printf.js';
 import { isTrue } from '../values/truth.js';
 
@@ -19,6 +20,7 @@ const printAll = (...values: readonly GoValue[]): string =>
 
 function lengthOf(value: GoValue): bigint {
   if (typeof value === 'string') return BigInt(bytesFromText(value).length);
+  if (value instanceof JsonNumber) return BigInt(value.text.length);
   if (value instanceof GoList) return BigInt(value.items.length);
   if (value instanceof GoMap) return BigInt(value.entries.size);
   throw new Error(value === undefined || value === null ? 'len of nil pointer' : `len of type ${typeName(value)}`);

@@ -56,7 +56,7 @@ describe('errors that Nomad gives, too', () => {
     ['nomadService "a@b@c"', 'nomad.service: invalid format: "a@b@c"'],
     ['service "web" "nope"', 'health.service: invalid filter: "nope"'],
     ['key "a@b@c"', 'kv.get: invalid format: "a@b@c"'],
-    ['secret "a" "b"', 'not k=v pair "b"'],
+    ['secret "a" "b"', 'not k=v pair: argument 2'],
     ['split "," "a" | byTag', 'byTag: wrong argument type []string'],
     ['parseYAML "a: 1" | toTOML', 'cannot encode a map with non-string key type'],
   ])('%s', (expression, reason) => expect(() => renderExpression(expression)).toThrow(reason));

@@ -2,6 +2,7 @@ import { compareBytes } from '@steppe/values';
 import { printValue } from './format-value.js';
 import type { GoValue } from './go-value.js';
 import { GoInteger, GoList, GoMap, integerOf, typeName } from './go-value.js';
+import { JsonNumber } from './json-number.js';
 
 type Basic = {
   readonly kind: 'text' | 'integer' | 'float' | 'boolean';
@@ -12,6 +13,7 @@ function basicOf(value: GoValue): Basic | undefined {
   const integer = integerOf(value);
   if (integer !== undefined) return { kind: 'integer', value: integer };
   if (typeof value === 'string') return { kind: 'text', value };
+  if (value instanceof JsonNumber) return { kind: 'text', value: value.text };
   if (typeof value === 'number') return { kind: 'float', value };
   return typeof value === 'boolean' ? { kind: 'boolean', value } : undefined;
 }

@@ -1,5 +1,6 @@
 import type { GoValue } from './go-value.js';
 import { GoInteger, GoList, GoMap, typeName } from './go-value.js';
+import { JsonNumber } from './json-number.js';
 import { sortedEntries } from './map-order.js';
 import { StringBuilder } from './string-builder.js';
 
@@ -15,6 +16,7 @@ function write(value: GoValue, parts: StringBuilder): void {
   if (typeof value === 'string') parts.push(JSON.stringify(value));
   else if (typeof value !== 'object') parts.push(`${value}`);
   else if (value instanceof GoInteger) parts.push(`${value.value}`);
+  else if (value instanceof JsonNumber) parts.push(value.text);
   else if (value !== null) {
     parts.push('(');
     for (const [key, item] of membersOf(value)) {

@@ -3,11 +3,13 @@ import { basedInteger, isInt64 } from '../../values/based-integer.js';
 import { parseGoFloat } from '../../values/parse-float.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoInteger, GoList, integerOf } from '../../values/go-value.js';
+import { asNumber } from '../../values/json-number.js';
 
 export const int64 = (value: bigint): GoInteger => new GoInteger('int64', BigInt.asIntN(64, value));
 
 /** Converts anything to an integer; non-numeric values become 0. */
-export function integerFrom(value: GoValue): bigint {
+export function integerFrom(given: GoValue): bigint {
+  const value = asNumber(given);
   const integer = integerOf(value);
   if (integer !== undefined) return integer;
   if (typeof value === 'number') return BigInt.asIntN(64, Number.isFinite(value) ? BigInt(Math.trunc(value)) : 0n);
@@ -19,7 +21,8 @@ export function integerFrom(value: GoValue): bigint {
 }
 
 /** Converts anything to a float; non-numeric values become 0. */
-export function floatFrom(value: GoValue): number {
+export function floatFrom(given: GoValue): number {
+  const value = asNumber(given);
   const integer = integerOf(value);
   if (integer !== undefined) return Number(integer);
   if (typeof value === 'number') return value;

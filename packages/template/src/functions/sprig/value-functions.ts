@@ -5,6 +5,7 @@ import type { GoFunction, GoFunctions } from '../../values/go-function.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject, typeName } from '../../values/go-value.js';
+import { JsonNumber } from '../../values/json-number.js';
 import { fromJson } from '../../values/json-value.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
@@ -20,6 +21,7 @@ const kindOf = (value: GoValue): string => {
   if (value === undefined || value === null) return 'invalid';
   if (value instanceof GoList) return 'slice';
   if (value instanceof GoMap) return 'map';
+  if (value instanceof JsonNumber) return 'string';
   if (value instanceof GoObject) return value.type.startsWith('*') ? 'ptr' : 'struct';
   return value instanceof GoInteger ? value.type : typeName(value);
 };
