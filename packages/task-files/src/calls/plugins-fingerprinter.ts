@@ -1,5 +1,6 @@
 import type { Fingerprinter } from '@steppe/client';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
+import { STORE_PROVIDER } from '../secrets/store-failure.js';
 
 /** Names the secret providers and template functions of a node in its attributes, for constraints. */
 export const pluginsFingerprinter = ({
@@ -12,6 +13,8 @@ export const pluginsFingerprinter = ({
   name: 'task-plugins',
   fingerprint: async () => ({
     attributes: Object.fromEntries([
+      // The `vault` block, which such secrets need, has its own constraint.
+      [`plugins.secrets.${STORE_PROVIDER}.version`, '1.0.0'] as const,
       ...providers.map(
         ({ name, version }) =>
           [

@@ -2,7 +2,8 @@ import { AllocationHook, ConsulApi, Fingerprinter, TaskApi } from '@steppe/clien
 import { machineInterfaces, templateSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import { SecretProvider, TemplateFunction } from '@steppe/extension';
-import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { SecretStore } from '@steppe/extension/internal';
+import { Clock, many, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
@@ -23,6 +24,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       config: AgentConfig,
       api: TaskApi,
       consul: ConsulApi,
+      store: optional(SecretStore),
       secretProviders: many(SecretProvider),
       templateFunctions: many(TemplateFunction),
       clock: Clock,
@@ -47,7 +49,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(bind(SecretProvider), { api: TaskApi }, ({ api }) => variablesProvider(api));
   provide(
     bind(AllocationHook),
-    { providers: many(SecretProvider), clock: Clock, random: Random },
+    { providers: many(SecretProvider), store: optional(SecretStore), clock: Clock, random: Random },
     ({ providers, ...deps }) => new SecretsHook({ ...deps, providers: new SecretProviders(providers) }),
   );
   provide(

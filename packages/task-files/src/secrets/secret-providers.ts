@@ -19,6 +19,10 @@ export class SecretProviders {
     this.#providers = collectByKey('SecretProvider', providers, ({ name }) => name);
   }
 
+  has(name: string): boolean {
+    return this.#providers.has(name);
+  }
+
   /** Rejects with an error that names provider and path, also if there is no such secret. */
   async read(name: string, request: SecretRequest, caller: TaskCaller, signal: AbortSignal): Promise<ProvidedSecret> {
     const label = `provider ${JSON.stringify(name)}, path ${JSON.stringify(request.path)}`;

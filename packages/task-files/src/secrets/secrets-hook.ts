@@ -4,8 +4,10 @@ import { FairSemaphore } from '@steppe/runtime/internal';
 import { TaskCaller } from '../calls/task-caller.js';
 import type { TaskSecretsDeps } from './task-secrets.js';
 import { TaskSecrets } from './task-secrets.js';
+import type { VaultBlocksDeps } from './vault-blocks.js';
+import { VaultBlocks } from './vault-blocks.js';
 
-type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'>;
+type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> & Pick<VaultBlocksDeps, 'store'>;
 
 /** Concurrent reads of the node, of a namespace and of a job. */
 const MAX_READS = [128, 96, 32];
@@ -18,6 +20,8 @@ export class SecretsHook implements AllocationHook {
   readonly order = HOOK_ORDER.runTimeLimit - 10;
   readonly #deps: SecretsHookDeps;
   readonly #reads = new FairSemaphore(MAX_READS);
+  /** Separate, so that a slow Vault holds up no other provider. */
+  readonly #vaultReads = new FairSemaphore(MAX_READS);
 
   constructor(deps: SecretsHookDeps) {
     this.#deps = deps;
@@ -27,6 +31,7 @@ export class SecretsHook implements AllocationHook {
     const { group, job } = allocation.current();
     if (group.tasks.every(({ secrets }) => secrets.length === 0)) return undefined;
     const identity = { job, group: group.name, allocationId: allocation.id };
+    const owner = [job.namespace, job.parentId || job.id];
     return {
       forTask: (task) =>
         task.task().secrets.length === 0
@@ -36,7 +41,13 @@ export class SecretsHook implements AllocationHook {
               allocation,
               task,
               caller: new TaskCaller(identity, { task, clock: this.#deps.clock }),
-              inTurn: (read, signal) => this.#reads.run([job.namespace, job.parentId || job.id], read, signal),
+              inTurn: (read, signal) => this.#reads.run(owner, read, signal),
+              vault: new VaultBlocks({
+                ...this.#deps,
+                allocationId: allocation.id,
+                task,
+                inTurn: (send, signal) => this.#vaultReads.run(owner, send, signal),
+              }),
             }),
     };
   }

@@ -43,6 +43,7 @@ function hookWith(read: SecretProvider['read'], name = 'safe', jobId = job.id): 
     },
     providers: new SecretProviders([{ name, read }]),
     caller: new TaskCaller({ job, group: 'front', allocationId: 'alloc' }, { task: { name: 'web', token }, clock }),
+    vault: { read: async () => ({}), renew: () => undefined, release: () => undefined },
     inTurn: (work) => work(),
     clock,
     random: new SeededRandom(1),

@@ -11,11 +11,14 @@ import { tokenOf } from '../templates/task-data.js';
 import { loadSecrets, saveSecrets } from './saved-secrets.js';
 import type { SecretProviders } from './secret-providers.js';
 import { secretVariables } from './secret-variables.js';
+import { STORE_PROVIDER } from './store-failure.js';
+import type { VaultBlocks } from './vault-blocks.js';
 
 export interface TaskSecretsDeps {
   readonly allocation: Pick<AllocHookContext, 'interpolate' | 'isRestored'>;
   readonly task: Pick<TaskHookContext, 'task' | 'token' | 'note' | 'folders'>;
   readonly providers: SecretProviders;
+  readonly vault: Pick<VaultBlocks, 'read' | 'renew' | 'release'>;
   readonly caller: TaskCaller;
   readonly inTurn: <T>(read: () => Promise<T>, signal: AbortSignal) => Promise<T>;
   readonly clock: Clock;
@@ -42,12 +45,14 @@ export class TaskSecrets implements TaskHook {
   }
 
   async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
-    const { allocation, clock, task } = this.#deps;
+    const { allocation, clock, task, vault } = this.#deps;
     let length = 0;
     this.#restored = {};
     for (const block of task.task().secrets) {
       let secret = this.#secrets.get(block.name);
-      if (secret === undefined || clock.monotonic() >= secret.untilMs) {
+      if (this.#isOfVault(block)) {
+        secret = { values: await vault.read(block.name, this.#requestOf(block), signal), untilMs: 0 };
+      } else if (secret === undefined || clock.monotonic() >= secret.untilMs) {
         if (allocation.isRestored) await tokenOf(task, { clock, signal });
         const { values, ttlMs = Number.POSITIVE_INFINITY } = await this.#read(block, signal);
         secret = { values, untilMs: clock.monotonic() + ttlMs };
@@ -74,9 +79,21 @@ export class TaskSecrets implements TaskHook {
   }
 
   async resume(): Promise<Variables | undefined> {
-    const saved = await loadSecrets(this.#deps.task.folders().root);
+    const { task, vault } = this.#deps;
+    for (const block of task.task().secrets)
+      if (this.#isOfVault(block)) vault.renew(block.name, this.#requestOf(block));
+    const saved = await loadSecrets(task.folders().root);
     this.#restored = saved?.references ?? {};
     return saved?.variables;
+  }
+
+  release(): void {
+    this.#deps.vault.release();
+  }
+
+  /** An extension may have taken the name. */
+  #isOfVault({ provider }: SecretBlock): boolean {
+    return provider === STORE_PROVIDER && !this.#deps.providers.has(provider);
   }
 
   /** Retries until the secret is there. Rejects when the signal is aborted. */

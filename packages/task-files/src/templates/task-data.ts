@@ -11,9 +11,12 @@ import { callName } from './agent-functions.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
 import { consulSource } from './consul-source.js';
+import type { DataFailure } from './data-failure.js';
+import { countedFailure, worstFailure } from './data-failure.js';
 import type { CallRequest, Dependency, EncodedData, RenderRequest } from './render/render-messages.js';
 import { MAX_CALLS, requestKey } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
+import type { VaultSource } from './vault-source.js';
 import { watchCall } from './watched-call.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 import { watchSource } from './watched-source.js';
@@ -24,6 +27,12 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
   readonly consul: Pick<WatchedSourceDeps, 'api' | 'token'> | undefined;
+  /** `undefined` if the node has no Vault. */
+  readonly vault: VaultSource | undefined;
+  /** Whether the agent has restarted, so that the token of the task has yet to arrive. */
+  readonly isRestored: boolean;
+  /** Retries of the API and of calls, after which a waiting task fails; 0 for any number. */
+  readonly retries: number;
   readonly call: (request: CallRequest, signal: AbortSignal) => Promise<CallResult>;
   /** Whether files must belong to the task. */
   readonly sandbox: 'on' | 'off';
@@ -31,13 +40,6 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly onChange: (readers: ReadonlySet<Reader>) => void;
   /** Called after each attempt that has failed. */
   readonly onFailure: (failure: DataFailure) => void;
-}
-
-/** Data that cannot be read now. */
-export interface DataFailure {
-  readonly reason: string;
-  /** Number of consecutive failed reads. */
-  readonly attempts: number;
 }
 
 interface Followed<Reader> {
@@ -93,11 +95,18 @@ export class TaskData<Reader> {
 
   /**
    * Watches what a reader uses now, and drops what only this reader used before.
+   * @param isComplete - whether the rendering had all its data. If not, it may have stopped before secrets that it will
+   * use again, and that must not be issued anew.
    * @throws an `Error` that names the exceeded limit
    */
-  follow(reader: Reader, requests: readonly Dependency[]): void {
+  follow(reader: Reader, requests: readonly Dependency[], isComplete: boolean): void {
     const wanted = new Map(requests.map((request) => [requestKey(request), request]));
-    for (const followed of this.#used.get(reader) ?? []) if (!wanted.has(followed.key)) this.#leave(followed, reader);
+    for (const followed of this.#used.get(reader) ?? []) {
+      const isKept = !isComplete && isOfVault(followed) && (followed.isLoading || followed.data !== undefined);
+      if (isKept || wanted.has(followed.key)) continue;
+      this.#leave(followed, reader);
+      if (followed.readers.size === 0 && isOfVault(followed)) this.#deps.vault?.forget(followed.key);
+    }
     for (const [key, request] of wanted) this.#use(this.#followed.get(key) ?? this.#start(key, request), reader);
     if (wanted.size === 0) this.#used.delete(reader);
   }
@@ -124,17 +133,28 @@ export class TaskData<Reader> {
     if (this.#changed === news) this.#changed = new Deferred();
   }
 
-  /** The worst failure among the watched data; `undefined` if everything can be read. */
-  get failure(): DataFailure | undefined {
-    let worst: DataFailure | undefined;
-    for (const failure of this.#failures.values()) if (failure.attempts > (worst?.attempts ?? 0)) worst = failure;
-    return worst;
+  /** The worst failure among the watched data; of Vault's, only those that are missing count. */
+  failure(missing: readonly Dependency[]): DataFailure | undefined {
+    if (this.#failures.size === 0) return undefined;
+    const keys = new Set(missing.map(requestKey));
+    const counted = [...this.#failures].filter(([followed]) => !isOfVault(followed) || keys.has(followed.key));
+    return worstFailure(counted.map(([, failure]) => failure));
   }
 
-  /** Stops watching data for all other readers. */
+  /** Whether any data has failed more than once in a row. */
+  get keepsFailing(): boolean {
+    for (const { attempts } of this.#failures.values()) if (attempts > 1) return true;
+    return false;
+  }
+
+  /** Stops watching data for all other readers. The records of their Vault secrets stay, for a later start. */
   retain(readers: readonly Reader[]): void {
     const retained = new Set(readers);
-    for (const reader of this.#used.keys()) if (!retained.has(reader)) this.follow(reader, []);
+    for (const [reader, used] of this.#used) {
+      if (retained.has(reader)) continue;
+      for (const followed of used) this.#leave(followed, reader);
+      this.#used.delete(reader);
+    }
   }
 
   #use(followed: Followed<Reader>, reader: Reader): void {
@@ -170,22 +190,38 @@ export class TaskData<Reader> {
     this.#followed.set(key, followed);
     if (request.kind === 'call') {
       this.#calls.add(followed);
-      void this.#followCall(request, followed);
+      this.#withToken(followed, () => this.#followCall(request, followed));
+      return followed;
+    }
+    if (request.kind === 'secret' || request.kind === 'secrets') {
+      const listener = {
+        answered: (json: string) => this.#take(followed, json),
+        failed: (failure: DataFailure) => this.#report(followed, failure),
+      };
+      void this.#deps.vault?.follow(request, listener, followed.end.signal);
       return followed;
     }
     const { consul, namespace } = this.#deps;
     const ofConsul = consul === undefined ? undefined : consulSource(request);
     const source = apiSource(request, namespace);
     if (ofConsul !== undefined) void this.#followApi(ofConsul, followed, consul);
-    else if (source !== undefined) void this.#followApi(source, followed);
+    else if (source !== undefined) this.#withToken(followed, () => this.#followApi(source, followed));
     else if (request.kind === 'file') void this.#followFile(request.path, followed);
     return followed;
+  }
+
+  /** Only this data waits for the servers after a restart of the agent, so that leases are renewed without them. */
+  #withToken({ end: { signal } }: Followed<Reader>, follow: () => Promise<void>): void {
+    const { clock, isRestored, task } = this.#deps;
+    if (!isRestored || task.token() !== undefined) void follow();
+    else void tokenOf(task, { clock, signal }).then(follow, () => undefined);
   }
 
   #followApi(source: ApiSource, followed: Followed<Reader>, from?: TaskDataDeps<Reader>['consul']): Promise<void> {
     const listener = {
       answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
-      failed: (reason: string, attempts: number) => this.#report(followed, { reason, attempts }),
+      failed: (reason: string, attempts: number) =>
+        this.#report(followed, countedFailure(reason, attempts, this.#deps.retries)),
     };
     return watchSource(source.url, listener, { ...this.#deps, ...from, signal: followed.end.signal });
   }
@@ -194,7 +230,8 @@ export class TaskData<Reader> {
     const { signal } = followed.end;
     const listener = {
       answered: (json: string) => this.#take(followed, json),
-      failed: (reason: string, attempts: number) => this.#report(followed, { reason, attempts }),
+      failed: (reason: string, attempts: number) =>
+        this.#report(followed, countedFailure(reason, attempts, this.#deps.retries)),
     };
     return watchCall(() => this.#deps.call(request, signal), listener, { ...this.#deps, signal });
   }
@@ -215,7 +252,7 @@ export class TaskData<Reader> {
         this.#take(followed, bytes);
       } catch (error) {
         if (signal.aborted) return;
-        this.#fail(followed, { reason: errorMessage(error), attempts: Number.POSITIVE_INFINITY });
+        this.#fail(followed, countedFailure(errorMessage(error), Number.POSITIVE_INFINITY, 0));
       }
       await sleep(clock, FILE_POLL_MS, { signal }).catch(() => undefined);
     }
@@ -245,6 +282,8 @@ export class TaskData<Reader> {
 }
 
 const UNUSED = new Error('the data is no longer used');
+
+const isOfVault = ({ kind }: Followed<unknown>): boolean => kind === 'secret' || kind === 'secrets';
 
 const encoded = (answer: DataAnswer<keyof DataReplies>): string | undefined =>
   answer.state === 'known' ? JSON.stringify(answer.value ?? null) : undefined;
@@ -285,6 +324,6 @@ export function missingText(missing: readonly Dependency[], home: VariablePlace,
     request.kind === 'call' ? callName(request) : requestName(request, home);
   const names = [...new Set(missing.map(nameOf))].toSorted();
   const more = names.length - SHOWN_MISSING;
-  const reason = failure === undefined ? '' : ` (${failure.reason})`;
+  const reason = failure?.cause === undefined ? '' : ` (${failure.cause})`;
   return `Missing: ${names.slice(0, SHOWN_MISSING).join(', ')}${more > 0 ? `, and ${more} more` : ''}${reason}`;
 }

@@ -14,6 +14,7 @@ export interface TaskRendererDeps {
   readonly share: AllocationShare;
   readonly settings: TemplateSettings;
   readonly hasConsul: boolean;
+  readonly hasVault: boolean;
   readonly agentFunctions: readonly string[];
   readonly interfaces: Interfaces;
   readonly clock: Clock;
@@ -79,14 +80,14 @@ export class TaskRenderer {
       signal.throwIfAborted();
       if ('error' in reply) throw new Error(reply.error);
       if (data.join(file, reply.missing)) continue;
-      data.follow(file, reply.requests);
+      data.follow(file, reply.requests, reply.missing.length === 0);
       if (reply.content !== undefined) this.hold(file, reply.content);
       return reply.missing;
     }
   }
 
   #request(file: TemplateFile): RenderRequest {
-    const { agentFunctions, clock, data, env, hasConsul, interfaces, settings, task } = this.#deps;
+    const { agentFunctions, clock, data, env, hasConsul, hasVault, interfaces, settings, task } = this.#deps;
     const { block, source } = file;
     const { local, root, secrets, shared } = task.folders();
     const names = task.folderNames();
@@ -97,8 +98,9 @@ export class TaskRenderer {
       delimiters: { left: block.leftDelimiter, right: block.rightDelimiter },
       missingKey: block.errorOnMissingKey ? 'error' : 'zero',
       env: env(),
-      secretValues: Object.values(secretVariables(task.task(), env())),
+      secretValues: [...Object.values(secretVariables(task.task(), env())), env()['VAULT_TOKEN'] ?? ''],
       hasConsul,
+      hasVault,
       agentFunctions,
       nowMs: clock.now(),
       // Listing the interfaces of a node with many containers takes longer than most templates.

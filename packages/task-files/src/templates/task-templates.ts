@@ -10,6 +10,7 @@ import type {
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
+import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { VariablePlace } from '@steppe/template';
@@ -20,18 +21,21 @@ import type { AgentFunctions } from './agent-functions.js';
 import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
+import type { DataFailure } from './data-failure.js';
 import type { Dependency } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
-import type { DataFailure } from './task-data.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer } from './task-renderer.js';
 import { TemplateFile, TemplatePathError } from './template-file.js';
+import { VaultSource } from './vault-source.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 
 export interface TaskTemplatesDeps extends Pick<WatchedSourceDeps, 'api'> {
   readonly settings: TemplateSettings;
   /** `undefined` if the node has no Consul. */
   readonly consul: ConsulApi | undefined;
+  /** The secrets in Vault; default: the node has no Vault. */
+  readonly store?: SecretStore | undefined;
   /** The addresses of the node. */
   readonly interfaces: Interfaces;
   readonly clock: Clock;
@@ -96,7 +100,7 @@ export class TaskTemplates implements TaskHook {
     this.#sandbox = deps.settings.disableFileSandbox ? 'off' : 'on';
     this.#allocation = allocation;
     this.#isRestored = allocation.isRestored;
-    const { clock, consul, functions } = deps;
+    const { clock, consul, functions, share, store } = deps;
     const caller = new TaskCaller({ job, group: group.name, allocationId: allocation.id }, { task, clock });
     this.#data = new TaskData({
       ...deps,
@@ -105,6 +109,9 @@ export class TaskTemplates implements TaskHook {
         // Tasks have no tokens of their own in Consul.
         token: () => (deps.settings.useClientConsulToken ? consul.token : undefined),
       },
+      vault: store && new VaultSource({ store, allocationId: allocation.id, task, share }),
+      isRestored: allocation.isRestored,
+      retries: deps.settings.nomadRetry.attempts,
       task,
       namespace,
       call: (request, signal) => functions.call(request, caller, signal),
@@ -120,6 +127,7 @@ export class TaskTemplates implements TaskHook {
       task,
       data: this.#data,
       hasConsul: consul !== undefined,
+      hasVault: store !== undefined,
       agentFunctions: functions.names,
       env: () => this.#env,
     });
@@ -173,6 +181,9 @@ export class TaskTemplates implements TaskHook {
   }
 
   async started(): Promise<void> {
+    // Leases must be renewed even while the servers, which send the token, are down.
+    const awaitsToken = this.#needsRecovery && this.#task.token() === undefined;
+    if (awaitsToken && this.#task.task().vault !== undefined) void this.#update(this.#watched());
     this.#needsRecovery = false;
     if (this.#hasStarted) return;
     this.#hasStarted = true;
@@ -225,7 +236,7 @@ export class TaskTemplates implements TaskHook {
         if (error instanceof TemplatePathError) {
           throw hookFailure(TASK_EVENTS.hookFailed('template', error.message), 'stop', error);
         }
-        throw this.#failure(block.source || '(dynamic)', errorMessage(error));
+        throw this.#failure(`${block.source || '(dynamic)'}: ${errorMessage(error)}`);
       }
       if (block.source !== '') await nextTurn();
     }
@@ -248,10 +259,8 @@ export class TaskTemplates implements TaskHook {
         else missing.set(file, requests);
       }
       if (missing.size === 0) return;
-      const { failure } = this.#data;
-      if (failure !== undefined && this.#isLast(failure.attempts)) {
-        throw this.#failure('(dynamic)', failure.reason);
-      }
+      const failure = this.#data.failure([...missing.values()].flat());
+      if (failure?.verdict !== undefined) throw this.#failure(failure.verdict);
       if (clock.monotonic() >= tellMs) {
         const awaited = [...missing.values()].flat().filter((request) => !this.#data.has(request));
         const text = missingText(awaited, this.#home, failure);
@@ -263,12 +272,6 @@ export class TaskTemplates implements TaskHook {
       // Templates from before a restart may still have data of their own.
       files = this.#files.filter((file) => this.#dirty.has(file) && !this.#data.isLoading(file));
     }
-  }
-
-  /** Whether this many failed attempts exhaust the retries of a task that waits for its data. */
-  #isLast(failed: number): boolean {
-    const { attempts } = this.#deps.settings.nomadRetry;
-    return failed === Number.POSITIVE_INFINITY || (attempts > 0 && failed > attempts);
   }
 
   /** Waits for new data, or until an event about missing data is due. */
@@ -295,7 +298,7 @@ export class TaskTemplates implements TaskHook {
       return await work();
     } catch (error) {
       signal?.throwIfAborted();
-      throw this.#failure(file.name, errorMessage(error));
+      throw this.#failure(`${file.name}: ${errorMessage(error)}`);
     }
   }
 
@@ -324,9 +327,9 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Emits one event for each lasting outage. */
-  #recordFailure({ attempts, reason }: DataFailure): void {
-    if (this.#isOutageReported && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageReported = false;
-    if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(attempts)) return;
+  #recordFailure({ attempts, isLasting, reason }: DataFailure): void {
+    if (this.#isOutageReported && attempts === 1 && !this.#data.keepsFailing) this.#isOutageReported = false;
+    if (!this.#hasStarted || this.#isOutageReported || !isLasting) return;
     this.#isOutageReported = true;
     this.#task.note(TASK_EVENTS.template(`Template data cannot be read, keeping the rendered files: ${reason}`));
   }
@@ -375,7 +378,7 @@ export class TaskTemplates implements TaskHook {
     return variables;
   }
 
-  #failure(name: string, reason: string): Error {
-    return hookFailure(TASK_EVENTS.killingBecause(`Template failed: ${name}: ${reason}`), 'fail');
+  #failure(reason: string): Error {
+    return hookFailure(TASK_EVENTS.killingBecause(`Template failed: ${reason}`), 'fail');
   }
 }

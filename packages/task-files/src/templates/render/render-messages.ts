@@ -27,6 +27,8 @@ export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   /** Values in `env` that errors must not quote; default: none. */
   readonly secretValues?: readonly string[];
   readonly hasConsul: boolean;
+  /** Default: false. */
+  readonly hasVault?: boolean;
   readonly nowMs: number;
   readonly interfaces: ReturnType<Interfaces>;
   readonly files: NonNullable<TemplateContext['files']>;
@@ -51,6 +53,10 @@ export interface Renderer {
 
 /** The same for equal requests. */
 export const requestKey = (request: Dependency): string => JSON.stringify(request);
+
+/** Whether a request changes something in Vault. */
+export const isWrite = (request: Dependency): boolean =>
+  request.kind === 'secret' && (request.isCertificate === true || Object.keys(request.values).length > 0);
 
 /** Maximum number of variables, services, keys and files that the templates of an allocation read. */
 export const MAX_DEPENDENCIES = 5_000;

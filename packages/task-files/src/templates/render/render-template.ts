@@ -3,10 +3,12 @@ import type { DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe
 import { bytesFromText, isTaskFunction, taskFunctions, Template, textFromBytes } from '@steppe/template';
 import { stringsIn } from '../../calls/task-caller.js';
 import type { CallRequest, Dependency, EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
-import { MAX_CALLS, MAX_DEPENDENCIES, requestKey } from './render-messages.js';
+import { isWrite, MAX_CALLS, MAX_DEPENDENCIES, requestKey } from './render-messages.js';
 
 /** Maximum length of a request for data, which is little more than a path or a name. */
 const MAX_REQUEST_LENGTH = 4_200;
+/** A write to Vault can contain a certificate request, or a text to encrypt. */
+const MAX_WRITE_LENGTH = 65_536;
 /** Maximum length of an error, which can quote values and ends up in a task event. */
 const MAX_ERROR_LENGTH = 2_000;
 
@@ -18,7 +20,10 @@ export function renderTemplate(request: RenderRequest): RenderReply {
     return renderParsed(new Template(textOf(source), { delimiters, hasFunction }), request);
   } catch (error) {
     const secrets = [...request.data, ...request.otherData].flatMap(([key, data]) => secretsIn(key, data));
-    const message = withoutSecrets(errorMessage(error), [...secrets, ...(request.secretValues ?? [])]);
+    const message = withoutSecrets(withoutWrittenValues(errorMessage(error)), [
+      ...secrets,
+      ...(request.secretValues ?? []),
+    ]);
     return { error: message.length > MAX_ERROR_LENGTH ? `${message.slice(0, MAX_ERROR_LENGTH)}...` : message };
   }
 }
@@ -71,6 +76,8 @@ class ReceivedData implements TemplateData {
     let answer = this.#answers.get(key);
     if (answer === undefined) {
       answer = this.#decode(request, key);
+      // The values may stand in for data that is missing, and Vault must not get those.
+      if (answer.state === 'pending' && this.missing.length > 0 && isWrite(request)) return answer;
       this.#answers.set(key, answer);
       this.#record(request, answer.state === 'pending');
     }
@@ -104,11 +111,16 @@ class ReceivedData implements TemplateData {
   #decode(request: DataRequest, key: string): DataAnswer<keyof DataReplies> {
     if (this.#answers.size === MAX_DEPENDENCIES) {
       this.exceeded = new Error(`template reads more than ${MAX_DEPENDENCIES} variables, services, keys and files`);
-    } else if (key.length > MAX_REQUEST_LENGTH) {
+    } else if ((request.kind === 'secret' ? request.path : key).length > MAX_REQUEST_LENGTH) {
       this.exceeded = new Error(`template reads data whose name is longer than ${MAX_REQUEST_LENGTH} characters`);
+    } else if (key.length > MAX_WRITE_LENGTH) {
+      this.exceeded = new Error('template writes more than 64 KiB to Vault in one call');
     }
     if (this.exceeded !== undefined) throw this.exceeded;
-    const { data, hasConsul } = this.#request;
+    const { data, hasConsul, hasVault = false } = this.#request;
+    if (!hasVault && (request.kind === 'secret' || request.kind === 'secrets')) {
+      throw new Error(`secret ${JSON.stringify(request.path)} needs Vault, which this node has not configured`);
+    }
     const problem = problemOf(request, { hasConsul });
     if (problem !== undefined) throw new Error(problem);
     if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined };
@@ -127,9 +139,6 @@ function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: bo
       return hasConsul || !request.waits ? undefined : withoutConsul(request.key);
     case 'keys':
       return hasConsul ? undefined : withoutConsul(request.prefix);
-    case 'secret':
-    case 'secrets':
-      return `secret ${JSON.stringify(request.path)} needs Vault, which this node has not configured`;
     default:
       return undefined;
   }
@@ -138,14 +147,29 @@ function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: bo
 const withoutConsul = (key: string): string =>
   `key ${JSON.stringify(key)} needs Consul, which this node has not configured`;
 
-/** The values of variables and keys, and the results of calls. */
+/** The values of variables, keys and Vault secrets, and the results of calls. */
 function secretsIn(key: string, data: EncodedData): readonly string[] {
-  const { kind } = JSON.parse(key) as Dependency;
+  const request = JSON.parse(key) as Dependency;
+  if (request.kind === 'secret') return [...Object.values(request.values), ...scalarsIn(decoded(data))];
+  const { kind } = request;
   if (kind === 'call') return stringsIn(decoded(data));
   if (kind === 'variable') return Object.values((decoded(data) as DataReplies['variable'])?.items ?? {});
   if (kind === 'keys') return (decoded(data) as DataReplies['keys']).map(({ value }) => value);
   return kind === 'key' ? [(decoded(data) as DataReplies['key']) ?? ''] : [];
 }
+
+/** The strings and numbers in a JSON value, without the keys. */
+function scalarsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string' || typeof value === 'number') return [`${value}`.trim()];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(scalarsIn) : [];
+}
+
+/**
+ * An error quotes the failed call, and with it the literal values of a write. A malformed call never becomes a request,
+ * so they are found by their place.
+ */
+const withoutWrittenValues = (message: string): string =>
+  message.replace(/(at <.*?\b(?:secret|pkiCert) (?:"[^"]*"|\S+) )["`($.].*?(>: )/s, '$1[redacted]$2');
 
 /** Redacts secrets that an error message may quote. */
 function withoutSecrets(message: string, secrets: readonly string[]): string {

@@ -26,6 +26,8 @@ const BYTES_PER_READ = 64 * 1_024;
  * its 8,192 concurrent calls.
  */
 const MAX_QUERIES = { node: 512, job: 64, allocation: 32 } as const;
+/** Counted separately, so that a slow Vault holds up no other data. */
+const MAX_VAULT_QUERIES = { node: 32, job: 16, allocation: 8 } as const;
 const MAX_BLOCKING_QUERIES = { node: 6_000, job: 2_000 } as const;
 
 export interface TemplateSharesDeps {
@@ -49,6 +51,7 @@ export class TemplateShares {
       renderings: new FairSemaphore([MAX_RENDERINGS]),
       slowRenderings: new FairSemaphore([MAX_SLOW_RENDERINGS]),
       queries: new FairSemaphore([MAX_QUERIES.node]),
+      vaultQueries: new FairSemaphore([MAX_VAULT_QUERIES.node]),
       blockingQueries: 0,
     };
   }
@@ -74,6 +77,7 @@ interface NodeShare extends TemplateSharesDeps {
   /** Yields to the event loop between renderings in the main thread. */
   readonly turns: FairSemaphore;
   readonly queries: FairSemaphore;
+  readonly vaultQueries: FairSemaphore;
   blockingQueries: number;
 }
 
@@ -84,6 +88,7 @@ interface JobShare {
   readonly time: TokenBucket;
   slowUntilMs: number;
   readonly queries: FairSemaphore;
+  readonly vaultQueries: FairSemaphore;
   readonly fileReads: FairSemaphore;
   readonly reads: TokenBucket;
   blockingQueries: number;
@@ -96,6 +101,7 @@ const jobShare = (path: readonly string[], { clock, quotas }: NodeShare): JobSha
   time: new TokenBucket(JOB_TIME, clock),
   slowUntilMs: Number.NEGATIVE_INFINITY,
   queries: new FairSemaphore([MAX_QUERIES.job, MAX_QUERIES.allocation]),
+  vaultQueries: new FairSemaphore([MAX_VAULT_QUERIES.job, MAX_VAULT_QUERIES.allocation]),
   fileReads: new FairSemaphore([1]),
   reads: new TokenBucket(JOB_READS, clock),
   blockingQueries: 0,
@@ -142,6 +148,16 @@ export class AllocationShare {
     const { path, queries } = this.#job;
     const onNode = (): Promise<T> => this.#node.queries.run(path, send, signal);
     return this.#paced(queries, onNode, signal).then((reply) => this.#charged(reply, reply.body.length));
+  }
+
+  /** Sends a request to Vault. The caller charges the bytes of the response. */
+  vaultQuery<T>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const { path, vaultQueries } = this.#job;
+    return this.#paced(vaultQueries, () => this.#node.vaultQueries.run(path, send, signal), signal);
+  }
+
+  chargeBytes(bytes: number): void {
+    this.#job.reads.charge(bytes / BYTES_PER_READ);
   }
 
   /**
@@ -204,7 +220,7 @@ export class AllocationShare {
   }
 
   #charged<T>(result: T, bytes: number): T {
-    this.#job.reads.charge(bytes / BYTES_PER_READ);
+    this.chargeBytes(bytes);
     return result;
   }
 }
