@@ -1329,6 +1329,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

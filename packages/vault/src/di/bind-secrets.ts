@@ -1,0 +1,34 @@
+import { templateSettings } from '@steppe/config';
+import { AgentConfig } from '@steppe/config/di';
+import { SecretStore } from '@steppe/extension/internal';
+import { Clock, provide, Random, Startable, token } from '@steppe/runtime/di';
+import type { Bind } from 'inversify';
+import { StoreLoader } from './store-loader.js';
+import { VaultApi, VaultSessions } from './tokens.js';
+
+/** `undefined` if Vault is not enabled. */
+const Loader = token<StoreLoader | undefined>('@steppe/vault/StoreLoader');
+
+/** Binds the secrets of templates and of `secret` blocks. */
+export function bindSecrets(bind: Bind): void {
+  provide(
+    bind(Loader),
+    { config: AgentConfig, api: VaultApi, sessions: VaultSessions, clock: Clock, random: Random },
+    ({ config, api, sessions, ...deps }) =>
+      api &&
+      sessions &&
+      new StoreLoader({ ...deps, api, sessions, templates: templateSettings(config.client.template) }),
+  );
+  provide(bind(SecretStore), { store: Loader }, ({ store }) => store);
+  provide(
+    bind(Startable),
+    { store: Loader },
+    ({ store }): Startable => ({
+      name: 'vault-secrets',
+      // Before the client node, which uses it at once.
+      phase: 'membership',
+      start: async () => store?.load(),
+      stop: async () => undefined,
+    }),
+  );
+}

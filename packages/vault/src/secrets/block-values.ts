@@ -1,0 +1,25 @@
+import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
+import type { HeldSecret } from './held-secret.js';
+
+/**
+ * The values of `${secret.NAME.KEY}`. The default engine, `kv_v2`, applies only to a response that has the form of that
+ * engine, so that other engines work without a setting.
+ * @param engine - `config.engine` of the block
+ */
+export function blockValues(held: HeldSecret, engine: string | undefined): Readonly<Record<string, string>> {
+  const { data } = parseJsonObject(held.json) ?? {};
+  if (!isJsonObject(data)) return {};
+  const { data: inner, metadata } = data;
+  const isVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1' && isJsonObject(metadata);
+  const values = isVersioned && isJsonObject(inner) ? inner : data;
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value === null ? '' : goText(value)]));
+}
+
+/** Formats a JSON value as Go prints it. */
+function goText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;
+  if (!isJsonObject(value)) return value === null ? '<nil>' : JSON.stringify(value);
+  const keys = Object.keys(value).toSorted();
+  return `map[${keys.map((key) => `${key}:${goText(value[key])}`).join(' ')}]`;
+}

@@ -1,0 +1,109 @@
+import type { StoreRequest } from '@steppe/extension/internal';
+import type { JsonObject } from '../connection/json-object.js';
+import { isJsonObject } from '../connection/json-object.js';
+import type { VaultApi, VaultRequest } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import type { Life } from './schedule.js';
+import type { Lease, SecretResponse } from './secret-response.js';
+import { decodeRenewal, decodeResponse, malformed } from './secret-response.js';
+
+/** The secrets engine of a path; `other` also if Vault does not tell. */
+export type Engine = 'kv1' | 'kv2' | 'other';
+
+export interface Fetched {
+  /** What templates get: the response, or the names of a list. */
+  readonly json: JsonObject | readonly string[];
+  readonly response: SecretResponse;
+  readonly engine: Engine;
+}
+
+export class NoSuchSecret extends VaultRefusal {
+  constructor(path: string) {
+    super(404, `no secret exists at ${path}`);
+  }
+}
+
+type Access = Pick<VaultRequest, 'token' | 'signal'>;
+
+interface Mount {
+  readonly engine: Engine;
+  /** With a trailing slash. */
+  readonly path: string;
+}
+
+const UNKNOWN_MOUNT: Mount = { engine: 'other', path: '' };
+const NO_SECRET: SecretResponse = { data: undefined, lease: undefined, durationMs: 0 };
+
+/** @throws as {@link VaultApi.send}, and NoSuchSecret */
+export async function fetchSecret(api: VaultApi, request: StoreRequest, access: Access): Promise<Fetched> {
+  const { operation, values } = request;
+  const [given = '', ...search] = request.path.split('?');
+  const query = Object.fromEntries(new URLSearchParams(search.join('?')));
+  const mount = operation === 'issue' ? UNKNOWN_MOUNT : await mountOf(api, given, access);
+  const { engine } = mount;
+  const path = engine === 'kv2' ? versionedPath(given, mount.path, operation) : given;
+  if (operation === 'list') {
+    const json = await unlessAbsent(api.send({ ...access, method: 'GET', path, query: { ...query, list: 'true' } }));
+    return { json: json === undefined ? [] : namesIn(json), response: NO_SECRET, engine };
+  }
+  if (operation === 'read') {
+    const json = await unlessAbsent(api.send({ ...access, method: 'GET', path, query }));
+    if (json === undefined) throw new NoSuchSecret(request.path);
+    const response = decodeResponse(json);
+    if (response.data === undefined && response.lease === undefined) throw malformed('data');
+    return { json, response, engine };
+  }
+  const isVersion = engine === 'kv2' && `${path}/`.startsWith(`${mount.path}data/`);
+  const json = await api.send({ ...access, method: 'PUT', path, query, body: isVersion ? { data: values } : values });
+  const response = decodeResponse(json);
+  if (operation === 'issue' && typeof response.data?.['certificate'] !== 'string') {
+    throw new VaultRefusal(400, `${given} has not returned a certificate`);
+  }
+  return { json, response, engine };
+}
+
+/** @throws as {@link VaultApi.send} */
+export async function renewLease(api: VaultApi, { kind, id }: Lease, access: Access): Promise<Life> {
+  const request =
+    kind === 'token'
+      ? { path: 'auth/token/renew-self', body: { increment: 0 }, token: id }
+      : { path: 'sys/leases/renew', body: { increment: 0, lease_id: id } };
+  return decodeRenewal(await api.send({ ...access, ...request, method: 'PUT' }), kind);
+}
+
+async function mountOf(api: VaultApi, path: string, access: Access): Promise<Mount> {
+  try {
+    const { data } = await api.send({ ...access, method: 'GET', path: `sys/internal/ui/mounts/${path}` });
+    if (!isJsonObject(data) || typeof data['path'] !== 'string') throw malformed('data');
+    if (data['type'] !== 'kv' && data['type'] !== 'generic') return UNKNOWN_MOUNT;
+    const version = isJsonObject(data['options']) ? data['options']['version'] : undefined;
+    // The path may begin with a namespace, which the name of the mount lacks.
+    const at = `/${path}/`.indexOf(`/${data['path']}`);
+    if (at === -1) return UNKNOWN_MOUNT;
+    return { engine: version === '2' ? 'kv2' : 'kv1', path: path.slice(0, at) + data['path'] };
+  } catch (error) {
+    if (isOutage(error)) throw error;
+    // The request itself gets the more telling refusal.
+    return UNKNOWN_MOUNT;
+  }
+}
+
+/** Inserts the part of the API that KV version 2 needs after its mount, unless the path has one. */
+function versionedPath(path: string, mount: string, operation: StoreRequest['operation']): string {
+  const rest = path.slice(mount.length);
+  const isComplete = operation === 'list' ? /^metadata(\/|$)/ : /^(data|metadata|subkeys)\//;
+  if (isComplete.test(rest)) return path;
+  return `${mount}${operation === 'list' ? 'metadata' : 'data'}${rest === '' ? '' : `/${rest}`}`;
+}
+
+const unlessAbsent = (sent: Promise<JsonObject>): Promise<JsonObject | undefined> =>
+  sent.catch((error: unknown) => {
+    if (error instanceof VaultRefusal && error.status === 404) return undefined;
+    throw error;
+  });
+
+function namesIn({ data }: JsonObject): readonly string[] {
+  const keys: unknown = isJsonObject(data) ? (data['keys'] ?? []) : undefined;
+  if (!Array.isArray(keys) || !keys.every((key): key is string => typeof key === 'string')) throw malformed('keys');
+  return keys.toSorted();
+}

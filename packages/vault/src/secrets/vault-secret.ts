@@ -1,0 +1,195 @@
+import { errorMessage } from '@steppe/domain';
+import type { StoredSecret, StoreFailure, StoreListener, StoreRequest, StoreTask } from '@steppe/extension/internal';
+import { isDeepStrictEqual } from 'node:util';
+import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
+import type { VaultApi } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import { blockValues } from './block-values.js';
+import type { HeldSecret } from './held-secret.js';
+import { decodeHeld, encodeHeld, leaseOf, ownerOf } from './held-secret.js';
+import type { Moment } from './schedule.js';
+import { afterRefusal, afterRenewal, firstSchedule, hasExpired, nextStep, retryPause } from './schedule.js';
+import type { SecretAttemptsDeps } from './secret-attempts.js';
+import { SecretAttempts } from './secret-attempts.js';
+import { fetchSecret, renewLease } from './secret-requests.js';
+import { lifeOf } from './secret-response.js';
+
+export interface VaultSecretDeps extends SecretAttemptsDeps, Pick<StoreTask, 'record' | 'inTurn'> {
+  readonly api: VaultApi;
+  /** How often a secret without a lease is read. */
+  readonly defaultTermMs: number;
+}
+
+type Token = string | undefined;
+
+/** One round of a loop. @returns the result of the loop, or how long to wait for the next round */
+type Round<T> = (token: Token) => Promise<{ readonly result: T } | { readonly waitMs: number }>;
+
+const AT_ONCE = { waitMs: 0 } as const;
+
+/** One secret of one task. It is recorded before the task gets it, so that a restarted agent continues with it. */
+export class VaultSecret implements StoredSecret {
+  readonly #request: StoreRequest;
+  readonly #deps: VaultSecretDeps;
+  /** Turns monotonic time into Unix time, which records need, without following later steps of the clock. */
+  readonly #originMs: number;
+  #loaded: Promise<void> | undefined;
+  #held: HeldSecret | undefined;
+
+  constructor(request: StoreRequest, deps: VaultSecretDeps) {
+    this.#request = request;
+    this.#deps = deps;
+    this.#originMs = deps.clock.now() - deps.clock.monotonic();
+  }
+
+  async follow({ answered, failed }: StoreListener, signal: AbortSignal): Promise<void> {
+    await this.#load();
+    // A stored value may have changed since it was recorded, and reading it again has no side effect.
+    if (this.#held !== undefined && isStoredValue(this.#request, this.#held)) {
+      this.#held = { ...this.#held, schedule: { ...this.#held.schedule, dueMs: 0 } };
+    }
+    let isDelivered = false;
+    const deliver = async ({ json }: HeldSecret): Promise<void> => {
+      try {
+        signal.throwIfAborted();
+        answered(json);
+        isDelivered = true;
+      } catch (error) {
+        signal.throwIfAborted();
+        await this.#hold(undefined, signal);
+        throw new VaultRefusal(400, errorMessage(error));
+      }
+    };
+    const round: Round<never> = async (token) => {
+      const held = this.#held?.owner === ownerOf(token) ? this.#held : undefined;
+      const { action, waitMs } = nextStep(held?.schedule, this.#now());
+      if (held !== undefined && waitMs > 0) {
+        await deliver(held);
+        return { waitMs };
+      }
+      try {
+        await (held !== undefined && action === 'renew' ? this.#renew(held, token, signal) : this.#read(token, signal));
+        return AT_ONCE;
+      } catch (error) {
+        // The other data of the template must not be held up while a recorded secret is still good.
+        const isGood = held !== undefined && isOutage(error) && !hasExpired(held.schedule, this.#now());
+        if (isGood && !isDelivered) await deliver(held);
+        throw error;
+      }
+    };
+    await this.#repeat(round, failed, signal).catch(() => undefined);
+  }
+
+  values(
+    { engine, failed }: Parameters<StoredSecret['values']>[0],
+    signal: AbortSignal,
+  ): Promise<Readonly<Record<string, string>>> {
+    const round: Round<Readonly<Record<string, string>>> = async (token) => {
+      const held = this.#held === undefined || this.#isEnding(this.#held, token) ? undefined : this.#held;
+      return { result: blockValues(held ?? (await this.#read(token, signal)), engine) };
+    };
+    return this.#repeat(round, failed, signal);
+  }
+
+  renew(signal: AbortSignal): Promise<boolean> {
+    const round: Round<boolean> = async (token) => {
+      const held = this.#held;
+      if (held?.schedule.expiresMs === undefined) return { result: false };
+      if (this.#isEnding(held, token)) return { result: true };
+      const { waitMs } = nextStep(held.schedule, this.#now());
+      if (waitMs === 0 && held.schedule.action === 'renew') await this.#renew(held, token, signal);
+      return { waitMs };
+    };
+    return this.#repeat(round, () => undefined, signal).catch(() => false);
+  }
+
+  /** Rejects when the signal is aborted, or `failed` throws. */
+  async #repeat<T>(round: Round<T>, failed: (failure: StoreFailure) => void, signal: AbortSignal): Promise<T> {
+    await this.#load();
+    const attempts = new SecretAttempts(this.#deps, signal);
+    try {
+      for (;;) {
+        signal.throwIfAborted();
+        try {
+          const outcome = await round(await this.#deps.session.token(signal));
+          if ('result' in outcome) return outcome.result;
+          if (outcome.waitMs > 0) attempts.reset();
+          await attempts.wait(outcome.waitMs);
+        } catch (error) {
+          signal.throwIfAborted();
+          const { failure, backoffMs } = attempts.fail(error);
+          failed(failure);
+          await attempts.wait(retryPause(backoffMs, this.#held?.schedule, this.#now()));
+        }
+      }
+    } finally {
+      attempts.close();
+    }
+  }
+
+  /** Whether a secret expires, and the time to replace it has come. */
+  #isEnding(held: HeldSecret, token: Token): boolean {
+    if (held.owner !== ownerOf(token) && leaseOf(held) !== undefined) return true;
+    const { action, waitMs } = nextStep(held.schedule, this.#now());
+    return held.schedule.expiresMs !== undefined && action === 'replace' && waitMs === 0;
+  }
+
+  async #read(token: Token, signal: AbortSignal): Promise<HeldSecret> {
+    const { api, clock, defaultTermMs, inTurn } = this.#deps;
+    const { json, response, engine } = await inTurn(() => fetchSecret(api, this.#request, { token, signal }), signal);
+    const life = lifeOf(response, { isKeyValue: engine !== 'other', defaultTermMs, nowMs: clock.now() });
+    const before = this.#held?.json;
+    const held = {
+      json: before !== undefined && isSameResponse(before, json) ? before : JSON.stringify(json),
+      engine,
+      owner: ownerOf(token),
+      schedule: firstSchedule(life, this.#moment()),
+    };
+    await this.#hold(held, signal);
+    return held;
+  }
+
+  async #renew(held: HeldSecret, token: Token, signal: AbortSignal): Promise<void> {
+    const { api, inTurn } = this.#deps;
+    const lease = leaseOf(held);
+    const granted =
+      lease &&
+      (await inTurn(() => renewLease(api, lease, { token, signal }), signal).catch((error: unknown) => {
+        if (isOutage(error)) throw error;
+        return undefined;
+      }));
+    const moment = this.#moment();
+    const schedule = granted ? afterRenewal(held.schedule, granted, moment) : afterRefusal(held.schedule, moment);
+    await this.#hold({ ...held, schedule }, signal);
+  }
+
+  #load(): Promise<void> {
+    this.#loaded ??= this.#deps.record.load().then((text) => {
+      this.#held = text === undefined ? undefined : decodeHeld(text);
+    });
+    return this.#loaded;
+  }
+
+  async #hold(held: HeldSecret | undefined, signal: AbortSignal): Promise<void> {
+    // The record may already belong to a successor.
+    signal.throwIfAborted();
+    this.#held = held;
+    await this.#deps.record.save(held && encodeHeld(held));
+  }
+
+  #now(): number {
+    return this.#originMs + this.#deps.clock.monotonic();
+  }
+
+  #moment(): Moment {
+    return { nowMs: this.#now(), jitter: this.#deps.random.next() };
+  }
+}
+
+const isStoredValue = ({ operation }: StoreRequest, { engine }: HeldSecret): boolean =>
+  operation === 'list' || (operation === 'read' && engine !== 'other');
+
+/** Each response has an id of its own, which must not count as a change. */
+const isSameResponse = (before: string, after: unknown): boolean =>
+  isJsonObject(after) &&
+  isDeepStrictEqual({ ...parseJsonObject(before), request_id: '' }, { ...after, request_id: '' });
