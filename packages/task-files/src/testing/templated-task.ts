@@ -3,6 +3,7 @@ import { templateSettings } from '@steppe/config';
 import type { Job } from '@steppe/domain';
 import { JOB_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
+import type { SecretStore } from '@steppe/extension/internal';
 import { eventually, SeededRandom, SimClock } from '@steppe/testing';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,6 +35,7 @@ export class TemplatedTask {
   #end = new AbortController();
   #hook: TaskTemplates;
   #memory: unknown;
+  #store: SecretStore | undefined;
   #functions = new AgentFunctions({ functions: [], providers: new SecretProviders([]) });
 
   /**
@@ -67,6 +69,13 @@ export class TemplatedTask {
   /** Adds the contributions of extensions, before the task starts. */
   extend(functions: readonly TemplateFunction[], providers: readonly SecretProvider[] = []): this {
     this.#functions = new AgentFunctions({ functions, providers: new SecretProviders(providers) });
+    this.#hook = this.#create();
+    return this;
+  }
+
+  /** Gives the node a Vault, before the task starts. */
+  withStore(store: SecretStore): this {
+    this.#store = store;
     this.#hook = this.#create();
     return this;
   }
@@ -144,6 +153,7 @@ export class TemplatedTask {
       share: new TemplateShares({ renderer: { render }, clock }).forAllocation('alloc', this.#job),
       functions: this.#functions,
       settings: this.#settings,
+      store: this.#store,
       interfaces: () => [],
       api,
       consul: this.#consul && Object.assign(this.#consul, { token: 'token of the agent' }),
