@@ -248,7 +248,7 @@ const client = {
   drain_on_shutdown: free({ ...OPEN, wire: 'Drain', contents: DRAIN_SETTINGS }),
   fingerprint: noEffect(free({ wire: 'Fingerprinters', reload: true })),
   node_max_allocs: int(),
-  common_plugin_dir: noEffect(string()),
+  common_plugin_dir: string(),
   intro_token: secret(),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
   key: secret({ wire: false, reload: true }),
@@ -433,7 +433,7 @@ export const AGENT_SCHEMA = {
   }),
   eventlog: noEffect(block({ enabled: bool(), level: string('info') }, OPEN)),
   consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls' }),
-  vault: noEffect(namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' })),
+  vault: namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' }),
   plugin: namedBlocks(
     { args: noEffect(strings('replace')), config: free() },
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },

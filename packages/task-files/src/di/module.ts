@@ -6,6 +6,8 @@ import { SecretStore } from '@steppe/extension/internal';
 import { Clock, many, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
+import { bindSecretPrograms } from '../secret-programs/bindings.js';
+import { SecretPrograms } from '../secret-programs/secret-programs.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
 import { SecretsHook } from '../secrets/secrets-hook.js';
 import { variablesProvider } from '../secrets/variables-provider.js';
@@ -26,6 +28,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       consul: ConsulApi,
       store: optional(SecretStore),
       secretProviders: many(SecretProvider),
+      secretPrograms: SecretPrograms,
       templateFunctions: many(TemplateFunction),
       clock: Clock,
       random: Random,
@@ -49,14 +52,22 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(bind(SecretProvider), { api: TaskApi }, ({ api }) => variablesProvider(api));
   provide(
     bind(AllocationHook),
-    { providers: many(SecretProvider), store: optional(SecretStore), clock: Clock, random: Random },
-    ({ providers, ...deps }) => new SecretsHook({ ...deps, providers: new SecretProviders(providers) }),
+    {
+      providers: many(SecretProvider),
+      programs: SecretPrograms,
+      store: optional(SecretStore),
+      clock: Clock,
+      random: Random,
+    },
+    ({ providers, programs, ...deps }) =>
+      new SecretsHook({ ...deps, providers: new SecretProviders(providers, programs) }),
   );
   provide(
     bind(Fingerprinter),
     { providers: many(SecretProvider), functions: many(TemplateFunction) },
     pluginsFingerprinter,
   );
+  bindSecretPrograms(bind);
   bind(AllocationHook).toConstantValue(new DispatchPayloadHook());
   provide(bind(ApiSocketHook), { api: TaskApi }, ({ api }) => new ApiSocketHook(api));
   bind(AllocationHook).toService(ApiSocketHook);

@@ -6,14 +6,14 @@ import { FairSemaphore } from '@steppe/runtime/internal';
 import { withTrustProblems } from '@steppe/runtime/tls/internal';
 import type { IncomingMessage } from 'node:http';
 import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { apiPath } from './api-path.js';
 import type { JsonObject } from './json-object.js';
 import { parseJsonObject } from './json-object.js';
 import { oneLine, refusalOf } from './refusal-text.js';
 import type { VaultApi, VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
-import { vaultTls } from './vault-tls.js';
+import type { StartRequest } from './vault-tls.js';
+import { withTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
 const MAX_RESPONSE_MIB = 8;
@@ -106,12 +106,12 @@ export class VaultClient implements VaultApi {
       ...(namespace !== '' && path !== SEAL_STATUS && { 'X-Vault-Namespace': namespace }),
       ...(content !== undefined && { 'Content-Type': 'application/json' }),
     };
-    const isSecure = url.protocol === 'https:';
-    const tls = isSecure ? await vaultTls(this.#settings) : {};
+    const start: StartRequest = url.protocol === 'https:' ? await withTls(this.#settings) : httpRequest;
     // Requests are minutes apart, so no connection is kept.
-    const options = { method, headers, signal, agent: false, ...socket, ...tls };
+    const options = { method, headers, signal, agent: false, ...socket };
     return new Promise((resolve, reject) => {
-      (isSecure ? httpsRequest : httpRequest)(url, options, resolve)
+      start(url, options)
+        .on('response', resolve)
         .on('error', reject)
         .on('close', () => reject(new Error('the connection was closed')))
         .end(content);
@@ -131,11 +131,15 @@ function redirected(from: Target, location: string | undefined): Target {
 async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
   const status = response.statusCode ?? 0;
   const text = await textOf(response);
-  if (status >= 400) throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, text });
-  if (status >= 300) throw new Error(`it has the status ${status}`);
   const content = status === 204 ? {} : parseJsonObject(text);
-  if (content === undefined) throw new Error('it is not a JSON object');
-  return content;
+  if (content === undefined) {
+    // Not a refusal: a proxy may respond with 403 or 404 while Vault is down. Its page may repeat the request.
+    const hint = text.includes('HTTP request to an HTTPS server') ? '; vault.address needs https' : '';
+    throw new Error(`it has status ${status} and is not a JSON object${hint}`);
+  }
+  if (status < 300) return content;
+  if (status < 400) throw new Error(`it has status ${status}`);
+  throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, errors: content['errors'] });
 }
 
 async function textOf(response: IncomingMessage): Promise<string> {

@@ -13,7 +13,7 @@ import type { VaultSession } from './vault-sessions.js';
 import { WaitingEvents } from './waiting-events.js';
 
 export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure'> {
-  readonly task: Pick<TaskHookContext, 'task' | 'running' | 'restart' | 'note'>;
+  readonly task: Pick<TaskHookContext, 'task' | 'state' | 'running' | 'restart' | 'note'>;
   readonly files: TokenFiles;
   /** `vault.namespace` of the agent. */
   readonly namespace: string;
@@ -34,6 +34,8 @@ export class TaskToken implements TaskHook, VaultSession {
   #token: HeldToken | undefined;
   /** The token that the current run knows of; empty if it is not known which. */
   #announced: string | undefined;
+  /** Whether `setUp` waits for a token. */
+  #isSettingUp = false;
   #writes: Promise<unknown> = Promise.resolve();
 
   constructor(deps: TaskTokenDeps) {
@@ -42,6 +44,8 @@ export class TaskToken implements TaskHook, VaultSession {
   }
 
   async token(signal: AbortSignal): Promise<string> {
+    // A token that is not renewed may expire while its task waits for secrets.
+    if (this.#keeper?.isLive === false && this.#deps.task.state().state === 'pending') this.#attend('start');
     while (this.#token === undefined || this.#token.plan === 'invalid') await this.#nextResult(signal);
     return this.#token.value;
   }
@@ -61,14 +65,16 @@ export class TaskToken implements TaskHook, VaultSession {
       if (!this.#waiting.hasReported) this.#waiting.report('there is no response yet');
     });
     this.#waiting.reset();
+    this.#isSettingUp = true;
     try {
-      while (!keeper.isLive || keeper.token !== this.#token) {
+      while (!keeper.isLive) {
         const error = await this.#nextResult(signal);
         if (!(error instanceof LoginRefused)) continue;
         const event = TASK_EVENTS.killingBecause(`Vault: failed to derive vault token: ${error.message}`);
         throw hookFailure({ ...event, details: { fails_task: 'true' } }, 'fail', error);
       }
     } finally {
+      this.#isSettingUp = false;
       patience.cancel();
     }
   }
@@ -134,19 +140,15 @@ export class TaskToken implements TaskHook, VaultSession {
     if (this.#keeper?.isLive === true) this.#waiting.end();
     if (isNew && (earlier !== undefined || this.#announced !== undefined)) this.#events.emit('replaced');
     this.#events.emit('result');
-    await this.#save();
-    if (!isNew || this.#announced === undefined) return;
-    await this.#deliverToRunning();
+    const isChange = isNew && this.#announced !== undefined;
+    await Promise.all([this.#save(), isChange && this.#deliverToRunning()]);
     // Not awaited, because the token has to be renewed while the task restarts.
-    void this.#announce();
+    if (isChange) void this.#announce();
   }
 
   #reportFailure(error: unknown): void {
-    const isRefusal = error instanceof LoginRefused;
-    const failsStart = isRefusal && this.#announced === undefined;
-    if (this.#keeper?.isLive === false && !failsStart) {
-      this.#waiting.report(causeOf(isRefusal ? (error.cause ?? error) : error));
-    }
+    const failsStart = error instanceof LoginRefused && this.#isSettingUp;
+    if (this.#keeper?.isLive === false && !failsStart) this.#waiting.report(causeOf(error));
     this.#events.emit('result', error);
   }
 
@@ -154,6 +156,8 @@ export class TaskToken implements TaskHook, VaultSession {
   async #announce(): Promise<void> {
     const { task } = this.#deps;
     const token = this.#token;
+    // A signal must not arrive before the file.
+    await this.#writes;
     if (token === undefined || token.plan === 'invalid' || token.value === this.#announced) return;
     if (task.running() === undefined) return;
     this.#announced = token.value;
