@@ -15,7 +15,14 @@ interface Alloc {
   readonly ID: string;
   readonly ClientStatus: string;
   readonly TaskStates: Readonly<
-    Record<string, { readonly Restarts: number; readonly Events: readonly { readonly DisplayMessage: string }[] }>
+    Record<
+      string,
+      {
+        readonly State: string;
+        readonly Restarts: number;
+        readonly Events: readonly { readonly DisplayMessage: string }[];
+      }
+    >
   > | null;
 }
 
@@ -104,6 +111,11 @@ const eventsOf = async (job: string): Promise<string> =>
 const hasEvent = (job: string, text: string): Promise<void> =>
   eventually(WITHIN_MS, async () => expect(await eventsOf(job)).toContain(text));
 
+const isRunning = (job: string, Restarts: number): Promise<void> =>
+  eventually(WITHIN_MS, async () =>
+    expect((await allocOf(job)).TaskStates?.['main']).toMatchObject({ State: 'running', Restarts }),
+  );
+
 /** Waits until a file of the task has a content other than an earlier one. */
 async function fileOf(job: string, name: string | number, earlier = ''): Promise<string> {
   const path = join(agents.folder, 'worker/alloc', (await allocOf(job)).ID, 'main/local', `${name}`);
@@ -170,7 +182,7 @@ skipUnless(
     test.concurrent('a secret without a lease is read again after vault_default_lease_duration', async () => {
       await write('secret/data/changing', { data: { value: 'old' } });
       await run('changing', ['{{ (secret "secret/changing").Data.data.value }}']);
-      await fileOf('changing', 'starts');
+      await isRunning('changing', 0);
       await write('secret/data/changing', { data: { value: 'new' } });
       expect(await fileOf('changing', 0, 'old')).toBe('new');
       await hasEvent('changing', 'Template with change_mode restart re-rendered');
@@ -218,8 +230,8 @@ skipUnless(
       const Vault = { Role: 'brief', ChangeMode: 'noop' };
       const role = await vault.request<{ data: object }>('GET', 'auth/jwt-nomad/role/nomad-workloads');
       await write('auth/jwt-nomad/role/brief', { ...role.data, token_period: '6s' });
-      await run('login', ['{{ (secret "long/creds/login").LeaseID }}'], { Vault, Env: { VALUE: '${VAULT_TOKEN}' } });
-      const [lease, token = ''] = [await fileOf('login', 0), ...(await fileOf('login', 'starts')).split('\n')];
+      await run('login', ['{{ (secret "long/creds/login").LeaseID }}'], { Vault });
+      const [lease, token] = [await fileOf('login', 0), await fileOf('login', '../secrets/vault_token')];
       await write('auth/token/revoke', { token });
       await fileOf('login', 0, lease);
       await stop('login');
@@ -289,6 +301,7 @@ skipUnless(
     expect(new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key))).toBe(true);
     await restart('kept');
     expect(await fileOf('kept', 'starts', start)).toBe(start.repeat(2));
+    await isRunning('kept', 1);
 
     await agents.end(worker, 'SIGKILL');
     await Promise.all([vault.kill(), agents.end(server, 'SIGTERM')]);

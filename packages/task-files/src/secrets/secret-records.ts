@@ -108,7 +108,7 @@ function encrypt(text: string, key: Buffer, id: string): Buffer {
   return Buffer.concat([Buffer.of(VERSION), nonce, cipher.getAuthTag(), body]);
 }
 
-/** @throws an `Error` if the record is damaged */
+/** @throws an `Error` if the record is corrupt */
 function decrypt(bytes: Buffer, key: Buffer, id: string): string | undefined {
   if (bytes[0] !== VERSION) return undefined;
   const [tagAt, bodyAt] = [1 + NONCE_BYTES, 1 + NONCE_BYTES + TAG_BYTES];

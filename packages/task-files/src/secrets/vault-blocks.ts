@@ -67,11 +67,7 @@ export class VaultBlocks {
     const end = new AbortController();
     this.#renewals.get(secret)?.abort();
     this.#renewals.set(secret, end);
-    void secret.renew(end.signal).then((isEnding) => {
-      if (!isEnding || end.signal.aborted) return;
-      const text = `Secret "${name}" is expiring and cannot be renewed; a restart of the task reads a new one`;
-      this.#deps.task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
-    });
+    void this.#renewUntilEnding(name, secret, end.signal);
   }
 
   /** Ends the renewals, and revokes nothing. */
@@ -79,6 +75,12 @@ export class VaultBlocks {
     for (const end of this.#renewals.values()) end.abort();
     this.#renewals.clear();
     this.#secrets.clear();
+  }
+
+  async #renewUntilEnding(name: string, secret: StoredSecret, signal: AbortSignal): Promise<void> {
+    if (!(await secret.renew(signal)) || signal.aborted) return;
+    const text = `Secret "${name}" is expiring and cannot be renewed; a restart of the task reads a new one`;
+    this.#deps.task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
   }
 
   #open(request: SecretRequest): StoredSecret | undefined {

@@ -11,7 +11,7 @@ function open({ operation, path, values }: StoreRequest): StoredSecret {
   return {
     async follow({ answered }) {
       await Promise.resolve();
-      answered(JSON.stringify({ data: { name: `${path}-value`, pin: 987_654 } }));
+      answered(JSON.stringify({ data: { name: `${path}-value`, long: 'hunter2'.repeat(9), pin: 987_654 } }));
     },
     values: async () => ({}),
     renew: async () => false,
@@ -46,6 +46,7 @@ test('a secret is kept while a rendering stops before it for other data', async 
 
 test.each([
   '{{ parseInt (secret "a").Data.name }}',
+  '{{ parseJSON (secret "a").Data.long }}',
   '{{ add 1 (secret "a").Data.pin }}',
   '{{ secret "a" "password=hunter2" "oops" }}',
   '{{ secret "a" "hunter2" }}',

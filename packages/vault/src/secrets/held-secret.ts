@@ -24,7 +24,7 @@ export const leaseOf = ({ json }: HeldSecret): Lease | undefined => decodeRespon
 
 export const encodeHeld = (held: HeldSecret): string => JSON.stringify({ version: VERSION, ...held });
 
-/** @returns `undefined` for a record that is damaged or of another version; the secret is then read again */
+/** @returns `undefined` for a record that is corrupt or of another version; the secret is then read again */
 export function decodeHeld(text: string): HeldSecret | undefined {
   const { version, json, engine, owner, schedule: stored } = parseJsonObject(text) ?? {};
   const schedule = decodeSchedule(stored);

@@ -33,17 +33,18 @@ export class VaultSecret implements StoredSecret {
   readonly #deps: VaultSecretDeps;
   /** Turns monotonic time into Unix time, which records need, without following later steps of the clock. */
   readonly #originMs: number;
-  #loaded: Promise<void> | undefined;
+  readonly #loaded: Promise<void>;
   #held: HeldSecret | undefined;
 
   constructor(request: StoreRequest, deps: VaultSecretDeps) {
     this.#request = request;
     this.#deps = deps;
     this.#originMs = deps.clock.now() - deps.clock.monotonic();
+    this.#loaded = this.#load();
   }
 
   async follow({ answered, failed }: StoreListener, signal: AbortSignal): Promise<void> {
-    await this.#load();
+    await this.#loaded;
     // A stored value may have changed since it was recorded, and reading it again has no side effect.
     if (this.#held !== undefined && isStoredValue(this.#request, this.#held)) {
       this.#held = { ...this.#held, schedule: { ...this.#held.schedule, dueMs: 0 } };
@@ -68,11 +69,12 @@ export class VaultSecret implements StoredSecret {
         return { waitMs };
       }
       try {
-        await (held !== undefined && action === 'renew' ? this.#renew(held, token, signal) : this.#read(token, signal));
+        if (held !== undefined && action === 'renew') await this.#renew(held, token, signal);
+        else await deliver(await this.#read(token, signal));
         return AT_ONCE;
       } catch (error) {
         // The other data of the template must not be held up while a recorded secret is still good.
-        const isGood = held !== undefined && isOutage(error) && !hasExpired(held.schedule, this.#now());
+        const isGood = held !== undefined && !hasExpired(held.schedule, this.#now());
         if (isGood && !isDelivered) await deliver(held);
         throw error;
       }
@@ -105,7 +107,7 @@ export class VaultSecret implements StoredSecret {
 
   /** Rejects when the signal is aborted, or `failed` throws. */
   async #repeat<T>(round: Round<T>, failed: (failure: StoreFailure) => void, signal: AbortSignal): Promise<T> {
-    await this.#load();
+    await this.#loaded;
     const attempts = new SecretAttempts(this.#deps, signal);
     try {
       for (;;) {
@@ -163,11 +165,9 @@ export class VaultSecret implements StoredSecret {
     await this.#hold({ ...held, schedule }, signal);
   }
 
-  #load(): Promise<void> {
-    this.#loaded ??= this.#deps.record.load().then((text) => {
-      this.#held = text === undefined ? undefined : decodeHeld(text);
-    });
-    return this.#loaded;
+  async #load(): Promise<void> {
+    const text = await this.#deps.record.load();
+    this.#held = text === undefined ? undefined : decodeHeld(text);
   }
 
   async #hold(held: HeldSecret | undefined, signal: AbortSignal): Promise<void> {

@@ -19,11 +19,7 @@ export function renderTemplate(request: RenderRequest): RenderReply {
     const hasFunction = (name: string): boolean => isTaskFunction(name) || agentFunctions.includes(name);
     return renderParsed(new Template(textOf(source), { delimiters, hasFunction }), request);
   } catch (error) {
-    const secrets = [...request.data, ...request.otherData].flatMap(([key, data]) => secretsIn(key, data));
-    const message = withoutSecrets(withoutWrittenValues(errorMessage(error)), [
-      ...secrets,
-      ...(request.secretValues ?? []),
-    ]);
+    const message = redacted(errorMessage(error), request);
     return { error: message.length > MAX_ERROR_LENGTH ? `${message.slice(0, MAX_ERROR_LENGTH)}...` : message };
   }
 }
@@ -147,6 +143,14 @@ function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: bo
 const withoutConsul = (key: string): string =>
   `key ${JSON.stringify(key)} needs Consul, which this node has not configured`;
 
+/** Removes from an error what it may quote of the data of a rendering. */
+function redacted(message: string, { data, otherData, secretValues = [] }: RenderRequest): string {
+  const all = [...data, ...otherData];
+  const readsVault = all.some(([key]) => (JSON.parse(key) as Dependency).kind === 'secret');
+  const text = withoutWrittenValues(readsVault ? withoutQuotedInput(message) : message);
+  return withoutSecrets(text, [...all.flatMap(([key, value]) => secretsIn(key, value)), ...secretValues]);
+}
+
 /** The values of variables, keys and Vault secrets, and the results of calls. */
 function secretsIn(key: string, data: EncodedData): readonly string[] {
   const request = JSON.parse(key) as Dependency;
@@ -170,6 +174,10 @@ function scalarsIn(value: unknown): readonly string[] {
  */
 const withoutWrittenValues = (message: string): string =>
   message.replace(/(at <.*?\b(?:secret|pkiCert) (?:"[^"]*"|\S+) )["`($.].*?(>: )/s, '$1[redacted]$2');
+
+/** A function that fails may quote a part of a secret, or a decoded one, which no search would find. */
+const withoutQuotedInput = (message: string): string =>
+  message.replace(/(error calling \w+: [^"']*)["'].*["']/s, '$1"[redacted]"');
 
 /** Redacts secrets that an error message may quote. */
 function withoutSecrets(message: string, secrets: readonly string[]): string {
