@@ -6,7 +6,6 @@ import { isJobKey, UNSUPPORTED_SETTINGS } from '../settings/table.js';
 export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
   "Consul's catalog": 'datacenters exportedServices importedServices node nodes partitions peerings'.split(' '),
   "Consul's service mesh": 'caLeaf caRoots connect'.split(' '),
-  Vault: ['pkiCert'],
   Debugging: 'spew_dump spew_printf spew_sdump spew_sprintf'.split(' '),
   'Sprig: dates': sprig('ago mustDateModify must_date_modify mustToDate toDate unixEpoch'),
   'Sprig: random values': sprig('randInt shuffle'),
@@ -15,9 +14,6 @@ export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
     'buildCustomCert genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey',
   ),
 };
-
-/** Template functions that are defined, but fail when they are called. */
-const NEED_VAULT = ['secret', 'secrets'];
 
 function sprig(names: string): readonly string[] {
   return names.split(' ').map((name) => `sprig_${name}`);
@@ -76,10 +72,7 @@ export const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable((key) => !isJobKey(key) && !isAgentKey(key)),
   table(
     ['Subject', 'Functions'],
-    Object.entries({ 'Secrets of Vault': NEED_VAULT, ...MISSING_FUNCTIONS }).map(([subject, names]) => [
-      subject,
-      code(names),
-    ]),
+    Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)]),
   ),
   settingsTable(isAgentKey),
   routeTable(routes),

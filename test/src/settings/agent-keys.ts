@@ -367,6 +367,16 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'attempts backoff max_backoff',
     'a template whose query fails retries as nomad_retry says',
   ),
+  testedIn('test/src/vault/secrets.system.test.ts')(
+    'client.template.vault_retry',
+    'attempts backoff max_backoff',
+    'the starting task of the job %s fails after vault_retry',
+  ),
+  testedIn('test/src/vault/secrets.system.test.ts')(
+    'client.template',
+    'vault_default_lease_duration',
+    'a secret without a lease is read again after vault_default_lease_duration',
+  ),
   client(
     'client.template',
     'block_query_wait block_query_wait_time use_client_consul_token',
@@ -544,7 +554,6 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored('client', 'client_min_port client_max_port stats.*', 'Settings for Windows and of early versions of Nomad.'),
   ignored('client.artifact', 'gcs_timeout hg_timeout', 'There are no downloads from GCS or Mercurial.'),
   ignored('client.template', 'consul_retry.* max_stale', 'Queries of Consul follow `nomad_retry`, and may be stale.'),
-  ignored('client.template', 'vault_retry.* vault_default_lease_duration', 'Templates cannot read Vault.'),
   ignored('client.options', 'docker.nvidia_runtime', 'So are all other options that no built-in part reads.'),
   ignored(
     'consul',

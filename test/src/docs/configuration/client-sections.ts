@@ -134,6 +134,12 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'nomad_retry.attempts': 'Number of failed queries after which a task that waits for data fails; 0 means never.',
       'nomad_retry.backoff': 'Delay before the first retry.',
       'nomad_retry.max_backoff': 'Longest delay between retries.',
+      'vault_retry.attempts':
+        'Number of retries after which a starting task fails if Vault denies or lacks a secret; 0 means never. Outages do not count.',
+      'vault_retry.backoff': 'Delay before the first retry.',
+      'vault_retry.max_backoff': 'Longest delay between retries.',
+      vault_default_lease_duration:
+        'A Vault secret without a lease or a TTL is read again shortly before this has passed.',
       use_client_consul_token: 'Reads Consul with `consul.token` instead of anonymously.',
     },
   },
