@@ -29,12 +29,12 @@ test('programs in common_plugin_dir provide secrets, and a reload finds changes'
       const found = Object.keys(Attributes).flatMap((key) => /^plugins\.secrets\.(\w+)\./.exec(key)?.[1] ?? []);
       expect(found.toSorted()).toEqual(names);
     });
-  await offers('first', 'nomad');
+  await offers('first', 'nomad', 'vault');
 
   rmSync(join(directory, 'first'));
   writeFileSync(join(directory, 'second'), PROGRAM, { mode: 0o755 });
   expect(await ask('/v1/agent/reload', {})).toMatchObject({ status: 200 });
-  await offers('nomad', 'second');
+  await offers('nomad', 'second', 'vault');
 
   const output = join(agents.directory, 'output');
   const task = {
