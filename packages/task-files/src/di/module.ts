@@ -2,7 +2,8 @@ import { AllocationHook, ConsulApi, Fingerprinter, TaskApi } from '@steppe/clien
 import { machineInterfaces, templateSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import { SecretProvider, TemplateFunction } from '@steppe/extension';
-import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { SecretStore } from '@steppe/extension/internal';
+import { Clock, many, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
 import { bindSecretPrograms } from '../secret-programs/bindings.js';
@@ -25,6 +26,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       config: AgentConfig,
       api: TaskApi,
       consul: ConsulApi,
+      store: optional(SecretStore),
       secretProviders: many(SecretProvider),
       secretPrograms: SecretPrograms,
       templateFunctions: many(TemplateFunction),
@@ -50,7 +52,13 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(bind(SecretProvider), { api: TaskApi }, ({ api }) => variablesProvider(api));
   provide(
     bind(AllocationHook),
-    { providers: many(SecretProvider), programs: SecretPrograms, clock: Clock, random: Random },
+    {
+      providers: many(SecretProvider),
+      programs: SecretPrograms,
+      store: optional(SecretStore),
+      clock: Clock,
+      random: Random,
+    },
     ({ providers, programs, ...deps }) =>
       new SecretsHook({ ...deps, providers: new SecretProviders(providers, programs) }),
   );
