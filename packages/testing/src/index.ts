@@ -7,6 +7,7 @@ export type { RecordedLine } from '@steppe/runtime/simulation';
 export { eventually } from './eventually.js';
 export { FakeConsul } from './fake-consul.js';
 export type { ConsulRequest } from './fake-consul.js';
+export { ConsulServer, hasConsul } from './consul-server.js';
 export { ContainerEngine } from './container-engine.js';
 export { Program } from './program.js';
 export type { ProgramOptions } from './program.js';
