@@ -2,8 +2,12 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { ConsulSettings } from '@steppe/config';
 import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import { FakeConsul } from '@steppe/testing';
+import { FakeConsul, SimClock } from '@steppe/testing';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -74,4 +78,33 @@ test('Consul can listen on a socket', async () => {
   });
   expect(await client.read('/v1/agent/services')).toEqual({});
   expect([...consul.tokens]).toEqual(['canary']);
+});
+
+describe('with a broken Consul', () => {
+  async function create(respond: (response: ServerResponse) => void) {
+    const server = createServer((_, response) => respond(response));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    open.push({ close: () => server.close().closeAllConnections() });
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const clock = new SimClock();
+    return { client: new ConsulClient(exampleConsulSettings({ address }), { clock }), clock };
+  }
+
+  test.each([
+    ['is not JSON', () => '<html>'],
+    ['is larger than 64 MiB', () => Buffer.alloc(65 * 2 ** 20)],
+  ])('a response that %s is an error', async (message, body) => {
+    const { client } = await create((response) => response.end(body()));
+    await expect(client.read('/v1/agent/self')).rejects.toThrow(message);
+  });
+
+  test('a stopping agent gives up long before the timeout', async () => {
+    const { client, clock } = await create(() => undefined);
+    const read = client.read('/v1/agent/self').catch((error: unknown) => error);
+    const closed = client.closeAfter(read);
+    await clock.advance(250);
+    await closed;
+    expect(String(await read)).toContain('the agent is stopping');
+    expect(clock.pending).toBe(0);
+  });
 });

@@ -2,7 +2,7 @@ import type { ConsulApi, TaskApiReply } from '@steppe/client';
 import type { ConsulSettings } from '@steppe/config';
 import { consulUrl } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
+import type { Clock, Timer } from '@steppe/runtime';
 import { clientTls } from '@steppe/runtime/tls/internal';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, RequestOptions } from 'node:http';
@@ -12,6 +12,12 @@ import { request as httpsRequest } from 'node:https';
 
 /** Consul waits at most ten minutes for changes. */
 const MAX_WAIT_MS = 11 * 60_000;
+const MAX_REPLY_MIB = 64;
+/** How long a stopping agent waits for the next response. */
+const CLOSING_MS = 1_000;
+/** The same if the last request has failed, or none has been answered yet. */
+const CLOSING_SILENT_MS = 250;
+const CLOSING_STEP_MS = 50;
 
 interface Call {
   readonly method: 'GET' | 'PUT';
@@ -28,6 +34,10 @@ export class ConsulClient implements ConsulApi {
   readonly #settings: ConsulSettings;
   readonly #url: URL;
   readonly #clock: Clock;
+  readonly #pending = new Set<AbortController>();
+  #isResponding = false;
+  #isClosed = false;
+  #closeTimer: Timer | undefined;
 
   constructor(settings: ConsulSettings, { clock }: { readonly clock: Clock }) {
     const url = consulUrl(settings);
@@ -39,7 +49,13 @@ export class ConsulClient implements ConsulApi {
 
   /** Returns the body of a GET request. Rejects if Consul is unreachable, or responds with a status other than 200. */
   async read(path: string): Promise<unknown> {
-    return JSON.parse(await this.#ask({ method: 'GET', path }));
+    const body = await this.#ask({ method: 'GET', path });
+    try {
+      return JSON.parse(body);
+    } catch {
+      // The parser's error would quote the body.
+      throw new Error(`Consul's response to GET ${path} is not JSON`);
+    }
   }
 
   /** Sends a PUT request. Rejects as {@link ConsulClient.read}. */
@@ -48,11 +64,13 @@ export class ConsulClient implements ConsulApi {
   }
 
   /** Sends a request that may be a blocking query, with the caller's token instead of the agent's. */
-  get(
+  async get(
     url: string,
     { signal, token }: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<TaskApiReply> {
-    return this.#send({ method: 'GET', path: url, token, signal, timeoutMs: MAX_WAIT_MS });
+    const reply = await this.#send({ method: 'GET', path: url, token, signal, timeoutMs: MAX_WAIT_MS });
+    // The text of an error ends up in a task event.
+    return reply.status === 200 ? reply : { ...reply, body: this.#reasonOf(reply.body) };
   }
 
   /** The token of the agent; `undefined` if it has none. */
@@ -60,21 +78,49 @@ export class ConsulClient implements ConsulApi {
     return this.#settings.token.reveal() || undefined;
   }
 
+  /** Waits for the last requests of a stopping agent while Consul keeps responding. All others fail. */
+  async closeAfter(work: Promise<unknown>): Promise<void> {
+    this.#closeSoon();
+    try {
+      await work;
+    } finally {
+      this.#close();
+    }
+  }
+
+  #closeSoon(): void {
+    this.#closeTimer?.cancel();
+    let leftMs = this.#isResponding ? CLOSING_MS : CLOSING_SILENT_MS;
+    // In steps, so that a stall of this process does not use up the time before a request has been sent.
+    this.#closeTimer = this.#clock.setTicker(CLOSING_STEP_MS, () => {
+      leftMs -= CLOSING_STEP_MS;
+      if (leftMs <= 0) this.#close();
+    });
+  }
+
+  #close(): void {
+    this.#isClosed = true;
+    this.#closeTimer?.cancel();
+    this.#closeTimer = undefined;
+    for (const request of this.#pending) request.abort(new Error('the agent is stopping'));
+  }
+
   async #ask(call: Pick<Call, 'method' | 'path' | 'body'>): Promise<string> {
     const { status, body } = await this.#send({ ...call, token: this.token, timeoutMs: this.#settings.timeoutMs });
     if (status === 200) return body;
-    const reason = this.#withoutSecrets(body.trim().slice(0, 500));
-    throw new Error(`Consul responded to ${call.method} ${call.path} with status ${status}: ${reason}`);
+    throw new Error(`Consul responded to ${call.method} ${call.path} with status ${status}: ${this.#reasonOf(body)}`);
   }
 
   async #send({ method, path, body, token, timeoutMs, signal }: Call): Promise<TaskApiReply> {
-    const late = new AbortController();
-    const timer = this.#clock.setTimer(timeoutMs, () => late.abort(new Error('it took too long')));
+    if (this.#isClosed) throw new Error('the connection to Consul is closed, because the agent is stopping');
+    const end = new AbortController();
+    this.#pending.add(end);
+    const timer = this.#clock.setTimer(timeoutMs, () => end.abort(new Error('it took too long')));
     const content = body === undefined ? undefined : JSON.stringify(body);
     const options = {
       method,
       path,
-      signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]),
+      signal: signal === undefined ? end.signal : AbortSignal.any([signal, end.signal]),
       headers: {
         ...(token !== undefined && { 'X-Consul-Token': token }),
         ...(content !== undefined && {
@@ -86,19 +132,18 @@ export class ConsulClient implements ConsulApi {
     };
     try {
       const answer = await this.#responseTo(options, content);
-      const chunks: Buffer[] = [];
-      for await (const chunk of answer as AsyncIterable<Buffer>) chunks.push(chunk);
-      return {
-        status: answer.statusCode ?? 0,
-        index: Number(answer.headers['x-consul-index'] ?? 0),
-        body: Buffer.concat(chunks).toString('utf8'),
-      };
+      const text = await textOf(answer);
+      this.#isResponding = true;
+      if (this.#closeTimer !== undefined) this.#closeSoon();
+      return { status: answer.statusCode ?? 0, index: Number(answer.headers['x-consul-index']) || 0, body: text };
     } catch (error) {
       signal?.throwIfAborted();
-      const reason = late.signal.aborted ? 'it took too long' : this.#withoutSecrets(errorMessage(error));
+      this.#isResponding = false;
+      const reason = this.#withoutSecrets(errorMessage(end.signal.aborted ? end.signal.reason : error));
       throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
     } finally {
       timer.cancel();
+      this.#pending.delete(end);
     }
   }
 
@@ -126,8 +171,23 @@ export class ConsulClient implements ConsulApi {
     return clientTls({ ca, cert, key, verify: verifySsl });
   }
 
+  #reasonOf(body: string): string {
+    return this.#withoutSecrets(body.trim()).slice(0, 500);
+  }
+
   #withoutSecrets(text: string): string {
     const secrets = [this.#settings.token, this.#settings.auth].filter(({ isEmpty }) => !isEmpty);
     return secrets.reduce((clean, secret) => clean.replaceAll(secret.reveal(), '[redacted]'), text);
   }
+}
+
+async function textOf(response: IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_REPLY_MIB * 2 ** 20) throw new Error(`the response is larger than ${MAX_REPLY_MIB} MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString('utf8');
 }

@@ -20,7 +20,7 @@ export class ConsulConnection {
     this.client = new ConsulClient(settings, deps);
     this.#sync = new ConsulSync({ ...deps, client: this.client });
     this.registry = new ConsulRegistry({ ...deps, client: this.client, sync: this.#sync });
-    this.fingerprinter = new ConsulFingerprinter({ client: this.client, sync: this.#sync });
+    this.fingerprinter = new ConsulFingerprinter({ ...deps, client: this.client, sync: this.#sync });
   }
 
   async start(): Promise<void> {
@@ -28,6 +28,6 @@ export class ConsulConnection {
   }
 
   stop(): Promise<void> {
-    return this.#sync.stop();
+    return this.client.closeAfter(this.#sync.stop());
   }
 }

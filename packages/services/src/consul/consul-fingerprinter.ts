@@ -1,18 +1,20 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
+import type { Clock } from '@steppe/runtime';
 import type { ConsulClient } from './consul-client.js';
+import { isObject } from './consul-json.js';
 import type { ConsulSync } from './consul-sync.js';
 
 interface ConsulFingerprinterDeps {
   readonly client: Pick<ConsulClient, 'read'>;
   readonly sync: Pick<ConsulSync, 'found'>;
-}
-
-interface AgentSelf {
-  readonly Config?: { readonly Datacenter?: string; readonly NodeName?: string; readonly Version?: string };
+  readonly clock: Clock;
 }
 
 /** The servers must know that the node has Consul, even if it is not reachable yet. */
 const CONFIGURED = { 'consul.configured': 'true' };
+/** How long the start of the agent waits for Consul. */
+const START_WAIT_MS = 1_000;
+const MAX_ATTRIBUTE_LENGTH = 256;
 
 /** `consul.version` and other attributes of the node's Consul agent, for the constraints of jobs. */
 export class ConsulFingerprinter implements Fingerprinter {
@@ -25,30 +27,41 @@ export class ConsulFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    let self: AgentSelf;
-    try {
-      self = (await this.#deps.client.read('/v1/agent/self')) as AgentSelf;
-    } catch {
-      return { attributes: CONFIGURED };
-    }
-    this.#isKnown = true;
-    const { Datacenter = '', NodeName = '', Version = '' } = self.Config ?? {};
+    const found = await new Promise<Fingerprint | undefined>((resolve) => {
+      const timer = this.#deps.clock.setTimer(START_WAIT_MS, () => resolve(undefined));
+      void this.#read()
+        .then(resolve)
+        .finally(() => timer.cancel());
+    });
+    this.#isKnown = found !== undefined;
+    return found ?? { attributes: CONFIGURED };
+  }
+
+  /** Consul may start after this agent, or be slow. */
+  async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const end = new Promise<undefined>((resolve) => {
+      signal.addEventListener('abort', () => resolve(undefined), { once: true });
+    });
+    await Promise.race([this.#deps.sync.found, end]);
+    if (this.#isKnown || signal.aborted) return;
+    const later = await Promise.race([this.#read(), end]);
+    if (later !== undefined) found(later);
+  }
+
+  /** @returns `undefined` if Consul does not describe itself; the sync logs why */
+  async #read(): Promise<Fingerprint | undefined> {
+    const self = await this.#deps.client.read('/v1/agent/self').catch(() => undefined);
+    const config = isObject(self) ? self['Config'] : undefined;
+    if (!isObject(config)) return undefined;
     return {
       attributes: {
         ...CONFIGURED,
-        'consul.version': Version,
-        'consul.datacenter': Datacenter,
-        'unique.consul.name': NodeName,
+        'consul.version': attribute(config['Version']),
+        'consul.datacenter': attribute(config['Datacenter']),
+        'unique.consul.name': attribute(config['NodeName']),
       },
     };
   }
-
-  /** Consul may start after this agent. */
-  async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const end = new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
-    await Promise.race([this.#deps.sync.found, end]);
-    if (this.#isKnown || signal.aborted) return;
-    const later = await this.fingerprint();
-    if (!signal.aborted) found(later);
-  }
 }
+
+const attribute = (value: unknown): string => (typeof value === 'string' ? value.slice(0, MAX_ATTRIBUTE_LENGTH) : '');

@@ -123,3 +123,15 @@ test('writes the last changes before it ends', async () => {
   await sync.stop();
   expect(consul.services.size).toBe(0);
 });
+
+test('never removes the services and checks of agents', async () => {
+  const { compared, consul, pass, sync } = await create();
+  const ServiceID = '_nomad-server-a';
+  consul.services.set(ServiceID, registered(ServiceID));
+  consul.checks.set('_nomad-check-a', { CheckID: '_nomad-check-a', ServiceID, Status: 'passing', Output: '' });
+  sync.start();
+  await compared();
+  await pass(90_000);
+  await sync.replace([], []);
+  expect(consul.takeWrites()).toEqual([]);
+});

@@ -5,6 +5,7 @@ import { WakeableSleep } from '@steppe/runtime/internal';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
 import type { ConsulClient } from './consul-client.js';
+import { isObject } from './consul-json.js';
 import type { ConsulService } from './consul-service.js';
 import { SERVICE_ID_PREFIX } from './consul-service.js';
 import type { KnownService } from './service-difference.js';
@@ -50,9 +51,12 @@ export class ConsulSync {
   readonly #found = new Deferred<void>();
   #states: ReadonlyMap<string, CheckState> = new Map();
   #statesMs = Number.NEGATIVE_INFINITY;
+  /** The errors of the last sync, which have been logged. */
+  #failures: ReadonlySet<string> = new Set();
   #waiting: Deferred<void>[] = [];
   #hasChanged = false;
   #isReachable = false;
+  #isOutageLogged = false;
   #isEnding = false;
   #keepMs = Number.POSITIVE_INFINITY;
   #running: Promise<void> | undefined;
@@ -136,7 +140,8 @@ export class ConsulSync {
         this.#found.resolve();
         return true;
       } catch (error) {
-        if (backoff.failures === 0) logger.warn('waiting for Consul', { error: errorMessage(error) });
+        if (backoff.failures === 0 && !this.#isEnding)
+          logger.warn('waiting for Consul', { error: errorMessage(error) });
         await this.#pause.wait(backoff.next());
       }
     }
@@ -145,13 +150,13 @@ export class ConsulSync {
 
   /** @returns whether Consul is up to date now */
   async #sync(): Promise<boolean> {
-    const { client, logger } = this.#deps;
+    const { logger } = this.#deps;
     const waiting = this.#waiting;
     this.#waiting = [];
     const hasChanged = this.#hasChanged;
     this.#hasChanged = false;
     try {
-      const services = (await client.read('/v1/agent/services')) as Readonly<Record<string, KnownService>>;
+      const services = await this.#readTable<KnownService>('/v1/agent/services', ['ID', 'Service']);
       this.#isReachable = true;
       // Services that change during this sync belong to the next one.
       const wanted = new Map(this.#wanted);
@@ -165,10 +170,12 @@ export class ConsulSync {
         ...(await this.#writeServices(services, { wanted, kept })),
         ...(await this.#writeChecks(await this.#readChecks(), { wanted, kept })),
       ];
-      for (const error of failures) logger.warn('failed to update service in Consul', { error: errorMessage(error) });
+      this.#isOutageLogged = false;
+      this.#report(failures);
       if (failures.length === 0) return true;
     } catch (error) {
-      if (this.#isReachable) logger.warn('failed to sync services with Consul', { error: errorMessage(error) });
+      if (!this.#isOutageLogged) logger.warn('failed to sync services with Consul', { error: errorMessage(error) });
+      this.#isOutageLogged = true;
       this.#isReachable = false;
       this.#release();
     } finally {
@@ -207,6 +214,8 @@ export class ConsulSync {
       }
     }
     for (const { CheckID, ServiceID } of Object.values(known)) {
+      // The checks of Nomad's agents have the same prefix.
+      if (!ServiceID.startsWith(SERVICE_ID_PREFIX)) continue;
       const service = wanted.get(ServiceID);
       const isWanted = service?.Checks?.some((check) => check.CheckID === CheckID) === true;
       if (!CheckID.startsWith(CHECK_ID_PREFIX) || isWanted || (service === undefined && this.#mayBeFound())) continue;
@@ -216,9 +225,27 @@ export class ConsulSync {
   }
 
   async #readChecks(): Promise<Readonly<Record<string, KnownCheck>>> {
-    const checks = (await this.#deps.client.read('/v1/agent/checks')) as Readonly<Record<string, KnownCheck>>;
+    const checks = await this.#readTable<KnownCheck>('/v1/agent/checks', ['CheckID', 'ServiceID', 'Status']);
     this.#states = new Map(Object.values(checks).map(({ CheckID, Status }) => [CheckID, stateOf(Status)]));
     return checks;
+  }
+
+  /** Reads entries by id. @param texts - the fields that must be strings; the others are only compared */
+  async #readTable<T>(path: string, texts: readonly (keyof T & string)[]): Promise<Readonly<Record<string, T>>> {
+    const isEntry = (entry: unknown): boolean =>
+      isObject(entry) && texts.every((key) => typeof entry[key] === 'string');
+    const isTable = (body: unknown): body is Record<string, T> => isObject(body) && Object.values(body).every(isEntry);
+    const body = await this.#deps.client.read(path);
+    if (!isTable(body)) throw new Error(`Consul's response to GET ${path} is malformed`);
+    return body;
+  }
+
+  #report(failures: readonly unknown[]): void {
+    const errors = new Set(failures.map((error) => errorMessage(error)));
+    for (const error of errors) {
+      if (!this.#failures.has(error)) this.#deps.logger.warn('failed to update service in Consul', { error });
+    }
+    this.#failures = errors;
   }
 
   #mayBeFound(): boolean {
