@@ -18,6 +18,7 @@ import { ServerList } from '../servers/server-list.js';
 import { ServerRebalancer } from '../servers/server-rebalancer.js';
 import { systemResolver } from '../servers/system-resolver.js';
 import { COMMON, HostVolumes } from './internal-tokens.js';
+import { ServerFinder } from './server-finder.js';
 import { AllocationHook, AllocLink, HostResolver, NodeIdentity, ServerLink } from './tokens.js';
 
 /** Binds the server list and the node's session with the servers. */
@@ -27,8 +28,15 @@ export function bindServers(bind: Bind): void {
   provide(bind(ServerCaller), { ...COMMON, servers: ServerList }, createCaller);
   provide(
     bind(ServerDiscovery),
-    { ...COMMON, servers: ServerList, link: ServerLink, resolve: HostResolver, storage: NodeStorage },
-    createDiscovery,
+    {
+      ...COMMON,
+      servers: ServerList,
+      link: ServerLink,
+      resolve: HostResolver,
+      storage: NodeStorage,
+      finders: many(ServerFinder),
+    },
+    ({ finders, ...parts }) => createDiscovery({ ...parts, finders: finders.filter((each) => each !== undefined) }),
   );
   provide(bind(ServerRebalancer), { ...COMMON, servers: ServerList, link: ServerLink }, createRebalancer);
   provide(

@@ -21,7 +21,7 @@ export interface HeartbeatLoopDeps {
   readonly caller: ServerCaller;
   readonly delays: HeartbeatDelays;
   /** Called before each attempt; if it rejects, the attempt fails. */
-  readonly prepare: () => Promise<void>;
+  readonly prepare: (lifetime: { readonly signal: AbortSignal }) => Promise<void>;
   /** Why the node must not get allocations; `undefined` if it may. */
   readonly whyNotReady?: () => string | undefined;
   /** Is told which servers work, and finds others when none does. */
@@ -137,7 +137,7 @@ export class HeartbeatLoop {
   /** @returns milliseconds until the next attempt */
   async #attempt(signal: AbortSignal): Promise<number> {
     try {
-      await this.#deps.prepare();
+      await this.#deps.prepare({ signal });
       const registration = this.#registration;
       if (registration === undefined || [this.#accepted, this.#refused].includes(registration)) {
         return await this.#beat(signal);

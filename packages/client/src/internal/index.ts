@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { AllocReporter } from '../alloc/alloc-reporter.js';
+export { ServerFinder } from '../di/server-finder.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';
 export type { NodeSessionDeps } from '../runtime/node-session.js';

@@ -73,7 +73,7 @@ export class NodeSession {
       signedIdentity: this.#signedIdentity,
       introToken: new IntroductionToken(options, deps),
       delays: new HeartbeatDelays({ devMode }, deps),
-      prepare: () => discovery.seed(),
+      prepare: (lifetime) => discovery.seed(lifetime),
       whyNotReady: () => region.mismatch ?? localNode.whyNotReady,
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });

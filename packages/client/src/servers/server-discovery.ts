@@ -5,6 +5,7 @@ import { reachableServers } from './reachable-servers.js';
 import type { RememberedServers } from './remembered-servers.js';
 import type { HostResolver } from './server-address.js';
 import { resolveServerAddress } from './server-address.js';
+import type { ServerFinder } from './server-finder.js';
 import type { ServerLink } from './server-link.js';
 import type { ServerList } from './server-list.js';
 
@@ -18,6 +19,8 @@ export interface ServerDiscoveryDeps {
   readonly link: ServerLink;
   readonly resolve: HostResolver;
   readonly remembered: RememberedServers;
+  /** Default: none. */
+  readonly finders?: readonly ServerFinder[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -29,8 +32,9 @@ interface Lifetime {
 
 /** Minimum time between two searches for other servers. */
 const SEARCH_INTERVAL_MS = 5_000;
+const MAX_UNUSABLE = 1_000;
 
-/** Fills the server list: from the configuration, from an operator, from heartbeat replies, and from the last run. */
+/** Fills the server list: from the configuration, from an operator, from heartbeat replies, from the last run, and from finders. */
 export class ServerDiscovery {
   readonly #options: ServerDiscoveryOptions;
   readonly #deps: ServerDiscoveryDeps;
@@ -50,13 +54,14 @@ export class ServerDiscovery {
     return this.#deps.remembered;
   }
 
-  /** Uses the configured servers, without pinging them, while no others are known. */
-  async seed(): Promise<void> {
-    const { servers } = this.#deps;
+  /** Uses the configured servers, without pinging them, while no others are known. Without any, asks the finders. */
+  async seed(lifetime?: Lifetime): Promise<void> {
+    const { finders = [], servers } = this.#deps;
     if (servers.size > 0) return;
     const seeds = await this.#resolve(this.#options.seeds());
     // Servers may have been set while the names were being resolved.
     if (servers.size === 0) this.replace(seeds);
+    if (servers.size === 0 && finders.length > 0 && lifetime !== undefined) await this.search(lifetime);
   }
 
   /** Uses those of the addresses that answer a ping. @returns whether the list changed */
@@ -79,7 +84,7 @@ export class ServerDiscovery {
   }
 
   /**
-   * If all known servers have failed, adds the configured and remembered ones that answer a ping. The known ones stay,
+   * If all known servers have failed, adds a configured, remembered or found one that answers a ping. The known ones stay,
    * because they may return. Never rejects.
    * @returns whether the list changed
    */
@@ -88,10 +93,10 @@ export class ServerDiscovery {
     if (!this.#haveAllFailed() || clock.monotonic() < this.#nextSearchMs) return false;
     this.#nextSearchMs = Number.POSITIVE_INFINITY;
     try {
-      const found = await this.#otherServers(lifetime);
+      const found = await this.#otherServer(lifetime);
       // A server may have recovered meanwhile, or an operator may have set others.
-      if (found.length === 0 || !this.#haveAllFailed()) return false;
-      servers.prepend(found);
+      if (!this.#haveAllFailed()) return false;
+      servers.prepend([found]);
       this.#reportChange();
       return true;
     } catch (error) {
@@ -107,13 +112,26 @@ export class ServerDiscovery {
   }
 
   /** @returns the first one to answer, which tells the rest; waiting for all would take as long as a timeout */
-  async #otherServers(lifetime: Lifetime): Promise<readonly string[]> {
-    const { link, remembered, servers } = this.#deps;
-    const candidates = new Set(await this.#resolve([...this.#options.seeds(), ...(await remembered.list())]));
-    const others = [...candidates].filter((server) => !servers.all().includes(server));
-    if (others.length === 0) return [];
+  async #otherServer(lifetime: Lifetime): Promise<string> {
+    const { finders = [], remembered } = this.#deps;
+    const known = [...this.#options.seeds(), ...(await remembered.list())];
+    return Promise.any([this.#firstToAnswer(known, lifetime), ...finders.map((each) => this.#ask(each, lifetime))]);
+  }
+
+  async #ask(finder: ServerFinder, lifetime: Lifetime): Promise<string> {
+    for await (const addresses of finder.find(lifetime)) {
+      const found = await this.#firstToAnswer(addresses, lifetime).catch(() => undefined);
+      if (found !== undefined) return found;
+    }
+    throw new Error('no server answered');
+  }
+
+  /** Pings the addresses that are not in the list. Rejects if none answers. */
+  async #firstToAnswer(addresses: readonly string[], lifetime: Lifetime): Promise<string> {
+    const { link, servers } = this.#deps;
+    const others = [...new Set(await this.#resolve(addresses))].filter((server) => !servers.all().includes(server));
     lifetime.signal.throwIfAborted();
-    return [await Promise.any(others.map((server) => link.ping(server, lifetime).then(() => server)))];
+    return Promise.any(others.map((server) => link.ping(server, lifetime).then(() => server)));
   }
 
   async #resolve(addresses: readonly string[]): Promise<readonly string[]> {
@@ -126,6 +144,8 @@ export class ServerDiscovery {
           return [server];
         } catch (error) {
           const level = this.#unusable.has(address) ? 'debug' : 'warn';
+          // Finders can name any number of addresses.
+          if (this.#unusable.size >= MAX_UNUSABLE) this.#unusable.clear();
           this.#unusable.add(address);
           logger[level]('ignoring unusable server address', { address, error: errorMessage(error) });
           return [];

@@ -75,6 +75,9 @@ export interface RpcClient {
   ): AsyncIterable<Item>;
 }
 
+/** Addresses may come from a service catalog, which can name any number of them over time. */
+const MAX_TARGETS = 1_000;
+
 /** State of one address. */
 interface Target {
   readonly backoff: Backoff;
@@ -236,10 +239,17 @@ export class Http2RpcClient implements RpcClient, Startable {
     const key = `${region ?? ''} ${address}`;
     let target = this.#targets.get(key);
     if (target === undefined) {
+      if (this.#targets.size >= MAX_TARGETS) this.#forgetIdleTargets();
       const backoff = new Backoff(RETRY, this.#deps.random);
       target = { backoff, session: undefined, dialling: undefined, failure: undefined };
       this.#targets.set(key, target);
     }
     return target;
+  }
+
+  #forgetIdleTargets(): void {
+    for (const [key, { dialling, session }] of this.#targets) {
+      if (dialling === undefined && session === undefined) this.#targets.delete(key);
+    }
   }
 }

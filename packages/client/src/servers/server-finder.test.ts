@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals';
+import { noMetrics } from '@steppe/runtime';
+import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { createDiscovery } from '../runtime/parts/server-parts.js';
+import { FakeServerLink } from '../testing/fake-server-link.js';
+import type { ServerFinder } from './server-finder.js';
+import { ServerList } from './server-list.js';
+
+const [A, B, C] = ['10.0.0.1:4647', '10.0.0.2:4647', '10.0.0.3:4647'] as const;
+const lifetime = { signal: new AbortController().signal };
+
+function create(seeds: readonly string[], alive: readonly string[], find: ServerFinder['find']) {
+  const clock = new SimClock();
+  const link = new FakeServerLink({ clock });
+  link.onCall = ({ server }) => {
+    if (!alive.includes(server)) throw new Error('connection refused');
+  };
+  const servers = new ServerList({ random: new SeededRandom(1) });
+  const discovery = createDiscovery({
+    options: { seeds: () => seeds },
+    finders: [{ find }],
+    resolve: async (host) => host,
+    logger: new RecordingLogger(),
+    metrics: noMetrics,
+    servers,
+    link,
+    clock,
+  });
+  return { discovery, servers };
+}
+
+test('a node without servers takes one from the first group that has a working one', async () => {
+  const asked: string[] = [];
+  const { discovery, servers } = create([], [B, C], async function* () {
+    for (const server of [A, B, C]) {
+      asked.push(server);
+      yield [server];
+    }
+  });
+  await discovery.seed(lifetime);
+  expect([servers.all(), asked]).toEqual([[B], [A, B]]);
+});
+
+test('a node with configured servers asks finders only when all have failed', async () => {
+  const { discovery, servers } = create([A], [B], async function* () {
+    yield [B];
+  });
+  await discovery.seed(lifetime);
+  expect(await discovery.search(lifetime)).toBe(false);
+  discovery.observe(A, { isWorking: false });
+  expect(await discovery.search(lifetime)).toBe(true);
+  expect(servers.all()).toEqual([B, A]);
+});
+
+test('a slow finder does not delay the configured servers', async () => {
+  const { discovery, servers } = create([A], [A], async function* () {
+    yield await new Promise<readonly string[]>(() => undefined);
+  });
+  discovery.replace([B]);
+  discovery.observe(B, { isWorking: false });
+  expect(await discovery.search(lifetime)).toBe(true);
+  expect(servers.first).toBe(A);
+});
