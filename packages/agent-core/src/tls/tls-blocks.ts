@@ -25,8 +25,8 @@ const NOT_SET = { value: undefined };
 
 /** The blocks whose files this agent uses. */
 export function tlsBlocks(config: AgentConfig): readonly TlsBlock[] {
-  const { tls, server, client } = config;
-  const consul = client.enabled ? consulSettings(config) : undefined;
+  const { tls, server } = config;
+  const consul = consulSettings(config);
   const hasFiles = ({ caFile, certFile, keyFile }: Paths): boolean => `${caFile}${certFile}${keyFile}` !== '';
   const { engine, etcd } = server.state;
   const usesEtcd = server.enabled && engine === 'etcd' && etcd.addresses.length > 0 && hasFiles(etcd);

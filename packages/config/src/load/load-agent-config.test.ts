@@ -249,6 +249,12 @@ describe('existing configuration files', () => {
     expect(consulSettings(load(setting).config)?.address).toBe(address);
   });
 
+  test('flags for Consul get a warning if it has no address', () => {
+    const warningsOf = (...args: string[]) => load({ args: ['-dev', '-consul-auto-advertise', ...args] }).warnings;
+    expect(warningsOf()).toEqual([expect.stringContaining('The -consul flags have no effect')]);
+    expect(warningsOf('-consul-address=c:1')).toEqual([]);
+  });
+
   test('one warning lists the settings that have no effect', () => {
     const text = `${SERVER}client {
       host_volume "data" { path = "/srv" }
@@ -257,10 +263,10 @@ describe('existing configuration files', () => {
       gc_parallel_destroys = 2
     }
     telemetry { statsd_address = "127.0.0.1:8125" }
-    consul { address = "127.0.0.1:8501" tags = ["a"] }
+    consul { address = "127.0.0.1:8501" share_ssl = true }
     vault { address = "https://vault:8200" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.tags, vault',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.share_ssl, vault',
     );
   });
 

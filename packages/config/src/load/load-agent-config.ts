@@ -4,7 +4,7 @@ import type { AgentFlags } from '../flags/agent-flags.js';
 import { environmentLayer, flagsLayer, overridingEnvironmentLayer } from '../flags/agent-flags.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
-import { CONSUL_ADDRESS } from '../schema/consul-settings.js';
+import { CONSUL_ADDRESS, consulSettings } from '../schema/consul-settings.js';
 import { defaultsOf } from '../schema/field.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
 import { mergeLayers } from '../schema/merge.js';
@@ -67,8 +67,12 @@ export function loadAgentConfig(
   const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];
   const ignoredWarning =
     ignored.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${ignored.join(', ')}`];
-  return { config, warnings: [...warnings, ...configWarnings(config), ...ignoredWarning] };
+  const consulWarning = hasConsul(ofFlags) && consulSettings(config) === undefined ? [UNUSED_CONSUL_FLAGS] : [];
+  return { config, warnings: [...warnings, ...configWarnings(config), ...ignoredWarning, ...consulWarning] };
 }
+
+const UNUSED_CONSUL_FLAGS =
+  'WARNING: The -consul flags have no effect without -consul-address, CONSUL_HTTP_ADDR or an enabled consul block.';
 
 const CONSUL_LAYER: Layer = { consul: [{ name: 'default', settings: { address: CONSUL_ADDRESS } }] };
 

@@ -1,7 +1,7 @@
 import type { ConfigOf } from './field.js';
 import { duration, free, int, noEffect, nullableBool, secret, string, strings } from './field.js';
 
-/** What a `consul` block may contain. Agents do not register themselves, and services have no identities in Consul. */
+/** What a `consul` block may contain. Services have no identities in Consul. */
 export const CONSUL_SETTINGS = {
   name: string('default'),
   enabled: nullableBool(true, { wire: false }),
@@ -19,23 +19,23 @@ export const CONSUL_SETTINGS = {
   grpc_ca_file: noEffect(string('', { wire: 'GRPCCAFile' })),
   cert_file: string(),
   key_file: string(),
-  server_service_name: noEffect(string('nomad')),
-  server_http_check_name: noEffect(string('Nomad Server HTTP Check', { wire: 'ServerHTTPCheckName' })),
-  server_rpc_check_name: noEffect(string('Nomad Server RPC Check', { wire: 'ServerRPCCheckName' })),
-  server_serf_check_name: noEffect(string('Nomad Server Serf Check')),
-  server_auto_join: noEffect(nullableBool(true)),
-  client_service_name: noEffect(string('nomad-client')),
-  client_http_check_name: noEffect(string('Nomad Client HTTP Check', { wire: 'ClientHTTPCheckName' })),
-  client_auto_join: noEffect(nullableBool(true)),
-  auto_advertise: noEffect(nullableBool(true)),
-  checks_use_advertise: noEffect(nullableBool(false)),
-  tags: noEffect(strings('append')),
+  server_service_name: string('nomad'),
+  server_http_check_name: string('Nomad Server HTTP Check', { wire: 'ServerHTTPCheckName' }),
+  server_rpc_check_name: string('Nomad Server RPC Check', { wire: 'ServerRPCCheckName' }),
+  server_serf_check_name: string('Nomad Server Serf Check'),
+  server_auto_join: nullableBool(true),
+  client_service_name: string('nomad-client'),
+  client_http_check_name: string('Nomad Client HTTP Check', { wire: 'ClientHTTPCheckName' }),
+  client_auto_join: nullableBool(true),
+  auto_advertise: nullableBool(true),
+  checks_use_advertise: nullableBool(false),
+  tags: strings('append'),
   /** Timeout of requests to Consul. */
   timeout: duration('5s'),
-  server_failures_before_critical: noEffect(int()),
-  server_failures_before_warning: noEffect(int()),
-  client_failures_before_critical: noEffect(int()),
-  client_failures_before_warning: noEffect(int()),
+  server_failures_before_critical: int(),
+  server_failures_before_warning: int(),
+  client_failures_before_critical: int(),
+  client_failures_before_warning: int(),
   service_auth_method: noEffect(string('nomad-workloads', { wire: 'ServiceIdentityAuthMethod' })),
   task_auth_method: noEffect(string('nomad-workloads', { wire: 'TaskIdentityAuthMethod' })),
   service_identity: noEffect(free()),

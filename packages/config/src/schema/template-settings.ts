@@ -24,9 +24,9 @@ export const TEMPLATE_SETTINGS = {
   /** Nomad's name of `block_query_wait_time`, which it overrides. */
   block_query_wait: duration(),
   nomad_retry: block(retry),
-  consul_retry: noEffect(block(retry)),
+  consul_retry: block(retry),
   vault_retry: noEffect(block(retry)),
-  max_stale: noEffect(duration('87600h')),
+  max_stale: duration('87600h', { zeroCounts: true }),
   /** Whether templates read Consul with the agent's token, instead of without one. */
   use_client_consul_token: bool(),
   vault_default_lease_duration: noEffect(duration('5m')),

@@ -51,7 +51,7 @@ test('nomad-driver-podman configures the driver podman, without its mistakes', (
 test.each([
   ['client { options { "a.b" = "c" } }', 'unless an extension reads them: client.options.a.b'],
   ['consul { name = "second" address = "c:8500" }', 'no effect in Steppe: consul.second'],
-  ['consul { auto_advertise = true }', 'no effect in Steppe: consul.auto_advertise'],
+  ['consul { share_ssl = true }', 'no effect in Steppe: consul.share_ssl'],
   [
     'client { options { "user.denylist" = "a" "user.blacklist" = "b" } }',
     'user.blacklist has no effect together with user.denylist.',

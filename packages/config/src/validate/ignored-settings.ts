@@ -6,7 +6,7 @@ import type { Layer, NamedLayer } from '../schema/layer.js';
 
 /**
  * Keys of the settings in a source that agents ignore, such as `client.gc_parallel_destroys`. A default value counts too:
- * `consul { auto_advertise = true }` asks for something that does not happen.
+ * `consul { share_ssl = true }` asks for something that does not happen.
  */
 export const ignoredSettings = (layer: Layer): readonly string[] => ignoredIn(layer, AGENT_SCHEMA, '');
 
