@@ -1,0 +1,2 @@
+export { consulModule } from './module.js';
+export { consulPoolModule } from './pool-module.js';

@@ -1,0 +1,48 @@
+import type { ConsulSettings } from '@steppe/config';
+import type { Clock, Logger } from '@steppe/runtime';
+import { ConsulClient } from '@steppe/services/internal';
+import { Notices } from '../notices.js';
+import { ServerCatalog } from './server-catalog.js';
+
+interface ClientJoinerDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Default: a client for the configured address. */
+  readonly client?: Pick<ConsulClient, 'read' | 'closeAfter'>;
+}
+
+/** Finds the servers of a client agent's region: `consul.client_auto_join`. The node decides when to search. */
+export class ClientJoiner {
+  readonly #client: NonNullable<ClientJoinerDeps['client']>;
+  readonly #notices: Notices;
+  readonly #catalog: ServerCatalog;
+
+  constructor(
+    { settings, region }: { readonly settings: ConsulSettings; readonly region: string },
+    deps: ClientJoinerDeps,
+  ) {
+    this.#client = deps.client ?? new ConsulClient(settings, deps);
+    this.#notices = new Notices(deps.logger);
+    this.#catalog = new ServerCatalog(
+      { service: settings.serverServiceName, tag: 'rpc', region, hasOtherRegions: false },
+      { client: this.#client, notices: this.#notices },
+    );
+  }
+
+  async *find({ signal }: { readonly signal: AbortSignal }): AsyncGenerator<readonly string[]> {
+    signal.throwIfAborted();
+    this.#notices.nextAttempt();
+    // The node stops before this part, and waits for its search.
+    const close = (): void => void this.stop();
+    signal.addEventListener('abort', close, { once: true });
+    try {
+      yield* this.#catalog.search({ signal });
+    } finally {
+      signal.removeEventListener('abort', close);
+    }
+  }
+
+  stop(): Promise<void> {
+    return this.#client.closeAfter(Promise.resolve());
+  }
+}
