@@ -1,9 +1,14 @@
+import type { TaskApi } from '@steppe/client';
 import type { DataAnswer, DataReplies, DataRequest, NomadServiceData, VariableData } from '@steppe/template';
 
 /** The API request that fetches a template dependency. */
 export interface ApiSource {
   /** Path and query. */
   readonly url: string;
+  /** Poll interval if the URL has no blocking queries; default 2 s. */
+  readonly pollMs?: number;
+  /** Wraps the API, for data that takes several requests. */
+  readonly through?: (api: Pick<TaskApi, 'get'>) => Pick<TaskApi, 'get'>;
   /** Converts a reply. @param body - `undefined` if there is no such object */
   convert(body: unknown): DataAnswer<keyof DataReplies>;
 }

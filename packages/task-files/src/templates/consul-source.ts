@@ -1,7 +1,11 @@
-import type { DataRequest } from '@steppe/template';
+import type { ConsulApi } from '@steppe/client';
+import type { TemplateSettings } from '@steppe/config';
+import type { CatalogRequest, DataRequest } from '@steppe/template';
 import { textFromBytes } from '@steppe/template';
 import type { ApiSource } from './api-source.js';
 import { known, PENDING, urlOf } from './api-source.js';
+import { catalogSource } from './catalog-source.js';
+import type { WatchedSourceDeps } from './watched-source.js';
 
 interface KeyWire {
   readonly Key: string;
@@ -9,9 +13,25 @@ interface KeyWire {
   readonly Value: string | null;
 }
 
+/** How templates query Consul. */
+export type ConsulAccess = Pick<WatchedSourceDeps, 'api' | 'token'> & {
+  readonly consistency: string;
+  readonly retry: TemplateSettings['consulRetry'];
+};
+
+export const consulAccess = (api: ConsulApi, settings: TemplateSettings): ConsulAccess => ({
+  api,
+  // Tasks have no tokens of their own in Consul.
+  token: () => (settings.useClientConsulToken ? api.token : undefined),
+  retry: settings.consulRetry,
+  consistency: settings.maxStaleMs === 0 ? '' : `&stale&max_stale=${settings.maxStaleMs}ms`,
+});
+
 /** Returns where data of Consul comes from; `undefined` for other data. */
-export function consulSource(request: DataRequest): ApiSource | undefined {
+export function consulSource(request: DataRequest | CatalogRequest): ApiSource | undefined {
   switch (request.kind) {
+    case 'catalog':
+      return catalogSource(request);
     case 'key':
       return {
         url: urlOf(pathOf(request.key), { dc: request.datacenter }),

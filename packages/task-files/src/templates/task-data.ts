@@ -10,6 +10,7 @@ import type { CallResult } from './agent-functions.js';
 import { callName } from './agent-functions.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
+import type { ConsulAccess } from './consul-source.js';
 import { consulSource } from './consul-source.js';
 import type { CallRequest, Dependency, EncodedData, RenderRequest } from './render/render-messages.js';
 import { MAX_CALLS, requestKey } from './render/render-messages.js';
@@ -23,7 +24,7 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly share: AllocationShare;
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
-  readonly consul: Pick<WatchedSourceDeps, 'api' | 'token'> | undefined;
+  readonly consul: ConsulAccess | undefined;
   readonly call: (request: CallRequest, signal: AbortSignal) => Promise<CallResult>;
   /** Whether files must belong to the task. */
   readonly sandbox: 'on' | 'off';
@@ -38,6 +39,8 @@ export interface DataFailure {
   readonly reason: string;
   /** Number of consecutive failed reads. */
   readonly attempts: number;
+  /** How many are allowed, 0 for any number; default: as `nomad_retry` says. */
+  readonly maxAttempts?: number | undefined;
 }
 
 interface Followed<Reader> {
@@ -131,6 +134,11 @@ export class TaskData<Reader> {
     return worst;
   }
 
+  /** The failures of all watched data. */
+  get failures(): readonly DataFailure[] {
+    return [...this.#failures.values()];
+  }
+
   /** Stops watching data for all other readers. */
   retain(readers: readonly Reader[]): void {
     const retained = new Set(readers);
@@ -175,7 +183,7 @@ export class TaskData<Reader> {
     }
     const { consul, namespace } = this.#deps;
     const ofConsul = consul === undefined ? undefined : consulSource(request);
-    const source = apiSource(request, namespace);
+    const source = request.kind === 'catalog' ? undefined : apiSource(request, namespace);
     if (ofConsul !== undefined) void this.#followApi(ofConsul, followed, consul);
     else if (source !== undefined) void this.#followApi(source, followed);
     else if (request.kind === 'file') void this.#followFile(request.path, followed);
@@ -185,9 +193,11 @@ export class TaskData<Reader> {
   #followApi(source: ApiSource, followed: Followed<Reader>, from?: TaskDataDeps<Reader>['consul']): Promise<void> {
     const listener = {
       answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
-      failed: (reason: string, attempts: number) => this.#report(followed, { reason, attempts }),
+      failed: (reason: string, attempts: number) =>
+        this.#report(followed, { reason, attempts, maxAttempts: from?.retry.attempts }),
     };
-    return watchSource(source.url, listener, { ...this.#deps, ...from, signal: followed.end.signal });
+    const deps = { ...this.#deps, ...from, pollMs: source.pollMs, signal: followed.end.signal };
+    return watchSource(source.url, listener, { ...deps, api: source.through?.(deps.api) ?? deps.api });
   }
 
   #followCall(request: CallRequest, followed: Followed<Reader>): Promise<void> {

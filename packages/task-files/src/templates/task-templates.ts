@@ -22,6 +22,7 @@ import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
 import type { Dependency } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
+import { consulAccess } from './consul-source.js';
 import type { DataFailure } from './task-data.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer } from './task-renderer.js';
@@ -100,11 +101,7 @@ export class TaskTemplates implements TaskHook {
     const caller = new TaskCaller({ job, group: group.name, allocationId: allocation.id }, { task, clock });
     this.#data = new TaskData({
       ...deps,
-      consul: consul && {
-        api: consul,
-        // Tasks have no tokens of their own in Consul.
-        token: () => (deps.settings.useClientConsulToken ? consul.token : undefined),
-      },
+      consul: consul && consulAccess(consul, deps.settings),
       task,
       namespace,
       call: (request, signal) => functions.call(request, caller, signal),
@@ -249,9 +246,8 @@ export class TaskTemplates implements TaskHook {
       }
       if (missing.size === 0) return;
       const { failure } = this.#data;
-      if (failure !== undefined && this.#isLast(failure.attempts)) {
-        throw this.#failure('(dynamic)', failure.reason);
-      }
+      const last = this.#data.failures.find((each) => this.#isLast(each));
+      if (last !== undefined) throw this.#failure('(dynamic)', last.reason);
       if (clock.monotonic() >= tellMs) {
         const awaited = [...missing.values()].flat().filter((request) => !this.#data.has(request));
         const text = missingText(awaited, this.#home, failure);
@@ -266,8 +262,8 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Whether this many failed attempts exhaust the retries of a task that waits for its data. */
-  #isLast(failed: number): boolean {
-    const { attempts } = this.#deps.settings.nomadRetry;
+  #isLast({ attempts: failed, maxAttempts }: DataFailure): boolean {
+    const attempts = maxAttempts ?? this.#deps.settings.nomadRetry.attempts;
     return failed === Number.POSITIVE_INFINITY || (attempts > 0 && failed > attempts);
   }
 
@@ -324,9 +320,10 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Emits one event for each lasting outage. */
-  #recordFailure({ attempts, reason }: DataFailure): void {
+  #recordFailure(failure: DataFailure): void {
+    const { attempts, reason } = failure;
     if (this.#isOutageReported && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageReported = false;
-    if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(attempts)) return;
+    if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(failure)) return;
     this.#isOutageReported = true;
     this.#task.note(TASK_EVENTS.template(`Template data cannot be read, keeping the rendered files: ${reason}`));
   }

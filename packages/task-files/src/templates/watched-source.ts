@@ -18,7 +18,12 @@ export interface WatchedSourceDeps {
   readonly random: Random;
 }
 
-type WatchDeps = WatchedSourceDeps & { readonly signal: AbortSignal };
+type WatchDeps = WatchedSourceDeps & {
+  readonly signal: AbortSignal;
+  readonly pollMs?: number | undefined;
+  /** The parameters that say which servers may answer; default: any. */
+  readonly consistency?: string;
+};
 
 interface Listener {
   /** @param body - `undefined` if there is no such object */
@@ -48,12 +53,13 @@ export async function watchSource(url: string, listener: Listener, deps: WatchDe
 async function watchInEpoch(
   url: string,
   { answered, failed }: Listener,
-  { api, clock, random, retry, share, signal, token, waitMs }: WatchDeps,
+  { api, clock, consistency = '&stale', pollMs = NO_INDEX_MS, random, retry, share, signal, token, waitMs }: WatchDeps,
 ): Promise<void> {
   const backoff = new Backoff({ baseMs: retry.backoffMs, maxMs: retry.maxBackoffMs, spread: [1, 1.25] }, random);
   let index = 0;
   let attempts = 0;
-  const get = (query: string): Promise<TaskApiReply> => api.get(`${url}&stale${query}`, { token: token(), signal });
+  const get = (query: string): Promise<TaskApiReply> =>
+    api.get(`${url}${consistency}${query}`, { token: token(), signal });
   const read = async (): Promise<TaskApiReply> => {
     if (index !== 0) {
       const changed = await share.blockingQuery(() => get(`&index=${index}&wait=${waitMs}ms`), signal);
@@ -67,13 +73,13 @@ async function watchInEpoch(
       const reply = await read();
       if (signal.aborted) return;
       if (reply.status !== 200 && reply.status !== 404) throw new Error(reply.body || `status ${reply.status}`);
-      attempts = 0;
-      backoff.reset();
       // A lower index is a change too: the servers have been restored from an older state.
       if (reply.index !== index || index === 0) answered(reply.status === 404 ? undefined : JSON.parse(reply.body));
+      attempts = 0;
+      backoff.reset();
       index = reply.index;
       // Without an index, the next request would not block.
-      if (index === 0) await sleep(clock, NO_INDEX_MS, { signal });
+      if (index === 0) await sleep(clock, pollMs, { signal });
     } catch (error) {
       if (signal.aborted) return;
       attempts += 1;

@@ -1,10 +1,11 @@
+import type { CatalogRequest } from './catalog-request.js';
 import type { DataRequest, VariablePlace } from './data-request.js';
 
 /**
  * The name under which users see a request, such as `kv.block(app/host)`.
  * @param home - the task's namespace and region
  */
-export function requestName(request: DataRequest, home: VariablePlace): string {
+export function requestName(request: DataRequest | CatalogRequest, home: VariablePlace): string {
   switch (request.kind) {
     case 'variable':
       return `nomad.var.${request.waits ? 'block' : 'get'}(${request.path}@${placeName(request.at, home)})`;
@@ -23,6 +24,8 @@ export function requestName(request: DataRequest, home: VariablePlace): string {
     }
     case 'services':
       return `catalog.services${request.datacenter === '' ? '' : `(@${request.datacenter})`}`;
+    case 'catalog':
+      return catalogName(request);
     case 'key':
       return `kv.${request.waits ? 'block' : 'get'}(${request.key}${after('@', request.datacenter)})`;
     case 'keys':
@@ -34,6 +37,20 @@ export function requestName(request: DataRequest, home: VariablePlace): string {
       return `vault.list(${request.path})`;
     case 'file':
       return `file(${request.path})`;
+  }
+}
+
+function catalogName(request: CatalogRequest): string {
+  const named = (name: string, query: string): string => `catalog.${name}${query === '' ? '' : `(${query})`}`;
+  switch (request.query) {
+    case 'datacenters':
+      return named('datacenters', '');
+    case 'nodes':
+      return named('nodes', after('@', request.datacenter) + after('~', request.near));
+    case 'node':
+      return named('node', request.name + after('@', request.datacenter));
+    case 'own name':
+      return named('node', '');
   }
 }
 

@@ -3,6 +3,7 @@ import { jsonText } from '../formats/json-text.js';
 import type { GoFunction, GoFunctions } from '../values/go-function.js';
 import { goVariadic } from '../values/go-function.js';
 import { fromJson } from '../values/json-value.js';
+import { catalogFunctions } from './data/catalog-functions.js';
 import { consulServiceFunctions } from './data/consul-service-functions.js';
 import { keyFunctions } from './data/key-functions.js';
 import { nomadServiceFunctions } from './data/nomad-service-functions.js';
@@ -54,6 +55,7 @@ export function taskFunctions(context: TemplateContext): GoFunctions {
     ...environmentFunctions(context),
     ...nodeFunctions(context),
     ...dataFunctions(context.data),
+    ...catalogFunctions(context),
     ...scratchFunctions(),
   };
   const { deniedFunctions = DENIED, jsonFunctions = {} } = context;

@@ -1,4 +1,5 @@
 import type { Interfaces } from '@steppe/values';
+import type { CatalogRequest } from '../data/catalog-request.js';
 import type { TemplateData } from '../data/data-request.js';
 
 /** The task and node context of one render. */
@@ -6,6 +7,11 @@ export interface TemplateContext {
   /** The task's environment, and node attributes under names such as `attr.cpu.arch`. */
   readonly env: Readonly<Record<string, string>>;
   readonly data: TemplateData;
+  /**
+   * Looks up data for `node`, `nodes` and `datacenters`: a response of Consul's HTTP API, or the node name as a string.
+   * Returns `undefined` until it has arrived. By default, these functions fail.
+   */
+  readonly catalog?: (request: CatalogRequest) => unknown;
   /** The current time in Unix milliseconds. */
   readonly now: () => number;
   /** How the `file` function resolves task paths; by default, all paths are host paths. */

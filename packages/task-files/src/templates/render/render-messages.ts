@@ -1,5 +1,5 @@
 import type { Interfaces } from '@steppe/config';
-import type { DataRequest, TemplateContext } from '@steppe/template';
+import type { CatalogRequest, DataRequest, TemplateContext } from '@steppe/template';
 
 /** The content of a file, or the JSON of a known value. Only renderers decode it, so that the agent does not pay for that. */
 export type EncodedData = Uint8Array | string;
@@ -12,7 +12,7 @@ export interface CallRequest {
 }
 
 /** What a template needs from the agent. */
-export type Dependency = DataRequest | CallRequest;
+export type Dependency = DataRequest | CatalogRequest | CallRequest;
 
 /** Everything that one rendering depends on. */
 export interface RenderRequest extends Pick<TemplateContext, 'env'> {

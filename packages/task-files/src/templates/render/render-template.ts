@@ -1,5 +1,5 @@
 import { decodeText, errorMessage } from '@steppe/domain';
-import type { DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe/template';
+import type { CatalogRequest, DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe/template';
 import { bytesFromText, isTaskFunction, taskFunctions, Template, textFromBytes } from '@steppe/template';
 import { stringsIn } from '../../calls/task-caller.js';
 import type { CallRequest, Dependency, EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
@@ -34,7 +34,10 @@ export function renderParsed(template: Template, request: RenderRequest): Render
   const { missing, requests } = data;
   let text = '';
   try {
-    text = template.render({ functions: taskFunctions(context), missingKey });
+    text = template.render({
+      functions: taskFunctions({ ...context, catalog: (each) => data.catalog(each) }),
+      missingKey,
+    });
   } catch (error) {
     // While data is missing, the template runs with empty values only to find out what else it needs.
     if (missing.length === 0) throw error;
@@ -67,6 +70,18 @@ class ReceivedData implements TemplateData {
   }
 
   read<R extends DataRequest>(request: R): DataAnswer<R['kind']> {
+    // Each request is answered with the type that belongs to its kind.
+    return this.#answer(request) as DataAnswer<R['kind']>;
+  }
+
+  /** @returns `undefined` until the data has arrived */
+  catalog(request: CatalogRequest): unknown {
+    if (!this.#request.hasConsul) throw new Error('it needs Consul, which this node has not configured');
+    const answer = this.#answer(request);
+    return answer.state === 'known' ? answer.value : undefined;
+  }
+
+  #answer(request: DataRequest | CatalogRequest): DataAnswer<keyof DataReplies> {
     const key = requestKey(request);
     let answer = this.#answers.get(key);
     if (answer === undefined) {
@@ -74,8 +89,7 @@ class ReceivedData implements TemplateData {
       this.#answers.set(key, answer);
       this.#record(request, answer.state === 'pending');
     }
-    // Each request is answered with the type that belongs to its kind.
-    return answer as DataAnswer<R['kind']>;
+    return answer;
   }
 
   /** @returns `undefined` until the result has arrived */
@@ -101,7 +115,7 @@ class ReceivedData implements TemplateData {
     if (isMissing) this.missing.push(request);
   }
 
-  #decode(request: DataRequest, key: string): DataAnswer<keyof DataReplies> {
+  #decode(request: DataRequest | CatalogRequest, key: string): DataAnswer<keyof DataReplies> {
     if (this.#answers.size === MAX_DEPENDENCIES) {
       this.exceeded = new Error(`template reads more than ${MAX_DEPENDENCIES} variables, services, keys and files`);
     } else if (key.length > MAX_REQUEST_LENGTH) {
@@ -109,7 +123,7 @@ class ReceivedData implements TemplateData {
     }
     if (this.exceeded !== undefined) throw this.exceeded;
     const { data, hasConsul } = this.#request;
-    const problem = problemOf(request, { hasConsul });
+    const problem = request.kind === 'catalog' ? undefined : problemOf(request, { hasConsul });
     if (problem !== undefined) throw new Error(problem);
     if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined };
     const encoded = data.get(key);

@@ -3,8 +3,9 @@ import type { DataRequest, TemplateData } from '../../data/data-request.js';
 import type { GoFunctions } from '../../values/go-function.js';
 import { goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoMap, GoObject, integerOf, textMap } from '../../values/go-value.js';
+import { GoList, GoObject, integerOf } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
+import { member, textOf, textsByName, textsOf } from './json-members.js';
 import { knownValue } from './known-value.js';
 import { servicesList, sortedTexts } from './nomad-service-functions.js';
 
@@ -47,15 +48,6 @@ export const consulServiceFunctions = (data: TemplateData): GoFunctions => ({
     return servicesList('*dependency.CatalogSnippet', found);
   }),
 });
-
-/** Reads a member of a JSON value. */
-const member = (value: GoValue, ...names: readonly string[]): GoValue =>
-  names.reduce((inner, name) => (inner instanceof GoMap ? inner.entries.get(name) : undefined), value);
-
-const textOf = (value: GoValue): string => (typeof value === 'string' ? value : '');
-const textsOf = (value: GoValue): readonly string[] => (value instanceof GoList ? value.items.map(textOf) : []);
-const textsByName = (value: GoValue): GoMap =>
-  textMap(value instanceof GoMap ? Array.from(value.entries, ([key, item]) => [`${key}`, textOf(item)] as const) : []);
 
 /** Converts an instance from the form of Consul's HTTP API. */
 function instance(entry: unknown): {

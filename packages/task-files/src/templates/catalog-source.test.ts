@@ -1,0 +1,73 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { ExampleApi } from '../testing/example-api.js';
+import { TemplatedTask } from '../testing/templated-task.js';
+
+let task: TemplatedTask;
+afterEach(() => task.remove());
+
+function create(EmbeddedTmpl: string, consul: ExampleApi | undefined, settings = {}): void {
+  task = new TemplatedTask([{ EmbeddedTmpl, DestPath: 'local/a', ChangeMode: 'noop' }], {}, settings, consul);
+}
+
+test('node and nodes follow the catalog with blocking queries', async () => {
+  const consul = new ExampleApi();
+  consul.set('/v1/agent/self', { Config: { NodeName: 'c1' } });
+  consul.set('/v1/catalog/node/c1', { Node: { Node: 'c1', Address: '10.0.0.1' }, Services: {} });
+  consul.set('/v1/catalog/node/gone', null);
+  consul.set('/v1/catalog/nodes', [{ Node: 'c1' }]);
+  create('{{ (node).Node.Address }} {{ not (node "gone").Node }}{{ range nodes "@dc2" }} {{ .Node }}{{ end }}', consul);
+  await task.prepare();
+  expect(task.read('local/a')).toBe('10.0.0.1 true c1');
+  consul.set('/v1/catalog/nodes', [{ Node: 'c1' }, { Node: 'c2' }]);
+  await task.clock.advance(5_000);
+  await task.until(() => expect(task.read('local/a')).toBe('10.0.0.1 true c1 c2'));
+  expect(consul.requests).toContainEqual(expect.stringMatching(/nodes\?dc=dc2.*&index=\d+&wait=/));
+});
+
+test('datacenters are polled, and can be limited to those that respond', async () => {
+  const consul = new ExampleApi();
+  let reads = 0;
+  consul.get = async (url) => {
+    if (url.includes('datacenters')) reads += 1;
+    return { status: url.includes('dc=down') ? 500 : 200, index: 0, body: '["up","down"]' };
+  };
+  create('{{ datacenters }} {{ datacenters true }}', consul);
+  await task.prepare();
+  expect(task.read('local/a')).toBe('[down up] [up]');
+  await task.clock.advance(20_000);
+  expect(reads).toBe(4);
+});
+
+test('a malformed response of Consul fails the task as consul_retry says', async () => {
+  const consul = new ExampleApi();
+  consul.set('/v1/catalog/nodes', { not: 'a list' });
+  create('{{ nodes }}', consul, { consul_retry: { attempts: 2, backoff: '1h', max_backoff: '90m' } });
+  const failure = task.prepare().catch((error: unknown) => error);
+  await task.until(() => expect(consul.requests).toHaveLength(1));
+  for (const [minutes, requests] of [
+    [59, 1],
+    [17, 2],
+    [70, 2],
+    [43, 3],
+  ] as const) {
+    await task.clock.advance(minutes * 60_000);
+    expect(consul.requests).toHaveLength(requests);
+  }
+  expect(String(await failure)).toContain("Consul's response about nodes is malformed");
+});
+
+test.each([
+  ['7s', '/v1/catalog/nodes?&stale&max_stale=7000ms'],
+  ['0s', '/v1/catalog/nodes?'],
+])('with max_stale = %s, templates request %s', async (max_stale, url) => {
+  const consul = new ExampleApi();
+  consul.set('/v1/catalog/nodes', []);
+  create('{{ nodes }}', consul, { max_stale });
+  await task.prepare();
+  expect(consul.requests[0]).toBe(url);
+});
+
+test.each(['node', 'nodes', 'datacenters'])('%s fails at once without Consul', async (name) => {
+  create(`{{ ${name} }}`, undefined);
+  await expect(task.prepare()).rejects.toThrow(`${name}: it needs Consul, which this node has not configured`);
+});

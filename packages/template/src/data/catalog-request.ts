@@ -1,0 +1,8 @@
+/** A query of Consul's catalog. An empty datacenter is that of the node's Consul agent. */
+export type CatalogRequest = { readonly kind: 'catalog' } & (
+  | { readonly query: 'datacenters'; readonly onlyReachable: boolean }
+  | { readonly query: 'nodes'; readonly datacenter: string; readonly near: string }
+  | { readonly query: 'node'; readonly name: string; readonly datacenter: string }
+  /** The node name of the Consul agent. */
+  | { readonly query: 'own name' }
+);
