@@ -111,6 +111,9 @@ importers:
       '@steppe/console':
         specifier: workspace:*
         version: link:../console
+      '@steppe/consul':
+        specifier: workspace:*
+        version: link:../../packages/consul
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
@@ -190,6 +193,9 @@ importers:
       '@steppe/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@steppe/consul':
+        specifier: workspace:*
+        version: link:../../packages/consul
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
@@ -718,6 +724,40 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+
+  packages/consul:
+    dependencies:
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/gossip':
+        specifier: workspace:*
+        version: link:../gossip
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/services':
+        specifier: workspace:*
+        version: link:../services
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/containers:
     dependencies:

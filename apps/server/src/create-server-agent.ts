@@ -14,6 +14,7 @@ import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig, AgentSettings } from '@steppe/config';
 import { checkSettings, devAgentConfig } from '@steppe/config';
+import { consulModule, consulPoolModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
@@ -50,7 +51,14 @@ export interface DevAgentOptions extends Omit<ServerAgentOptions, 'config'> {
 
 const OPTIONS = ['config', 'dev', 'settings', 'modules', 'extensions', 'host', 'httpListener'];
 
-const SERVER_MODULES = [stateModule, rpcServerModule, gossipModule, schedulerModule, serverRoleModule];
+const SERVER_MODULES = [
+  stateModule,
+  rpcServerModule,
+  gossipModule,
+  schedulerModule,
+  serverRoleModule,
+  consulPoolModule,
+];
 
 const CLIENT_MODULES = [
   clientModule,
@@ -89,6 +97,7 @@ export function createServerAgent(options: ServerAgentOptions | DevAgentOptions)
     expressModule,
     ...(server.enabled ? SERVER_MODULES : [clientOnlyModule]),
     ...(client.enabled ? CLIENT_MODULES : []),
+    consulModule,
     contractsModule(),
   ];
   // Unlike extensions, a program's own modules may be older than schemas.

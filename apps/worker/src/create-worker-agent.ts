@@ -8,6 +8,7 @@ import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
+import { consulModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
@@ -58,6 +59,7 @@ export function createWorkerAgent(options: WorkerAgentOptions): Agent {
     taskFilesModule,
     reverseLinkModule,
     clientRoleModule,
+    consulModule,
     contractsModule(),
   ];
   return wireAgent([...builtIn.map((module) => ({ module })), ...added]);

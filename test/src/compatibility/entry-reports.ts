@@ -6,7 +6,8 @@ import type { Origin } from './declaration-graph.js';
 import { entriesOf, exportsOf } from './surface.js';
 
 /** Entries that the compatibility promise does not cover. */
-const isPrivate = (entry: string): boolean => entry === '@steppe/testing' || entry.endsWith('/internal');
+const isPrivate = (entry: string): boolean =>
+  ['@steppe/testing', '@steppe/consul/di'].includes(entry) || entry.endsWith('/internal');
 
 /**
  * The declarations of each public entry of a built checkout, by the name of their report.

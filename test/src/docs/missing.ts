@@ -4,7 +4,7 @@ import { isJobKey, UNSUPPORTED_SETTINGS } from '../settings/table.js';
 
 /** Template functions that Nomad 1.11 parses and Steppe does not. */
 export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
-  "Consul's catalog": 'datacenters exportedServices importedServices node nodes partitions peerings'.split(' '),
+  "Consul's catalog": 'exportedServices importedServices partitions peerings'.split(' '),
   "Consul's service mesh": 'caLeaf caRoots connect'.split(' '),
   Vault: ['pkiCert'],
   Debugging: 'spew_dump spew_printf spew_sdump spew_sprintf'.split(' '),

@@ -16,8 +16,8 @@ export interface ReadmeExample {
   readonly output: string;
 }
 
-/** The console is not a library, and the example of the command line prints nothing of its own. */
-const WITHOUT_OUTPUT = new Set(['apps/console', 'packages/cli']);
+/** The console and the agents' use of Consul are not libraries, and the example of the command line prints nothing of its own. */
+const WITHOUT_OUTPUT = new Set(['apps/console', 'packages/consul', 'packages/cli']);
 
 function exampleOf(directory: string): ReadmeExample {
   const readme = readFileSync(join(root, directory, 'README.md'), 'utf8');

@@ -242,8 +242,8 @@ test.each([
 
 test('a template whose query fails retries as nomad_retry says', async () => {
   const retry = 'nomad_retry { attempts = 2 backoff = "7h" max_backoff = "10h" }';
-  const node = await agents.both(`client { template { ${retry} } } ${(await fakeConsul()).block}`);
-  const failed = run(node, 'web', rendering('{{ key "broken" }}'), 'failed');
+  const node = await agents.both(`client { template { ${retry} } }`);
+  const failed = run(node, 'web', rendering('{{ nomadVar "nomad/jobs@default.nowhere" }}'), 'failed');
   await node.clock.fireHours(7);
   await node.clock.fireHours(10);
   expect(JSON.stringify((await failed).TaskStates)).toContain('Template failed');
@@ -257,7 +257,7 @@ async function fakeConsul(name = 'server-global', { isSilent = false } = {}) {
     const { url = '' } = requests[requests.push(request) - 1] ?? {};
     if (isSilent || url.includes('index=')) return;
     const value = url.startsWith('/v1/kv/') ? [{ Key: 'k', Value: btoa('v') }] : { Config: { Version: '1.21.0' } };
-    response.writeHead(url.includes('broken') ? 500 : 200, { 'X-Consul-Index': '1' }).end(JSON.stringify(value));
+    response.writeHead(200, { 'X-Consul-Index': '1' }).end(JSON.stringify(value));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   cleanups.push(() => server.close().closeAllConnections());

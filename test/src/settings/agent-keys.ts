@@ -26,6 +26,8 @@ const network = own('network.integration');
 const server = own('server.integration');
 const etcd = own('etcd.system');
 const client = own('client.system');
+const consul = own('consul.integration');
+const catalog = testedIn('packages/task-files/src/templates/catalog-source.test.ts');
 const node = own('node.integration');
 const artifacts = own('artifacts.integration');
 const machine = own('machine.system');
@@ -372,6 +374,24 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'templates ask Consul with its credentials and %s',
   ),
   client('consul', 'enabled verify_ssl', 'with consul { %s }, a Consul with the wrong name is found: %s'),
+  consul(
+    'consul',
+    'auto_advertise server_auto_join client_auto_join',
+    'with auto_advertise and the auto_join keys set to %s, agents use Consul or not',
+  ),
+  consul(
+    'consul',
+    `checks_use_advertise tags server_service_name client_service_name server_http_check_name server_rpc_check_name
+     server_serf_check_name client_http_check_name server_failures_before_critical server_failures_before_warning
+     client_failures_before_critical client_failures_before_warning`,
+    'the registration of an agent has the configured names, tags, addresses and thresholds',
+  ),
+  catalog(
+    'client.template.consul_retry',
+    'attempts backoff max_backoff',
+    'a malformed response of Consul fails the task as consul_retry says',
+  ),
+  catalog('client.template', 'max_stale', 'with max_stale = %s, templates request %s'),
   client('consul', 'name', 'only the consul block with the name default is used'),
   client('consul', 'timeout', 'a request to Consul ends at its timeout'),
   artifacts(
@@ -508,16 +528,8 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored('client', 'alloc_mounts_dir users.*', 'No driver uses dynamic users or this directory.'),
   ignored('client', 'client_min_port client_max_port stats.*', 'Settings for Windows and of early versions of Nomad.'),
   ignored('client.artifact', 'gcs_timeout hg_timeout', 'There are no downloads from GCS or Mercurial.'),
-  ignored('client.template', 'consul_retry.* max_stale', 'Queries of Consul follow `nomad_retry`, and may be stale.'),
   ignored('client.template', 'vault_retry.* vault_default_lease_duration', 'Templates cannot read Vault.'),
   ignored('client.options', 'docker.nvidia_runtime', 'So are all other options that no built-in part reads.'),
-  ignored(
-    'consul',
-    `auto_advertise checks_use_advertise tags server_auto_join client_auto_join server_service_name client_service_name
-     server_http_check_name server_rpc_check_name server_serf_check_name client_http_check_name server_failures_before_critical
-     server_failures_before_warning client_failures_before_critical client_failures_before_warning`,
-    'Agents neither register themselves in Consul nor find each other there.',
-  ),
   ignored('consul', 'grpc_address grpc_ca_file share_ssl', 'There is no service mesh.'),
   ignored(
     'consul',

@@ -11,7 +11,7 @@ beforeAll(async () => {
   const address = await consul.listen();
   agent = await startDevAgent({
     modules: [realTasksModule],
-    settings: { consul: [{ name: 'default', settings: { address } }] },
+    settings: { consul: [{ name: 'default', settings: { address, autoAdvertise: false } }] },
   });
 });
 afterAll(async () => {

@@ -167,7 +167,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
   {
     block: 'consul',
     opening:
-      'Consul is used for [services](../jobs/services.md) and [templates](../jobs/templates.md) only if a file has this block, or if `-consul-address` or `CONSUL_HTTP_ADDR` is set.',
+      '[Consul](../operating/consul.md) is used only if a file has this block, or if `-consul-address` or `CONSUL_HTTP_ADDR` is set.',
     keys: {
       enabled: '`false` turns Consul off even then.',
       name: 'Name of the block; blocks with any other name than the default are ignored.',
@@ -180,6 +180,21 @@ export const AGENT_SECTIONS: readonly Section[] = [
       cert_file: 'PEM file of the client certificate for Consul.',
       key_file: "PEM file of that certificate's private key.",
       timeout: 'Timeout of a request to Consul.',
+      auto_advertise: 'Registers the agent in Consul, with health checks.',
+      server_auto_join: 'Lets a server find the other servers in Consul.',
+      client_auto_join: 'Lets a client agent find its servers in Consul.',
+      server_service_name: 'The service under which servers register, and under which agents look for them.',
+      client_service_name: 'The service under which clients register.',
+      tags: "Further tags of the agent's services.",
+      checks_use_advertise: 'Has Consul check the advertised addresses instead of the bound ones.',
+      server_http_check_name: "Name of a server's HTTP check.",
+      server_rpc_check_name: "Name of a server's RPC check.",
+      server_serf_check_name: "Name of a server's gossip check.",
+      client_http_check_name: "Name of a client's HTTP check.",
+      server_failures_before_warning: "Failures in a row after which a server's HTTP check warns.",
+      server_failures_before_critical: "Failures in a row after which a server's HTTP check is critical.",
+      client_failures_before_warning: "Failures in a row after which a client's HTTP check warns.",
+      client_failures_before_critical: "Failures in a row after which a client's HTTP check is critical.",
     },
   },
 ];

@@ -130,6 +130,11 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'nomad_retry.attempts': 'Number of failed queries after which a task that waits for data fails; 0 means never.',
       'nomad_retry.backoff': 'Delay before the first retry.',
       'nomad_retry.max_backoff': 'Longest delay between retries.',
+      'consul_retry.attempts': 'Like `nomad_retry.attempts`, for queries of Consul.',
+      'consul_retry.backoff': 'Like `nomad_retry.backoff`, for queries of Consul.',
+      'consul_retry.max_backoff': 'Like `nomad_retry.max_backoff`, for queries of Consul.',
+      max_stale:
+        'How far a server of Consul may lag behind its leader when it answers about services and nodes. With 0, only the leader answers, also about keys.',
       use_client_consul_token: 'Reads Consul with `consul.token` instead of anonymously.',
     },
   },
