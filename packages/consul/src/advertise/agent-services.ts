@@ -6,7 +6,7 @@ import type { PortTag, Role } from '../agent-names.js';
 import { hostAndPort, idPrefix, REGION_KEY } from '../agent-names.js';
 
 /** What only a started agent knows about itself. */
-export interface StartedAgent {
+interface StartedAgent {
   readonly hasHttpListener: boolean;
   /** `undefined` without the client role. */
   readonly nodeId: string | undefined;
