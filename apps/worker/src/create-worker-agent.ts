@@ -9,6 +9,7 @@ import { vaultModule } from '@steppe/vault/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
+import { consulModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
@@ -60,6 +61,7 @@ export function createWorkerAgent(options: WorkerAgentOptions): Agent {
     vaultModule,
     reverseLinkModule,
     clientRoleModule,
+    consulModule,
     contractsModule(),
   ];
   return wireAgent([...builtIn.map((module) => ({ module })), ...added]);

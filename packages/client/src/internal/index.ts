@@ -4,6 +4,7 @@
  */
 export { PRIVATE_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
+export { ServerFinder } from '../di/server-finder.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';
 export type { NodeSessionDeps } from '../runtime/node-session.js';

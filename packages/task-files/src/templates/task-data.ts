@@ -10,6 +10,7 @@ import type { CallResult } from './agent-functions.js';
 import { callName } from './agent-functions.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
+import type { ConsulAccess } from './consul-source.js';
 import { consulSource } from './consul-source.js';
 import type { DataFailure } from './data-failure.js';
 import { countedFailure, worstFailure } from './data-failure.js';
@@ -26,7 +27,7 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly share: AllocationShare;
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
-  readonly consul: Pick<WatchedSourceDeps, 'api' | 'token'> | undefined;
+  readonly consul: ConsulAccess | undefined;
   /** `undefined` if the node has no Vault. */
   readonly vault: VaultSource | undefined;
   /** Whether the agent has restarted, so that the token of the task has yet to arrive. */
@@ -203,7 +204,7 @@ export class TaskData<Reader> {
     }
     const { consul, namespace } = this.#deps;
     const ofConsul = consul === undefined ? undefined : consulSource(request);
-    const source = apiSource(request, namespace);
+    const source = request.kind === 'catalog' ? undefined : apiSource(request, namespace);
     if (ofConsul !== undefined) void this.#followApi(ofConsul, followed, consul);
     else if (source !== undefined) this.#withToken(followed, () => this.#followApi(source, followed));
     else if (request.kind === 'file') void this.#followFile(request.path, followed);
@@ -221,9 +222,10 @@ export class TaskData<Reader> {
     const listener = {
       answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
       failed: (reason: string, attempts: number) =>
-        this.#report(followed, countedFailure(reason, attempts, this.#deps.retries)),
+        this.#report(followed, countedFailure(reason, attempts, from?.retry.attempts ?? this.#deps.retries)),
     };
-    return watchSource(source.url, listener, { ...this.#deps, ...from, signal: followed.end.signal });
+    const deps = { ...this.#deps, ...from, pollMs: source.pollMs, signal: followed.end.signal };
+    return watchSource(source.url, listener, { ...deps, api: source.through?.(deps.api) ?? deps.api });
   }
 
   #followCall(request: CallRequest, followed: Followed<Reader>): Promise<void> {

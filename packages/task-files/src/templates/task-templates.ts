@@ -21,6 +21,7 @@ import type { AgentFunctions } from './agent-functions.js';
 import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
+import { consulAccess } from './consul-source.js';
 import type { DataFailure } from './data-failure.js';
 import type { Dependency } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
@@ -104,11 +105,7 @@ export class TaskTemplates implements TaskHook {
     const caller = new TaskCaller({ job, group: group.name, allocationId: allocation.id }, { task, clock });
     this.#data = new TaskData({
       ...deps,
-      consul: consul && {
-        api: consul,
-        // Tasks have no tokens of their own in Consul.
-        token: () => (deps.settings.useClientConsulToken ? consul.token : undefined),
-      },
+      consul: consul && consulAccess(consul, deps.settings),
       vault: store && new VaultSource({ store, allocationId: allocation.id, task, share }),
       isRestored: allocation.isRestored,
       retries: deps.settings.nomadRetry.attempts,

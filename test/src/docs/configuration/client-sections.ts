@@ -140,6 +140,11 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'vault_retry.max_backoff': 'Longest delay between retries.',
       vault_default_lease_duration:
         'A Vault secret without a lease or a TTL is read again shortly before this has passed.',
+      'consul_retry.attempts': 'Like `nomad_retry.attempts`, for queries of Consul.',
+      'consul_retry.backoff': 'Like `nomad_retry.backoff`, for queries of Consul.',
+      'consul_retry.max_backoff': 'Like `nomad_retry.max_backoff`, for queries of Consul.',
+      max_stale:
+        'How far a server of Consul may lag behind its leader when it answers about services and nodes. With 0, only the leader answers, also about keys.',
       use_client_consul_token: 'Reads Consul with `consul.token` instead of anonymously.',
     },
   },
