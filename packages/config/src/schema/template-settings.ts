@@ -1,5 +1,5 @@
 import type { ConfigOf, FreeForm } from './field.js';
-import { block, bool, duration, int, noEffect, strings } from './field.js';
+import { block, bool, duration, int, strings } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** Zero attempts means unlimited. */
