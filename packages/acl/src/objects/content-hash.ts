@@ -6,7 +6,8 @@ function blake2b256(parts: readonly (string | Uint8Array)[]): Buffer {
   return Buffer.from(blake2b(Buffer.concat(parts.map((part) => Buffer.from(part as string))), { dkLen: 32 }));
 }
 
-const hashOf = (parts: readonly string[]): string => blake2b256(parts).toString('base64');
+/** The hash of the parts, base64. */
+export const hashOf = (parts: readonly string[]): string => blake2b256(parts).toString('base64');
 
 // Nomad: regions compare these hashes when they replicate, so every byte matters.
 

@@ -26,6 +26,33 @@ export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';
 export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';
 export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
 export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
+export {
+  AUTH_METHOD_CONFIG_WIRE,
+  AUTH_METHOD_WIRE,
+  decodeAuthMethod,
+  decodeAuthMethodChange,
+  encodeAuthMethod,
+  encodeAuthMethodStub,
+  REDACTED_SECRET,
+  secretsOf,
+  withoutSecrets,
+  withSecrets,
+} from '../acl/auth-method.js';
+export type {
+  AuthMethod,
+  AuthMethodChange,
+  AuthMethodConfig,
+  AuthMethodSecrets,
+  ClientAssertion,
+} from '../acl/auth-method.js';
+export {
+  BINDING_RULE_WIRE,
+  decodeBindingRule,
+  decodeBindingRuleChange,
+  encodeBindingRule,
+  encodeBindingRuleStub,
+} from '../acl/binding-rule.js';
+export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
 export { decodeStored } from '../wire/stored-value.js';
 export type { StoredOptions } from '../wire/stored-value.js';
 export { DRIVER_SETTINGS } from '../job/driver-settings.js';

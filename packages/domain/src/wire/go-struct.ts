@@ -9,7 +9,7 @@ import {
   ZERO_TIME_NS,
 } from '@steppe/values';
 import { isBase64 } from './base64.js';
-import { readBool, readIndex, readList, readString, WireFields, wireInvalid } from './wire-fields.js';
+import { readBool, readIndex, readList, readString, readStringMap, WireFields, wireInvalid } from './wire-fields.js';
 import type { AnyWireField, WireField, WireSchema, WireType } from './wire-schema.js';
 import { wireSchema } from './wire-schema.js';
 
@@ -167,4 +167,12 @@ export const goList = <T, Name extends string, Json>(name: Name, { type, decode,
     type: { kind: 'list', of: type },
     decode: (value, path) => readList(value, path, decode),
     encode: (items) => (items.length === 0 ? null : items.map((item) => encode(item))),
+  });
+
+/** `null` in JSON if empty. */
+export const goStringMap = <Name extends string>(name: Name) =>
+  goField<Readonly<Record<string, string>>, Name, Readonly<Record<string, string>> | null>(name, Object.freeze({}), {
+    type: { kind: 'map', of: { kind: 'text' } },
+    decode: readStringMap,
+    encode: (map) => (Object.keys(map).length === 0 ? null : map),
   });

@@ -77,6 +77,13 @@ export function readList<T>(value: unknown, path: string, decode: (item: unknown
   return value.map((item) => decode(item, path));
 }
 
+export function readStringMap(value: unknown, path: string): Readonly<Record<string, string>> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw typeMismatch(path, value, 'map');
+  const entries = Object.entries(value);
+  if (entries.length > MAX_ITEMS) throw wireInvalid(`${path}: more than ${MAX_ITEMS} items`, path);
+  return Object.fromEntries(entries.map(([key, item]) => [key, readString(item, path)]));
+}
+
 const typeMismatch = (path: string, value: unknown, expected: string): SteppeError<DomainErrorDetail> =>
   wireInvalid(`json: cannot unmarshal ${kindOf(value)} into Go struct field ${path} of type ${expected}`, path);
 

@@ -10,3 +10,7 @@ export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
 export { mutationBytes } from '../change/commit.js';
 export { listSteps, pageSteps } from '../query/list.js';
+export { parseFilter } from '../query/filter-parser.js';
+export type { FilterNode } from '../query/filter-parser.js';
+export type { AuthMethodRow } from '../tables/auth-methods.js';
+export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';

@@ -13,6 +13,8 @@ const OF_TABLES: Readonly<Record<string, number>> = {
   scheduler_configuration: 13,
   scaling_events: 19,
   acl_roles: 25,
+  acl_auth_methods: 26,
+  acl_binding_rules: 27,
   node_pools: 28,
   job_submissions: 29,
   signing_keys: 30,

@@ -1,6 +1,7 @@
 import type { Table } from '../table/table.js';
 import { ACL_BOOTSTRAP, ACL_POLICIES, ACL_ROLES, ACL_TOKENS, ONE_TIME_TOKENS } from './acl.js';
 import { ALLOCATIONS } from './allocations.js';
+import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
@@ -49,4 +50,6 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   ACL_BOOTSTRAP,
   REGION_IDENTITY,
   JOIN_TOKENS,
+  AUTH_METHODS,
+  BINDING_RULES,
 ];

@@ -1,0 +1,57 @@
+import { encoderWithout, goBytes, goIndex, goString, goStruct, goTime } from '../wire/go-struct.js';
+import { WireFields } from '../wire/wire-fields.js';
+import type { WireOf } from '../wire/wire-schema.js';
+
+export const BINDING_RULE_WIRE = goStruct('ACLBindingRule', {
+  /** UUID; empty before it is created. */
+  id: goString('ID'),
+  description: goString('Description'),
+  authMethod: goString('AuthMethod'),
+  /** A filter expression over the mapped claims; empty to match everybody. */
+  selector: goString('Selector'),
+  /** `policy`, `role` or `management`; any string before validation. */
+  bindType: goString('BindType'),
+  /** Name of the policy or role, which may contain `${value.NAME}`. */
+  bindName: goString('BindName'),
+  /** BLAKE2b-256 of the content, base64. */
+  hash: goBytes('Hash'),
+  createTimeNs: goTime('CreateTime'),
+  modifyTimeNs: goTime('ModifyTime'),
+  createIndex: goIndex('CreateIndex'),
+  modifyIndex: goIndex('ModifyIndex'),
+});
+
+/** Grants a policy, a role or everything to those logins of an auth method whose claims match a selector. */
+export type BindingRule = WireOf<typeof BINDING_RULE_WIRE>;
+
+/** The body of a write. Undefined fields keep their stored values, and so do empty ones that must not be empty. */
+export interface BindingRuleChange extends Omit<BindingRule, 'description' | 'selector'> {
+  readonly description: string | undefined;
+  readonly selector: string | undefined;
+}
+
+export const encodeBindingRule = (rule: BindingRule) => BINDING_RULE_WIRE.encode(rule);
+
+/** One row of `GET /v1/acl/binding-rules`. */
+export const encodeBindingRuleStub = encoderWithout(
+  BINDING_RULE_WIRE,
+  'Selector',
+  'BindType',
+  'BindName',
+  'CreateTime',
+  'ModifyTime',
+);
+
+/** Decodes the output of {@link encodeBindingRule}. @throws WIRE_INVALID */
+export const decodeBindingRule = (value: unknown): BindingRule => BINDING_RULE_WIRE.decode(value);
+
+/** Decodes a request body. @throws WIRE_INVALID */
+export function decodeBindingRuleChange(value: unknown): BindingRuleChange {
+  const rule = decodeBindingRule(value);
+  const given = new WireFields('ACLBindingRule', value);
+  return {
+    ...rule,
+    description: given.value('Description') === undefined ? undefined : rule.description,
+    selector: given.value('Selector') === undefined ? undefined : rule.selector,
+  };
+}
