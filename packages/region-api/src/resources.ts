@@ -1,5 +1,6 @@
 import { aclModule } from './acl/module.js';
 import { allocationsModule } from './allocations/module.js';
+import { authMethodsModule } from './auth-methods/module.js';
 import { deploymentsModule } from './deployments/module.js';
 import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
@@ -26,6 +27,7 @@ import type { ContainerModule } from 'inversify';
 export const RESOURCE_MODULES: readonly ContainerModule[] = [
   aclModule,
   allocationsModule,
+  authMethodsModule,
   deploymentsModule,
   evaluationsModule,
   eventsModule,

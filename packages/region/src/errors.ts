@@ -3,6 +3,14 @@ import { goQuote, SteppeError } from '@steppe/domain';
 
 /** Error texts of a region by code, as API clients know them. */
 export const REGION_ERRORS = {
+  ACL_AUTH_METHOD_CHANGED: (name: string) => `auth method ${goQuote(name)} changed during the login: try again`,
+  ACL_AUTH_METHOD_GONE: 'ACL auth method not found',
+  ACL_AUTH_METHOD_UNREADABLE: (name: string) =>
+    `the secrets of auth method ${goQuote(name)} cannot be decrypted: write its Config again, with the secrets`,
+  ACL_BINDING_FAILED: (reason: string) => reason,
+  ACL_BINDING_RULE_GONE: 'ACL binding rule not found',
+  ACL_NO_BINDINGS: 'no role or policy bindings matched',
+  ACL_TOO_MANY_TOKENS: (limit: number) => `no login is possible while the region has ${limit} ACL tokens or more`,
   ACL_ROLE_GONE: 'ACL role not found',
   ACL_TOKENS_UNKNOWN: (accessor: string) => `Cannot delete nonexistent tokens: ${accessor}`,
   ALLOC_TO_STOP_NOT_FOUND: 'allocation not found',

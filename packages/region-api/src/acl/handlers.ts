@@ -7,8 +7,6 @@ import { decodeJsonObject } from '@steppe/http/internal';
 import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
-import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions } from '../shared/read-options.js';
 import type { ACL_API } from './contract.js';
 import { aclError } from './errors.js';
 import { ExplainHandler } from './explain-handler.js';
@@ -39,8 +37,6 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
   return {
     bootstrap: (request) => bootstrap(deps.bootstrap, request),
     explain: (request) => explain.handle(request),
-    listAuthMethods: (request) => emptyList(deps.reads, request),
-    listBindingRules: (request) => emptyList(deps.reads, request),
     listPolicies: (request) => policies.listPolicies(request),
     listOwnPolicies: (request) => policies.listOwnPolicies(request),
     readPolicy: (request) => policies.readPolicy(request),
@@ -66,12 +62,6 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
 async function bootstrap(service: AclBootstrap, request: ApiRequest): Promise<Reply> {
   const { index, value } = await service.run(requestedSecret(await request.body()));
   return json(encodeAclToken(value), writeHeaders(index));
-}
-
-/** A list that never changes. Nomad's empty tables have index 1. */
-async function emptyList(reads: StateReads, request: ApiRequest): Promise<Reply> {
-  const read = await reads.read([], blockingReadOptions(request), () => ({ index: 1, value: [] }));
-  return json(read.value, readHeaders(read));
 }
 
 /** The secret that the operator chose; `undefined` for a random one. @throws ACL_BODY_INVALID */

@@ -93,7 +93,7 @@ export const ACL_ROLE_REQUEST = written(ACL_ROLE_WIRE, (schema) => {
 });
 
 /** Makes all fields optional, also those of nested objects. */
-function partial({ properties }: ObjectSchema): ObjectSchema {
+export function partial({ properties }: ObjectSchema): ObjectSchema {
   const entries = Object.entries(properties).map(([name, shape]) => [name, partialShape(shape)] as const);
   return objectOf({}, Object.fromEntries(entries));
 }

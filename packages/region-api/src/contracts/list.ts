@@ -1,6 +1,7 @@
 // Generated from ../resources.ts by list.test.ts; run it with UPDATE_DOCS=1.
 import { ACL_API } from '../acl/contract.js';
 import { ALLOCATIONS_API } from '../allocations/contract.js';
+import { AUTH_METHODS_API } from '../auth-methods/contract.js';
 import { DEPLOYMENTS_API } from '../deployments/contract.js';
 import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
@@ -25,6 +26,7 @@ import { VOLUMES_API } from '../volumes/contract.js';
 export const RESOURCE_CONTRACTS = [
   ACL_API,
   ALLOCATIONS_API,
+  AUTH_METHODS_API,
   DEPLOYMENTS_API,
   EVALUATIONS_API,
   EVENTS_API,

@@ -2,6 +2,7 @@ import { JOB_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import { FLAG, INTEGER, listOf, named, objectOf, oneOf, orNull, TEXT, written } from '@steppe/http/schema';
 import { ACL_POLICY, ACL_ROLE, ACL_TOKEN_STUB } from '../acl/schemas.js';
 import { ALLOCATION } from '../allocations/schemas.js';
+import { AUTH_METHOD, BINDING_RULE } from '../auth-methods/schemas.js';
 import { DEPLOYMENT } from '../deployments/schemas.js';
 import { EVALUATION } from '../evaluations/schemas.js';
 import { NODE } from '../nodes/schemas.js';
@@ -14,10 +15,12 @@ const PAYLOAD = named(
   objectOf(
     {},
     {
+      ACLBindingRule: BINDING_RULE,
       ACLPolicy: ACL_POLICY,
       ACLRole: ACL_ROLE,
       ACLToken: ACL_TOKEN_STUB,
       Allocation: ALLOCATION,
+      AuthMethod: AUTH_METHOD,
       Deleted: { ...FLAG, description: 'Whether the job or variable was deleted.' },
       Deployment: DEPLOYMENT,
       Evaluation: EVALUATION,
@@ -50,6 +53,8 @@ const EVENT = named(
       'ACLPolicy',
       'ACLRole',
       'ACLToken',
+      'ACLAuthMethod',
+      'ACLBindingRule',
     ),
     Type: TEXT,
   }),

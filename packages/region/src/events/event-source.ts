@@ -11,11 +11,15 @@ export interface EventSource<Topic extends string = string> {
   deleted(mutation: Mutation, index: number, before: StateReader): StateEvent<Topic> | undefined;
 }
 
-/** `<Topic>Upserted` and `<Topic>Deleted` events for the rows of a table without namespaces. */
+/**
+ * `<Topic>Upserted` and `<Topic>Deleted` events for the rows of a table without namespaces.
+ * @param payloadKey - name of the object in the payload
+ */
 export function tableEvents<Topic extends string, Row extends RowIndexes>(
   Topic: Topic,
   table: Table<Row>,
   encode: (row: Row) => object,
+  payloadKey: string = Topic,
 ): EventSource<Topic> {
   const common = { Topic, Namespace: '', FilterKeys: null } as const;
   return {
@@ -26,12 +30,12 @@ export function tableEvents<Topic extends string, Row extends RowIndexes>(
         Type: `${Topic}Upserted`,
         Key: mutation.key,
         Index: commit.index,
-        Payload: { [Topic]: encode(row) },
+        Payload: { [payloadKey]: encode(row) },
       })),
     deleted: ({ key }, index, before) => {
       const row = before.get(table, key);
       if (row === undefined) return undefined;
-      return { ...common, Type: `${Topic}Deleted`, Key: key, Index: index, Payload: { [Topic]: encode(row) } };
+      return { ...common, Type: `${Topic}Deleted`, Key: key, Index: index, Payload: { [payloadKey]: encode(row) } };
     },
   };
 }

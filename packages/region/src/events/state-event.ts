@@ -10,7 +10,9 @@ export type EventTopic =
   | 'Variable'
   | 'ACLPolicy'
   | 'ACLRole'
-  | 'ACLToken';
+  | 'ACLToken'
+  | 'ACLAuthMethod'
+  | 'ACLBindingRule';
 
 /** A change of an object. The names are the API's. */
 export interface StateEvent<Topic extends string = EventTopic> {

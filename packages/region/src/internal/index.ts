@@ -1,4 +1,9 @@
 /** Shared among Steppe's packages; not a public API. */
+export { AuthMethods } from '../auth-methods/auth-methods.js';
+export type { Written } from '../auth-methods/auth-methods.js';
+export { BindingRules } from '../auth-methods/binding-rules.js';
+export { LoginTokens } from '../auth-methods/login-tokens.js';
+export type { Claims } from '../auth-methods/mapped-claims.js';
 export { EVENT_CURSORS } from '../events/subscribers/event-cursors.js';
 export { EventSubscriptions } from '../events/subscribers/event-subscriptions.js';
 export { examineWithRules } from '../jobs/admission/examine-with-rules.js';

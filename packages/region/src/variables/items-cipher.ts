@@ -29,7 +29,10 @@ export function sealItems(key: SigningKey, items: VariableItems): Pick<VariableR
 }
 
 /** Decrypts the items of a variable. @throws VARIABLE_UNREADABLE */
-export function openItems(reader: StateReader, { path, keyId, sealed }: VariableRow): VariableItems {
+export function openItems(
+  reader: StateReader,
+  { path, keyId, sealed }: Pick<VariableRow, 'path' | 'keyId' | 'sealed'>,
+): VariableItems {
   if (sealed === '') throw regionError('VARIABLE_UNREADABLE', path, 'its stored row cannot be read');
   const key = reader.get(SIGNING_KEYS, keyId);
   if (key === undefined) throw regionError('VARIABLE_UNREADABLE', path, `its root key ${keyId} is missing`);

@@ -6,6 +6,7 @@ import { TimeSlicer } from '@steppe/runtime';
 import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
+import { encryptsMethods, rekeyMethods } from '../auth-methods/method-secrets.js';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
@@ -46,7 +47,7 @@ const ALGORITHM = 'RS256';
 
 /**
  * Creates and rotates the root keys, which sign workload identities and encrypt variables. Deletes old keys once all
- * tokens they may have signed are invalid and no variable needs them. Runs on the leader.
+ * tokens they may have signed are invalid and no variable or auth method needs them. Runs on the leader.
  */
 export class SigningKeys implements Startable {
   readonly name = 'signing-keys';
@@ -127,7 +128,7 @@ export class SigningKeys implements Startable {
         throw regionError('ROOT_KEY_REFUSED', 'active root key cannot be deleted - call rotate first');
       }
       const hasTokens = !force && this.#hasTokens(tx, key);
-      if (hasTokens || encryptsVariables(tx, key)) {
+      if (hasTokens || encryptsData(tx, key)) {
         throw regionError('ROOT_KEY_REFUSED', 'root key in use, cannot delete');
       }
       tx.delete(SIGNING_KEYS, id);
@@ -177,6 +178,7 @@ export class SigningKeys implements Startable {
         if (old === undefined) return;
         const { id } = old;
         await rekeyVariables(id, { state, clock });
+        await rekeyMethods(id, state);
         await state.transact((tx) => {
           const key = tx.get(SIGNING_KEYS, id);
           if (key !== undefined) tx.put(SIGNING_KEYS, { ...key, state: 'inactive' });
@@ -196,11 +198,11 @@ export class SigningKeys implements Startable {
       retiredAtMs > 0 && clock.now() - retiredAtMs >= this.#options.gcThresholdMs;
     const snapshot = state.snapshot();
     for (const key of snapshot.rows(SIGNING_KEYS).filter(isOld)) {
-      if (encryptsVariables(snapshot, key) || (await this.#hasLateTokens(snapshot, key))) continue;
+      if (encryptsData(snapshot, key) || (await this.#hasLateTokens(snapshot, key))) continue;
       await state.transact((tx) => {
         // A restore may have brought back another state of the key.
         const isUnchanged = tx.get(SIGNING_KEYS, key.id)?.retiredAtMs === key.retiredAtMs;
-        if (isUnchanged && !encryptsVariables(tx, key)) tx.delete(SIGNING_KEYS, key.id);
+        if (isUnchanged && !encryptsData(tx, key)) tx.delete(SIGNING_KEYS, key.id);
       });
     }
   }
@@ -234,8 +236,9 @@ function retireKeys(tx: StateTransaction, { full, nowMs }: { readonly full: bool
   }
 }
 
-function encryptsVariables(reader: StateReader, { id }: SigningKey): boolean {
+function encryptsData(reader: StateReader, { id }: SigningKey): boolean {
   for (const _ of reader.find(VARIABLES, 'key', id)) return true;
+  if (encryptsMethods(reader, id)) return true;
   // An unreadable variable may still be repaired.
   return unreadableIn(reader, VARIABLES).some(({ value }) => value.includes(id));
 }

@@ -1,0 +1,106 @@
+import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
+import { listOf } from '@steppe/http/schema';
+import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from '../acl/acl-contract.js';
+import { defineResource } from '../resource.js';
+import { AUTH_METHOD_ERRORS, authMethodError } from './errors.js';
+import {
+  AUTH_METHOD,
+  AUTH_METHOD_REQUEST,
+  AUTH_METHOD_STUB,
+  BINDING_RULE,
+  BINDING_RULE_REQUEST,
+  BINDING_RULE_STUB,
+} from './schemas.js';
+
+const READ = { methods: ['GET'], answeredBy: LEADER_OF_REGION, acl: MANAGEMENT_DENIED } as const;
+const WRITE = { methods: ['PUT', 'POST'], answeredBy: AUTHORITATIVE, acl: MANAGEMENT_DENIED } as const;
+
+/** Auth methods and their binding rules. */
+export const AUTH_METHODS_API = defineResource({
+  name: 'auth-methods',
+  errors: AUTH_METHOD_ERRORS,
+  routes: (config) => ({
+    listMethods: aclContract(config, {
+      ...READ,
+      path: '/v1/acl/auth-methods',
+      summary: 'List the names and types of the auth methods.',
+      describes: { blocks: true, reply: listOf(AUTH_METHOD_STUB) },
+      // Users choose a method before they have a token.
+      acl: undefined,
+    }),
+    createMethod: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/auth-method',
+      summary: 'Create or change an auth method.',
+      describes: { body: AUTH_METHOD_REQUEST, reply: AUTH_METHOD },
+    }),
+    readMethod: aclContract(config, {
+      ...READ,
+      path: '/v1/acl/auth-method/:name',
+      summary: 'Read an auth method, without its secrets.',
+      describes: { blocks: true, reply: AUTH_METHOD },
+    }),
+    updateMethod: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/auth-method/:name',
+      summary: 'Change an auth method. Omitted fields keep their values.',
+      describes: { body: AUTH_METHOD_REQUEST, reply: AUTH_METHOD },
+    }),
+    deleteMethod: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/auth-method/:name',
+      methods: ['DELETE'],
+      summary: 'Delete an auth method.',
+      describes: {},
+    }),
+    methodWithoutName: failingAclRoute(
+      config,
+      {
+        path: '/v1/acl/auth-method/',
+        methods: ['GET', 'PUT', 'POST', 'DELETE'],
+        summary: 'Report a missing auth method name.',
+      },
+      () => authMethodError('ACL_AUTH_METHOD_NAME_MISSING'),
+    ),
+    listRules: aclContract(config, {
+      ...READ,
+      path: '/v1/acl/binding-rules',
+      summary: 'List the binding rules.',
+      describes: { blocks: true, reply: listOf(BINDING_RULE_STUB) },
+    }),
+    createRule: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/binding-rule',
+      summary: 'Create a binding rule.',
+      describes: { body: BINDING_RULE_REQUEST, reply: BINDING_RULE },
+    }),
+    readRule: aclContract(config, {
+      ...READ,
+      path: '/v1/acl/binding-rule/:id',
+      summary: 'Read a binding rule.',
+      describes: { blocks: true, reply: BINDING_RULE },
+    }),
+    updateRule: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/binding-rule/:id',
+      summary: 'Change a binding rule. Omitted fields keep their values.',
+      describes: { body: BINDING_RULE_REQUEST, reply: BINDING_RULE },
+    }),
+    deleteRule: aclContract(config, {
+      ...WRITE,
+      path: '/v1/acl/binding-rule/:id',
+      methods: ['DELETE'],
+      summary: 'Delete a binding rule.',
+      describes: {},
+    }),
+    ruleWithoutId: failingAclRoute(
+      config,
+      {
+        path: '/v1/acl/binding-rule/',
+        methods: ['GET', 'PUT', 'POST', 'DELETE'],
+        summary: 'Report a missing binding rule id.',
+      },
+      () => authMethodError('ACL_BINDING_RULE_ID_MISSING'),
+    ),
+  }),
+});

@@ -1,0 +1,102 @@
+import type { AuthMethodChange, BindingRuleChange } from '@steppe/domain/internal';
+import {
+  decodeAuthMethodChange,
+  decodeBindingRuleChange,
+  encodeAuthMethod,
+  encodeAuthMethodStub,
+  encodeBindingRule,
+  encodeBindingRuleStub,
+} from '@steppe/domain/internal';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { empty, json, jsonBody } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import type { AuthMethods, BindingRules, Written } from '@steppe/region/internal';
+import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { writeHeaders } from '../acl/write-headers.js';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import type { AUTH_METHODS_API } from './contract.js';
+import { authMethodError } from './errors.js';
+
+interface AuthMethodHandlersDeps {
+  readonly reads: StateReads;
+  readonly methods: AuthMethods;
+  readonly rules: BindingRules;
+}
+
+export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
+  readonly #deps: AuthMethodHandlersDeps;
+
+  constructor(deps: AuthMethodHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async listMethods(request: ApiRequest): Promise<Reply> {
+    const read = await readRows(this.#deps.reads, request, [{ table: AUTH_METHODS }]);
+    return json(read.value.rows(AUTH_METHODS).map(encodeAuthMethodStub), readHeaders(read));
+  }
+
+  async readMethod(request: ApiRequest): Promise<Reply> {
+    const read = await readRows(this.#deps.reads, request, [{ table: AUTH_METHODS, key: nameOf(request) }]);
+    const method = read.value.get(AUTH_METHODS, nameOf(request));
+    if (method === undefined) throw authMethodError('ACL_AUTH_METHOD_UNKNOWN');
+    return json(encodeAuthMethod(method), readHeaders(read));
+  }
+
+  async createMethod(request: ApiRequest): Promise<Reply> {
+    return this.#writeMethod(decodeAuthMethodChange(jsonBody(await request.body())));
+  }
+
+  async updateMethod(request: ApiRequest): Promise<Reply> {
+    const change = decodeAuthMethodChange(jsonBody(await request.body()));
+    if (change.name !== nameOf(request)) throw authMethodError('ACL_AUTH_METHOD_NAME_MISMATCH');
+    return this.#writeMethod(change);
+  }
+
+  async deleteMethod(request: ApiRequest): Promise<Reply> {
+    const { index } = await this.#deps.methods.delete(nameOf(request));
+    return empty(200, writeHeaders(index));
+  }
+
+  async listRules(request: ApiRequest): Promise<Reply> {
+    const read = await readRows(this.#deps.reads, request, [{ table: BINDING_RULES }]);
+    return json(read.value.rows(BINDING_RULES).map(encodeBindingRuleStub), readHeaders(read));
+  }
+
+  async readRule(request: ApiRequest): Promise<Reply> {
+    const read = await readRows(this.#deps.reads, request, [{ table: BINDING_RULES, key: idOf(request) }]);
+    const rule = read.value.get(BINDING_RULES, idOf(request));
+    if (rule === undefined) throw authMethodError('ACL_BINDING_RULE_UNKNOWN');
+    return json(encodeBindingRule(rule), readHeaders(read));
+  }
+
+  async createRule(request: ApiRequest): Promise<Reply> {
+    return this.#writeRule(decodeBindingRuleChange(jsonBody(await request.body())));
+  }
+
+  async updateRule(request: ApiRequest): Promise<Reply> {
+    const change = decodeBindingRuleChange(jsonBody(await request.body()));
+    if (change.id !== '' && change.id !== idOf(request)) throw authMethodError('ACL_BINDING_RULE_ID_MISMATCH');
+    return this.#writeRule({ ...change, id: idOf(request) });
+  }
+
+  async deleteRule(request: ApiRequest): Promise<Reply> {
+    const { index } = await this.#deps.rules.delete(idOf(request));
+    return empty(200, writeHeaders(index));
+  }
+
+  async #writeMethod(change: AuthMethodChange): Promise<Reply> {
+    return writeReply(await this.#deps.methods.upsert(change), encodeAuthMethod);
+  }
+
+  async #writeRule(change: BindingRuleChange): Promise<Reply> {
+    return writeReply(await this.#deps.rules.upsert(change), encodeBindingRule);
+  }
+}
+
+const writeReply = <T>({ index, value, warnings }: Written<T>, encode: (value: T) => object): Reply =>
+  json({ ...encode(value), ...(warnings.length > 0 && { Warnings: warnings }) }, writeHeaders(index));
+
+const nameOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['name'] ?? '';
+const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? '';

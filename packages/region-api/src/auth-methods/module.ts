@@ -1,0 +1,41 @@
+import type { TokenLimits } from '@steppe/acl';
+import { AgentIdentity } from '@steppe/agent-core/di';
+import { isAuthoritative } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { msToNanoseconds } from '@steppe/domain';
+import { StateReads } from '@steppe/region';
+import { AuthMethods, BindingRules, EVENT_SOURCES, LoginTokens } from '@steppe/region/internal';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { EventSource } from '../shared/tokens.js';
+import { AUTH_METHODS_API } from './contract.js';
+import { AuthMethodHandlers } from './handlers.js';
+
+const limitsOf = ({ acl }: AgentConfig): TokenLimits => ({
+  minTtlNs: msToNanoseconds(acl.tokenMinExpirationTtlMs),
+  maxTtlNs: msToNanoseconds(acl.tokenMaxExpirationTtlMs),
+});
+
+export const authMethodsModule = new ContainerModule(({ bind }) => {
+  const shared = { state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') };
+  provide(
+    bind(AuthMethods),
+    { ...shared, config: AgentConfig },
+    ({ config, ...deps }) => new AuthMethods(limitsOf(config), deps),
+  );
+  provide(bind(BindingRules), shared, (deps) => new BindingRules(deps));
+  provide(
+    bind(LoginTokens),
+    { ...shared, config: AgentConfig, identity: AgentIdentity },
+    ({ config, identity, ...deps }) =>
+      new LoginTokens({ ...limitsOf(config), isAuthoritative: isAuthoritative(config, identity) }, deps),
+  );
+  provide(
+    bind(AUTH_METHODS_API.handlers),
+    { reads: StateReads, methods: AuthMethods, rules: BindingRules },
+    (deps) => new AuthMethodHandlers(deps),
+  );
+  bind(EventSource).toConstantValue(EVENT_SOURCES.authMethods);
+  bind(EventSource).toConstantValue(EVENT_SOURCES.bindingRules);
+});

@@ -1,0 +1,78 @@
+import type { TokenLimits } from '@steppe/acl';
+import type { AuthMethod, AuthMethodChange } from '@steppe/domain/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
+import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { nowNs } from '../acl/acl-clock.js';
+import { regionError } from '../errors.js';
+import { sealMethod } from './method-secrets.js';
+
+export interface WriterDeps {
+  readonly state: StateStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A stored object, with the likely mistakes that were found in it. */
+export interface Written<T> extends Indexed<T> {
+  readonly warnings: readonly string[];
+}
+
+/** Rules deleted in one transaction; small enough for every storage engine. */
+const BATCH = 100;
+
+/** Writes auth methods. */
+export class AuthMethods {
+  readonly #limits: TokenLimits;
+  readonly #deps: WriterDeps;
+
+  constructor(limits: TokenLimits, deps: WriterDeps) {
+    this.#limits = limits;
+    this.#deps = deps;
+  }
+
+  /**
+   * Adds a method, or changes the one with the same name. A new method starts without rules: those of a deleted
+   * namesake were written for another provider's claims.
+   * @throws ACL_REQUEST_INVALID, SIGNING_KEY_MISSING, and what a transaction throws
+   */
+  async upsert(change: AuthMethodChange): Promise<Written<AuthMethod>> {
+    const { prepareMethod } = await import('./prepare-method.js');
+    const { methodWarnings } = await import('./warnings.js');
+    const { state, clock, logger } = this.#deps;
+    const write = (tx: StateTransaction): number => {
+      const method = prepareMethod(change, { reader: tx, limits: this.#limits, nowNs: nowNs(clock) });
+      const deleted = deleteLeftoverRules(tx, change.name);
+      if (method !== undefined && deleted === 0) tx.put(AUTH_METHODS, sealMethod(tx, method));
+      return deleted;
+    };
+    let leftovers = 0;
+    let result = await state.transact(write);
+    for (; result.value > 0; result = await state.transact(write)) leftovers += result.value;
+    const snapshot = state.snapshot();
+    const value = snapshot.get(AUTH_METHODS, change.name);
+    // The method was deleted concurrently.
+    if (value === undefined) throw regionError('ACL_AUTH_METHOD_GONE');
+    const warnings = [
+      ...(leftovers === 0 ? [] : [`binding rules of a deleted method of this name were deleted: ${leftovers}`]),
+      ...methodWarnings(value, snapshot.find(BINDING_RULES, 'method', value.name)),
+    ];
+    for (const warning of warnings) logger.warn(warning, { auth_method: value.name });
+    return { index: result.index, value, warnings };
+  }
+
+  /** Keeps the method's tokens, and its rules, which grant nothing from now on. @throws ACL_AUTH_METHOD_GONE */
+  delete(name: string): Promise<Indexed<void>> {
+    return this.#deps.state.transact((tx) => {
+      if (!tx.delete(AUTH_METHODS, name)) throw regionError('ACL_AUTH_METHOD_GONE');
+    });
+  }
+}
+
+/** Deletes a batch of the rules of a method that does not exist. @returns their number */
+function deleteLeftoverRules(tx: StateTransaction, name: string): number {
+  if (tx.get(AUTH_METHODS, name) !== undefined || tx.unreadable?.(AUTH_METHODS).has(name) === true) return 0;
+  const rules = [...tx.find(BINDING_RULES, 'method', name)].slice(0, BATCH);
+  for (const { id } of rules) tx.delete(BINDING_RULES, id);
+  return rules.length;
+}

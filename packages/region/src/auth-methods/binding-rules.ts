@@ -1,0 +1,42 @@
+import type { BindingRule, BindingRuleChange } from '@steppe/domain/internal';
+import type { Indexed } from '@steppe/state';
+import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { nowNs } from '../acl/acl-clock.js';
+import { regionError } from '../errors.js';
+import type { WriterDeps, Written } from './auth-methods.js';
+
+/** Writes binding rules. */
+export class BindingRules {
+  readonly #deps: WriterDeps;
+
+  constructor(deps: WriterDeps) {
+    this.#deps = deps;
+  }
+
+  /** Adds a rule, or changes the one with the same id. @throws ACL_REQUEST_INVALID, and what a transaction throws */
+  async upsert(change: BindingRuleChange): Promise<Written<BindingRule>> {
+    const { prepareRule } = await import('./prepare-rule.js');
+    const { ruleWarnings } = await import('./warnings.js');
+    const { state, clock, logger } = this.#deps;
+    const { index, value: written } = await state.transact((tx) => {
+      const before = tx.get(BINDING_RULES, change.id);
+      const rule = prepareRule(change, tx, nowNs(clock));
+      if (rule !== before) tx.put(BINDING_RULES, rule);
+      const method = tx.get(AUTH_METHODS, rule.authMethod);
+      return { id: rule.id, warnings: method === undefined ? [] : ruleWarnings(rule, method, before) };
+    });
+    const { id, warnings } = written;
+    const value = state.snapshot().get(BINDING_RULES, id);
+    // The rule was deleted concurrently.
+    if (value === undefined) throw regionError('ACL_BINDING_RULE_GONE');
+    for (const warning of warnings) logger.warn(warning, { binding_rule: id });
+    return { index, value, warnings };
+  }
+
+  /** @throws ACL_BINDING_RULE_GONE */
+  delete(id: string): Promise<Indexed<void>> {
+    return this.#deps.state.transact((tx) => {
+      if (!tx.delete(BINDING_RULES, id)) throw regionError('ACL_BINDING_RULE_GONE');
+    });
+  }
+}
