@@ -1,5 +1,148 @@
 // Generated from the description of the API; CONTRIBUTING.md says how.
 
+export interface ACLAuthMethod {
+  Config: ACLAuthMethodConfig;
+  CreateIndex: number;
+  CreateTime: string;
+  Default: boolean;
+  Hash: string | null;
+  MaxTokenTTL: string;
+  ModifyIndex: number;
+  ModifyTime: string;
+  Name: string;
+  TokenLocality: 'local' | 'global';
+  TokenNameFormat: string;
+  Type: 'JWT' | 'OIDC';
+  /** Likely mistakes. Only in the reply to a write. */
+  Warnings?: readonly string[];
+}
+
+export interface ACLAuthMethodConfig {
+  AllowedRedirectURIs: readonly string[] | null;
+  BoundAudiences: readonly string[] | null;
+  BoundIssuer: readonly string[] | null;
+  ClaimMappings: Readonly<Record<string, string>> | null;
+  ClockSkewLeeway: string;
+  DiscoveryCaPem: readonly string[] | null;
+  ExpirationLeeway: string;
+  JWKSCACert: string;
+  JWKSURL: string;
+  JWTValidationPubKeys: readonly string[] | null;
+  ListClaimMappings: Readonly<Record<string, string>> | null;
+  NotBeforeLeeway: string;
+  OIDCClientAssertion: OIDCClientAssertion | null;
+  OIDCClientID: string;
+  OIDCClientSecret: string;
+  OIDCDisableUserInfo: boolean;
+  OIDCDiscoveryURL: string;
+  OIDCEnablePKCE: boolean;
+  OIDCScopes: readonly string[] | null;
+  SigningAlgs: readonly string[] | null;
+  VerboseLogging: boolean;
+}
+
+export interface ACLAuthMethodListStub {
+  CreateIndex: number;
+  Default: boolean;
+  Hash: string;
+  ModifyIndex: number;
+  Name: string;
+  Type: 'JWT' | 'OIDC';
+}
+
+export interface ACLAuthMethodRequest {
+  Config?: {
+    AllowedRedirectURIs?: readonly string[] | null;
+    BoundAudiences?: readonly string[] | null;
+    BoundIssuer?: readonly string[] | null;
+    ClaimMappings?: Readonly<Record<string, string>> | null;
+    ClockSkewLeeway?: string;
+    DiscoveryCaPem?: readonly string[] | null;
+    ExpirationLeeway?: string;
+    JWKSCACert?: string;
+    JWKSURL?: string;
+    JWTValidationPubKeys?: readonly string[] | null;
+    ListClaimMappings?: Readonly<Record<string, string>> | null;
+    NotBeforeLeeway?: string;
+    OIDCClientAssertion?: {
+      Audience?: readonly string[] | null;
+      ClientSecret?: string;
+      ExtraHeaders?: Readonly<Record<string, string>> | null;
+      KeyAlgorithm?: string;
+      KeySource?: string;
+      PrivateKey?: {
+        KeyID?: string;
+        KeyIDHeader?: string;
+        PemCert?: string;
+        PemCertFile?: string;
+        PemKey?: string;
+        PemKeyFile?: string;
+      } | null;
+    } | null;
+    OIDCClientID?: string;
+    OIDCClientSecret?: string;
+    OIDCDisableUserInfo?: boolean;
+    OIDCDiscoveryURL?: string;
+    OIDCEnablePKCE?: boolean;
+    OIDCScopes?: readonly string[] | null;
+    SigningAlgs?: readonly string[] | null;
+    VerboseLogging?: boolean;
+  } | null;
+  CreateIndex?: number;
+  CreateTime?: string;
+  Default?: boolean;
+  Hash?: string | null;
+  /** A text such as `8h`, or nanoseconds. */
+  MaxTokenTTL?: string | number;
+  ModifyIndex?: number;
+  ModifyTime?: string;
+  Name: string;
+  TokenLocality?: 'local' | 'global';
+  TokenNameFormat?: string;
+  Type?: 'JWT' | 'OIDC';
+}
+
+export interface ACLBindingRule {
+  AuthMethod: string;
+  BindName: string;
+  BindType: 'policy' | 'role' | 'management';
+  CreateIndex: number;
+  CreateTime: string;
+  Description: string;
+  Hash: string | null;
+  ID: string;
+  ModifyIndex: number;
+  ModifyTime: string;
+  Selector: string;
+  /** Likely mistakes. Only in the reply to a write. */
+  Warnings?: readonly string[];
+}
+
+export interface ACLBindingRuleListStub {
+  AuthMethod: string;
+  CreateIndex: number;
+  Description: string;
+  Hash: string | null;
+  ID: string;
+  ModifyIndex: number;
+}
+
+export interface ACLBindingRuleRequest {
+  AuthMethod?: string;
+  BindName?: string;
+  BindType?: 'policy' | 'role' | 'management';
+  CreateIndex?: number;
+  CreateTime?: string;
+  Description?: string;
+  Hash?: string | null;
+  /** Empty for a new rule. */
+  ID?: string;
+  ModifyIndex?: number;
+  ModifyTime?: string;
+  /** Empty to match everybody. An update without it keeps the selector. */
+  Selector?: string;
+}
+
 export interface ACLExplainRequest {
   /** Arguments of `Check`. */ Args?: readonly unknown[];
   /** A check such as `NsOp`; or else `Path` must be given. */
@@ -1002,15 +1145,19 @@ export interface Event {
     | 'Variable'
     | 'ACLPolicy'
     | 'ACLRole'
-    | 'ACLToken';
+    | 'ACLToken'
+    | 'ACLAuthMethod'
+    | 'ACLBindingRule';
   Type: string;
 }
 
 export interface EventPayload {
+  ACLBindingRule?: ACLBindingRule;
   ACLPolicy?: ACLPolicy;
   ACLRole?: ACLRole;
   ACLToken?: ACLTokenListStub;
   Allocation?: Allocation;
+  AuthMethod?: ACLAuthMethod;
   /** Whether the job or variable was deleted. */
   Deleted?: boolean;
   Deployment?: Deployment;
@@ -2258,6 +2405,24 @@ export interface NodeUsage {
   Time: number;
 }
 
+export interface OIDCClientAssertion {
+  Audience: readonly string[] | null;
+  ClientSecret: string;
+  ExtraHeaders: Readonly<Record<string, string>> | null;
+  KeyAlgorithm: string;
+  KeySource: string;
+  PrivateKey: OIDCClientAssertionKey | null;
+}
+
+export interface OIDCClientAssertionKey {
+  KeyID: string;
+  KeyIDHeader: string;
+  PemCert: string;
+  PemCertFile: string;
+  PemKey: string;
+  PemKeyFile: string;
+}
+
 export interface OIDCDiscoveryConfig {
   id_token_signing_alg_values_supported: readonly string[];
   issuer: string;
@@ -3502,8 +3667,53 @@ export interface Paths {
     /** Show the web console. */
     head: { parameters: { rest: string } };
   };
+  '/v1/acl/auth-method': {
+    /** Create or change an auth method. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ACLAuthMethodRequest;
+      reply: ACLAuthMethod;
+    };
+  };
+  '/v1/acl/auth-method/{name}': {
+    /** Read an auth method, without its secrets. */
+    get: {
+      parameters: {
+        name: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: ACLAuthMethod;
+    };
+    /** Change an auth method. Omitted fields keep their values. */
+    put: {
+      parameters: {
+        name: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: ACLAuthMethodRequest;
+      reply: ACLAuthMethod;
+    };
+    /** Delete an auth method. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
   '/v1/acl/auth-methods': {
-    /** List auth methods; Steppe has none. */
+    /** List the names and types of the auth methods. */
     get: {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
@@ -3514,11 +3724,56 @@ export interface Paths {
         /** Longest time to wait, such as `60s`. Default: 5 minutes. */
         wait?: string;
       };
-      reply: readonly unknown[];
+      reply: readonly ACLAuthMethodListStub[];
+    };
+  };
+  '/v1/acl/binding-rule': {
+    /** Create a binding rule. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ACLBindingRuleRequest;
+      reply: ACLBindingRule;
+    };
+  };
+  '/v1/acl/binding-rule/{id}': {
+    /** Read a binding rule. */
+    get: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: ACLBindingRule;
+    };
+    /** Change a binding rule. Omitted fields keep their values. */
+    put: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: ACLBindingRuleRequest;
+      reply: ACLBindingRule;
+    };
+    /** Delete a binding rule. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
     };
   };
   '/v1/acl/binding-rules': {
-    /** List binding rules; Steppe has none. */
+    /** List the binding rules. */
     get: {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
@@ -3529,7 +3784,7 @@ export interface Paths {
         /** Longest time to wait, such as `60s`. Default: 5 minutes. */
         wait?: string;
       };
-      reply: readonly unknown[];
+      reply: readonly ACLBindingRuleListStub[];
     };
   };
   '/v1/acl/bootstrap': {
