@@ -98,6 +98,8 @@ export interface AuthMethod extends Omit<Decoded, 'config'> {
 /** The body of a write. Empty and undefined fields keep their stored values. */
 export interface AuthMethodChange extends Omit<Decoded, 'isDefault'> {
   readonly isDefault: boolean | undefined;
+  /** Keys of `Config` that mean nothing. A misspelled one can disable a check. */
+  readonly unknownKeys: readonly string[];
 }
 
 /** What the API shows in place of a secret. */
@@ -150,6 +152,11 @@ export function decodeAuthMethod(value: unknown): AuthMethod {
 /** Decodes a request body. @throws WIRE_INVALID */
 export function decodeAuthMethodChange(value: unknown): AuthMethodChange {
   const method = AUTH_METHOD_WIRE.decode(value);
-  const hasDefault = new WireFields('ACLAuthMethod', value).value('Default') !== undefined;
-  return { ...method, isDefault: hasDefault ? method.isDefault : undefined };
+  const given = new WireFields('ACLAuthMethod', value);
+  const known = new Set(Object.values(AUTH_METHOD_CONFIG_WIRE.fields).map(({ name }) => name.toLowerCase()));
+  return {
+    ...method,
+    isDefault: given.value('Default') === undefined ? undefined : method.isDefault,
+    unknownKeys: Object.keys(given.value('Config') ?? {}).filter((key) => !known.has(key.toLowerCase())),
+  };
 }

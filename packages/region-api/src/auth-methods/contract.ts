@@ -1,4 +1,6 @@
-import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
+import type { AgentConfig } from '@steppe/config';
+import type { HttpMethod } from '@steppe/http';
+import { apiError, AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
 import { listOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from '../acl/acl-contract.js';
 import { defineResource } from '../resource.js';
@@ -14,6 +16,12 @@ import {
 
 const READ = { methods: ['GET'], answeredBy: LEADER_OF_REGION, acl: MANAGEMENT_DENIED } as const;
 const WRITE = { methods: ['PUT', 'POST'], answeredBy: AUTHORITATIVE, acl: MANAGEMENT_DENIED } as const;
+
+const CHANGES: readonly HttpMethod[] = ['PUT', 'POST', 'DELETE'];
+
+/** Released routes that have no meaning. They stay, and answer like any wrong method. */
+const wrongMethods = (config: AgentConfig, path: string, methods: readonly HttpMethod[]) =>
+  failingAclRoute(config, { path, methods, summary: 'Report an invalid method.' }, () => apiError('INVALID_METHOD'));
 
 /** Auth methods and their binding rules. */
 export const AUTH_METHODS_API = defineResource({
@@ -57,11 +65,22 @@ export const AUTH_METHODS_API = defineResource({
       config,
       {
         path: '/v1/acl/auth-method/',
-        methods: ['GET', 'PUT', 'POST', 'DELETE'],
+        methods: ['GET', ...CHANGES],
         summary: 'Report a missing auth method name.',
       },
       () => authMethodError('ACL_AUTH_METHOD_NAME_MISSING'),
     ),
+    invalidMethodPath: failingAclRoute(
+      config,
+      {
+        path: '/v1/acl/auth-method/*',
+        methods: ['GET', ...CHANGES],
+        summary: 'Report an invalid path below an auth method.',
+      },
+      () => authMethodError('ACL_AUTH_METHOD_UNKNOWN'),
+    ),
+    changeMethodList: wrongMethods(config, '/v1/acl/auth-methods', CHANGES),
+    unnamedMethod: wrongMethods(config, '/v1/acl/auth-method', ['GET', 'DELETE']),
     listRules: aclContract(config, {
       ...READ,
       path: '/v1/acl/binding-rules',
@@ -97,10 +116,21 @@ export const AUTH_METHODS_API = defineResource({
       config,
       {
         path: '/v1/acl/binding-rule/',
-        methods: ['GET', 'PUT', 'POST', 'DELETE'],
+        methods: ['GET', ...CHANGES],
         summary: 'Report a missing binding rule id.',
       },
       () => authMethodError('ACL_BINDING_RULE_ID_MISSING'),
     ),
+    invalidRulePath: failingAclRoute(
+      config,
+      {
+        path: '/v1/acl/binding-rule/*',
+        methods: ['GET', ...CHANGES],
+        summary: 'Report an invalid path below a binding rule.',
+      },
+      () => authMethodError('ACL_BINDING_RULE_UNKNOWN'),
+    ),
+    changeRuleList: wrongMethods(config, '/v1/acl/binding-rules', CHANGES),
+    unnamedRule: wrongMethods(config, '/v1/acl/binding-rule', ['GET', 'DELETE']),
   }),
 });

@@ -4,7 +4,13 @@ import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { msToNanoseconds } from '@steppe/domain';
 import { StateReads } from '@steppe/region';
-import { AuthMethods, BindingRules, EVENT_SOURCES, LoginTokens } from '@steppe/region/internal';
+import {
+  AUTH_METHOD_EVENTS,
+  AuthMethods,
+  BINDING_RULE_EVENTS,
+  BindingRules,
+  LoginTokens,
+} from '@steppe/region/internal';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -36,6 +42,6 @@ export const authMethodsModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, methods: AuthMethods, rules: BindingRules },
     (deps) => new AuthMethodHandlers(deps),
   );
-  bind(EventSource).toConstantValue(EVENT_SOURCES.authMethods);
-  bind(EventSource).toConstantValue(EVENT_SOURCES.bindingRules);
+  bind(EventSource).toConstantValue(AUTH_METHOD_EVENTS);
+  bind(EventSource).toConstantValue(BINDING_RULE_EVENTS);
 });

@@ -5,6 +5,7 @@ import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
 import { regionError } from '../errors.js';
+import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { sealMethod } from './method-secrets.js';
 
 export interface WriterDeps {
@@ -38,7 +39,7 @@ export class AuthMethods {
    */
   async upsert(change: AuthMethodChange): Promise<Written<AuthMethod>> {
     const { prepareMethod } = await import('./prepare-method.js');
-    const { methodWarnings } = await import('./warnings.js');
+    const { methodWarnings, unknownKeyWarnings } = await import('./warnings.js');
     const { state, clock, logger } = this.#deps;
     const write = (tx: StateTransaction): number => {
       const method = prepareMethod(change, { reader: tx, limits: this.#limits, nowNs: nowNs(clock) });
@@ -55,6 +56,7 @@ export class AuthMethods {
     if (value === undefined) throw regionError('ACL_AUTH_METHOD_GONE');
     const warnings = [
       ...(leftovers === 0 ? [] : [`binding rules of a deleted method of this name were deleted: ${leftovers}`]),
+      ...unknownKeyWarnings(change),
       ...methodWarnings(value, snapshot.find(BINDING_RULES, 'method', value.name)),
     ];
     for (const warning of warnings) logger.warn(warning, { auth_method: value.name });
@@ -71,7 +73,7 @@ export class AuthMethods {
 
 /** Deletes a batch of the rules of a method that does not exist. @returns their number */
 function deleteLeftoverRules(tx: StateTransaction, name: string): number {
-  if (tx.get(AUTH_METHODS, name) !== undefined || tx.unreadable?.(AUTH_METHODS).has(name) === true) return 0;
+  if (tx.get(AUTH_METHODS, name) !== undefined || isUnreadable(tx, AUTH_METHODS, name)) return 0;
   const rules = [...tx.find(BINDING_RULES, 'method', name)].slice(0, BATCH);
   for (const { id } of rules) tx.delete(BINDING_RULES, id);
   return rules.length;

@@ -39,8 +39,10 @@ export function assertionProblems({ oidcClientAssertion, oidcClientSecret }: Aut
   if (!algorithms.includes(keyAlgorithm)) {
     problems.push(`KeyAlgorithm must be one of ${algorithms.join(', ')} for the KeySource ${keySource}`);
   }
-  if (keySource === 'client_secret' && oidcClientSecret.reveal() === '') {
-    problems.push('the KeySource client_secret requires OIDCClientSecret');
+  // RFC 7518: the key of an HMAC is at least as long as its hash.
+  const minBytes = Number(keyAlgorithm.slice('HS'.length)) / 8;
+  if (keySource === 'client_secret' && Buffer.byteLength(oidcClientSecret.reveal()) < minBytes) {
+    problems.push(`${keyAlgorithm} requires an OIDCClientSecret of at least ${minBytes} bytes`);
   }
   if (keySource === 'private_key') {
     problems.push(...(privateKey ? keyProblems(privateKey) : ['the KeySource private_key requires PrivateKey']));
@@ -64,8 +66,6 @@ function keyProblems({
   if (countOf(keyId, pemCert, pemCertFile) !== 1) {
     problems.push('PrivateKey requires exactly one of KeyID, PemCert and PemCertFile');
   }
-  // The API shows the certificate.
-  if (pemCert.includes('PRIVATE KEY')) problems.push('PemCert must not contain a private key');
   if ([pemKeyFile, pemCertFile].some((path) => path !== '' && !isAbsolute(path))) {
     problems.push('PemKeyFile and PemCertFile must be absolute paths');
   }

@@ -4,6 +4,7 @@ import { encodeJson, formatGoDuration } from '@steppe/domain';
 import type { AuthMethod, AuthMethodChange, AuthMethodConfig, AuthMethodSecrets } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_CONFIG_WIRE,
+  AUTH_METHOD_WIRE,
   encodeAuthMethod,
   REDACTED_SECRET,
   secretsOf,
@@ -26,7 +27,7 @@ interface MethodContext {
   readonly nowNs: bigint;
 }
 
-type Draft = Omit<AuthMethodChange, 'isDefault'> & { readonly isDefault: boolean };
+type Draft = Omit<AuthMethodChange, 'isDefault' | 'unknownKeys'> & { readonly isDefault: boolean };
 
 /**
  * Merges a change into the stored method, if there is one, and checks the result.
@@ -58,7 +59,8 @@ export function prepareMethod(
 }
 
 const merged = (change: AuthMethodChange, stored: AuthMethodRow | undefined): Draft => ({
-  ...change,
+  ...AUTH_METHOD_WIRE.empty,
+  name: change.name,
   type: change.type || (stored?.type ?? ''),
   tokenLocality: change.tokenLocality || (stored?.tokenLocality ?? ''),
   tokenNameFormat: change.tokenNameFormat || (stored?.tokenNameFormat ?? DEFAULT_NAME_FORMAT),
@@ -121,6 +123,11 @@ function configProblem(type: string, config: AuthMethodConfig | undefined): stri
   if (config === undefined) return 'missing auth method Config';
   if (Buffer.byteLength(encodeJson(AUTH_METHOD_CONFIG_WIRE.encode(config))) > MAX_CONFIG_BYTES) {
     return `larger than ${MAX_CONFIG_BYTES} bytes`;
+  }
+  // The API shows these fields, and a file with a certificate often has its key, too.
+  const shown = [...config.jwtValidationPubKeys, ...config.discoveryCaPem, config.jwksCaCert];
+  if ([...shown, config.oidcClientAssertion?.privateKey?.pemCert ?? ''].some((pem) => pem.includes('PRIVATE KEY-'))) {
+    return 'only PemKey may contain a private key';
   }
   const { oidcDiscoveryUrl, oidcClientId, jwksUrl, jwtValidationPubKeys } = config;
   if (type === 'JWT' && oidcDiscoveryUrl === '' && jwksUrl === '' && jwtValidationPubKeys.length === 0) {

@@ -19,13 +19,14 @@ type Operand =
   | { readonly kind: 'text'; readonly found: string | undefined }
   | { readonly kind: 'list'; readonly found: readonly string[] | undefined };
 
-/** Tests, list items and characters that the selectors of one login may look at together. */
-const MAX_STEPS = 2_000_000;
+/** Limits the tests of one login, together with the characters of the selectors and of the claims that they search. */
+const MAX_STEPS = 3_000_000;
 
 /** Evaluates selectors against the claims of one login, at a bounded total cost. */
 export class SelectorMatcher {
   readonly #claims: MappedClaims;
   readonly #sets = new Map<readonly string[], ReadonlySet<string>>();
+  readonly #soundness = new Map<Quantifier, boolean>();
   #stepsLeft = MAX_STEPS;
 
   constructor(claims: MappedClaims) {
@@ -61,7 +62,7 @@ export class SelectorMatcher {
     if (operand?.kind !== 'list') return undefined;
     const { found = [] } = operand;
     // Without items the body is not evaluated, and a mistake in it would go unnoticed.
-    if (found.length === 0 && mistakesIn(node, this.#claims, items).length > 0) return undefined;
+    if (found.length === 0 && !this.#isSound(node, items)) return undefined;
     return decide(node.kind === 'any', found.entries(), ([index, item]) =>
       this.#verdict(node.body, withItem(items, node, index, item)),
     );
@@ -82,6 +83,12 @@ export class SelectorMatcher {
     return typeof pattern === 'string' ? undefined : pattern.test(found);
   }
 
+  #isSound(node: Quantifier, items: Items): boolean {
+    const isSound = this.#soundness.get(node) ?? mistakesIn(node, this.#claims, items).length === 0;
+    this.#soundness.set(node, isSound);
+    return isSound;
+  }
+
   #setOf(list: readonly string[]): ReadonlySet<string> {
     const set = this.#sets.get(list) ?? new Set(list);
     this.#sets.set(list, set);
@@ -90,7 +97,7 @@ export class SelectorMatcher {
 
   #spend(steps: number): void {
     if ((this.#stepsLeft -= steps) >= 0) return;
-    throw regionError('ACL_BINDING_FAILED', 'the claims are too large for the selectors of the binding rules');
+    throw regionError('ACL_BINDING_FAILED', 'the selectors of the binding rules need too much work for these claims');
   }
 }
 

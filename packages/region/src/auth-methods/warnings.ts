@@ -1,5 +1,7 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
-import type { AuthMethod, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
+import { goQuote } from '@steppe/domain';
+import type { AuthMethod, AuthMethodChange, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
+import { createPublicKey } from 'node:crypto';
 import type { MappedClaims } from './mapped-claims.js';
 import { mapClaims } from './mapped-claims.js';
 import { claimVariables, fillTemplate, templateProblem, tokenNameVariables } from './name-template.js';
@@ -25,6 +27,11 @@ const jwtSettings = (config: AuthMethodConfig): Readonly<Record<string, boolean>
   JWKSCACert: config.jwksCaCert !== '',
 });
 
+export const unknownKeyWarnings = ({ unknownKeys }: AuthMethodChange): readonly string[] =>
+  unknownKeys
+    .slice(0, MAX_WARNINGS)
+    .map((key) => `the key ${goQuote(key.slice(0, 64))} of Config is unknown and ignored`);
+
 /** Likely mistakes in a valid method, including what its mappings do to its rules. */
 export function methodWarnings(method: AuthMethod, rules: Iterable<BindingRule>): readonly string[] {
   const { type, config } = method;
@@ -37,6 +44,8 @@ export function methodWarnings(method: AuthMethod, rules: Iterable<BindingRule>)
   if (type === 'JWT' && config.boundAudiences.length === 0) {
     warnings.push('without BoundAudiences, JWTs that were issued for other services are accepted');
   }
+  const unusable = config.jwtValidationPubKeys.findIndex((pem) => !isPublicKey(pem));
+  if (unusable >= 0) warnings.push(`JWTValidationPubKeys[${unusable}] is no public key or certificate in PEM format`);
   if (type === 'OIDC' && config.allowedRedirectUris.length === 0) warnings.push('OIDC logins need AllowedRedirectURIs');
   const problem = templateProblem(method.tokenNameFormat, tokenNameVariables(method, names));
   if (problem !== undefined) warnings.push(`all logins will fail because of TokenNameFormat: ${problem}`);
@@ -73,4 +82,12 @@ function mappingWarnings({ selector, bindType, bindName }: BindingRule, names: M
   return problem === undefined
     ? warnings
     : [...warnings, `matching logins will fail because of the bind name: ${problem}`];
+}
+
+function isPublicKey(pem: string): boolean {
+  try {
+    return createPublicKey(pem).type === 'public';
+  } catch {
+    return false;
+  }
 }

@@ -1,7 +1,5 @@
 import { encodeAclPolicy, encodeAclRole, encodeAclTokenStub, NODE_POOL_WIRE } from '@steppe/domain';
-import { encodeAuthMethod, encodeBindingRule } from '@steppe/domain/internal';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, NODE_POOLS } from '@steppe/state';
-import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { tableEvents } from './event-source.js';
 import { SERVICE_EVENTS } from './service-events.js';
 import { VARIABLE_EVENTS } from './variable-events.js';
@@ -13,8 +11,6 @@ export const EVENT_SOURCES = {
   aclRoles: tableEvents('ACLRole', ACL_ROLES, encodeAclRole),
   // The secrets of tokens are not published.
   aclTokens: tableEvents('ACLToken', ACL_TOKENS, encodeAclTokenStub),
-  authMethods: tableEvents('ACLAuthMethod', AUTH_METHODS, encodeAuthMethod, 'AuthMethod'),
-  bindingRules: tableEvents('ACLBindingRule', BINDING_RULES, encodeBindingRule),
   services: SERVICE_EVENTS,
   variables: VARIABLE_EVENTS,
 } as const;

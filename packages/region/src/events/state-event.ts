@@ -10,9 +10,7 @@ export type EventTopic =
   | 'Variable'
   | 'ACLPolicy'
   | 'ACLRole'
-  | 'ACLToken'
-  | 'ACLAuthMethod'
-  | 'ACLBindingRule';
+  | 'ACLToken';
 
 /** A change of an object. The names are the API's. */
 export interface StateEvent<Topic extends string = EventTopic> {

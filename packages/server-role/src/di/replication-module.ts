@@ -1,11 +1,15 @@
+import { TokenResolver } from '@steppe/acl/di';
 import { AgentIdentity, TargetResolver } from '@steppe/agent-core/di';
 import { ApiRelay, isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { RegionReplication } from '@steppe/region';
+import { RegionReplication, StateReads } from '@steppe/region';
+import { AuthMethodReplica } from '@steppe/region/internal';
+import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ACL_REPLICAS } from '../replication/acl-replicas.js';
+import { authMethodListing, authMethodsEndpoint } from '../replication/auth-method-listing.js';
 import { JOB_REPLICAS } from '../replication/job-replicas.js';
 import { RegionReads } from '../replication/region-reads.js';
 
@@ -18,6 +22,7 @@ export const replicationModule = new ContainerModule(({ bind }) => {
       identity: AgentIdentity,
       targets: TargetResolver,
       relay: ApiRelay,
+      rpc: RpcClient,
       state: StateStore,
       leadership: Leadership,
       clock: Clock,
@@ -25,9 +30,10 @@ export const replicationModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('nomad.replication'),
     },
     ({ config, identity, state, leadership, clock, logger, ...deps }) => {
-      const shared = [...(config.acl.enabled ? ACL_REPLICAS : []), ...JOB_REPLICAS];
-      const replicas = isAuthoritative(config, identity) ? [] : shared;
       const options = { region: config.server.authoritativeRegion, token: () => config.acl.replicationToken };
+      const authMethods = new AuthMethodReplica(authMethodListing(options, { ...deps, clock }));
+      const shared = [...(config.acl.enabled ? [...ACL_REPLICAS, authMethods] : []), ...JOB_REPLICAS];
+      const replicas = isAuthoritative(config, identity) ? [] : shared;
       return new RegionReplication(replicas, {
         source: new RegionReads(options, deps),
         state,
@@ -38,4 +44,7 @@ export const replicationModule = new ContainerModule(({ bind }) => {
     },
   );
   bind(Startable).toService(RegionReplication);
+  provide(bind(RpcContribution), { resolver: TokenResolver, reads: StateReads, state: StateStore }, (deps) => ({
+    endpoints: [authMethodsEndpoint(deps)],
+  }));
 });

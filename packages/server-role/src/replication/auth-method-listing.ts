@@ -1,0 +1,71 @@
+import type { TokenResolver } from '@steppe/acl';
+import { isSteppeError, Secret } from '@steppe/domain';
+import type { TargetResolver } from '@steppe/http';
+import { apiError } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import type { SharedAuthItem } from '@steppe/region/internal';
+import { sharedAuthItems } from '@steppe/region/internal';
+import type { RpcClient, RpcEndpoint } from '@steppe/rpc';
+import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
+import type { Clock } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { StateStore } from '@steppe/state';
+import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import type { RegionReadsOptions } from './region-reads.js';
+
+/** The methods with their secrets, which the HTTP API never shows, and the rules. Earlier releases lack it. */
+const AclShareAuthMethods = defineRpcStream<{ readonly secretId: string; readonly after: number }, SharedAuthItem>(
+  'ACL.ShareAuthMethods',
+  { callers: ['server'] },
+);
+
+interface EndpointDeps {
+  readonly resolver: TokenResolver;
+  readonly reads: StateReads;
+  readonly state: Pick<StateStore, 'catchUp'>;
+}
+
+interface ListingDeps {
+  readonly targets: Pick<TargetResolver, 'resolve'>;
+  readonly rpc: Pick<RpcClient, 'stream'>;
+  readonly clock: Clock;
+}
+
+const WAIT_MS = 300_000;
+/** How often a region with servers of an earlier release is asked again. */
+const UPGRADE_POLL_MS = 5_000;
+
+/** Serves the servers of other regions, if they have a management token. */
+export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): RpcEndpoint =>
+  rpcStreamEndpoint(AclShareAuthMethods, async function* ({ secretId, after }, { signal }) {
+    const token = secretId === '' ? undefined : new Secret(secretId);
+    const demandManagement = async (): Promise<void> => {
+      const { acl } = await resolver.resolve(token);
+      if (!acl.isManagement()) throw apiError('PERMISSION_DENIED');
+    };
+    await demandManagement();
+    // A follower that lags would bring back rules that were deleted.
+    await state.catchUp();
+    const options = { token, stale: false, signal, index: after, waitMs: WAIT_MS };
+    const { index, value } = await reads.readRows([{ table: AUTH_METHODS }, { table: BINDING_RULES }], options);
+    // The token may have been deleted in the meantime.
+    await demandManagement();
+    yield* sharedAuthItems(value, index);
+  });
+
+/** Asks a server of the authoritative region. One of an earlier release sees no methods, so it is asked again later. */
+export const authMethodListing = ({ region, token }: RegionReadsOptions, { targets, rpc, clock }: ListingDeps) =>
+  async function* (after: number, signal: AbortSignal): AsyncGenerator<SharedAuthItem> {
+    for (;;) {
+      const server = await targets.resolve({ serverId: '', nodeId: '', region, unnamed: 'leader' });
+      if (server.kind !== 'server') throw apiError('REGION_UNKNOWN');
+      try {
+        const request = { secretId: token().reveal(), after };
+        yield* rpc.stream(server.address, AclShareAuthMethods, request, { region, signal, timeoutMs: 2 * WAIT_MS });
+        return;
+      } catch (error) {
+        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
+      }
+      await sleep(clock, UPGRADE_POLL_MS, { signal });
+    }
+  };
