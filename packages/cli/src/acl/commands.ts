@@ -4,11 +4,63 @@ import { objectKind } from '../shared/object-kind.js';
 export const ACL_GROUP: CommandGroup = {
   synopses: {
     acl: 'manage tokens, roles and policies',
+    'acl auth-method': 'manage the identity providers for logins',
+    'acl binding-rule': 'manage what logins are granted',
     'acl policy': 'manage policies',
     'acl role': 'manage roles',
     'acl token': 'manage tokens',
   },
   commands: [
+    {
+      name: 'acl auth-method create',
+      synopsis: 'create an auth method',
+      load: async () => (await import('./acl-auth-method.js')).aclAuthMethodCreate,
+    },
+    {
+      name: 'acl auth-method delete',
+      synopsis: 'delete an auth method',
+      load: async () => (await import('./acl-auth-method.js')).aclAuthMethodDelete,
+    },
+    {
+      name: 'acl auth-method info',
+      synopsis: 'show an auth method',
+      load: async () => (await import('./acl-auth-method.js')).aclAuthMethodInfo,
+    },
+    {
+      name: 'acl auth-method list',
+      synopsis: 'list auth methods',
+      load: async () => (await import('./acl-auth-method.js')).aclAuthMethodList,
+    },
+    {
+      name: 'acl auth-method update',
+      synopsis: 'update an auth method',
+      load: async () => (await import('./acl-auth-method.js')).aclAuthMethodUpdate,
+    },
+    {
+      name: 'acl binding-rule create',
+      synopsis: 'create a binding rule',
+      load: async () => (await import('./acl-binding-rule.js')).aclBindingRuleCreate,
+    },
+    {
+      name: 'acl binding-rule delete',
+      synopsis: 'delete a binding rule',
+      load: async () => (await import('./acl-binding-rule.js')).aclBindingRuleDelete,
+    },
+    {
+      name: 'acl binding-rule info',
+      synopsis: 'show a binding rule',
+      load: async () => (await import('./acl-binding-rule.js')).aclBindingRuleInfo,
+    },
+    {
+      name: 'acl binding-rule list',
+      synopsis: 'list binding rules',
+      load: async () => (await import('./acl-binding-rule.js')).aclBindingRuleList,
+    },
+    {
+      name: 'acl binding-rule update',
+      synopsis: 'update a binding rule',
+      load: async () => (await import('./acl-binding-rule.js')).aclBindingRuleUpdate,
+    },
     {
       name: 'acl bootstrap',
       synopsis: 'create the first management token',
@@ -106,6 +158,18 @@ export const ACL_GROUP: CommandGroup = {
       isUuid: true,
       list: (client, query, options) => client.page('/v1/acl/tokens', query, options),
       names: (tokens) => tokens.map(({ AccessorID }) => AccessorID),
+    }),
+    objectKind({
+      name: 'auth method',
+      isUuid: false,
+      list: (client, _, options) => client.page('/v1/acl/auth-methods', {}, options),
+      names: (methods) => methods.map(({ Name }) => Name),
+    }),
+    objectKind({
+      name: 'binding rule',
+      isUuid: true,
+      list: (client, _, options) => client.page('/v1/acl/binding-rules', {}, options),
+      names: (rules) => rules.map(({ ID }) => ID),
     }),
     objectKind({
       name: 'policy',
