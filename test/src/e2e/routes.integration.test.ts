@@ -442,9 +442,13 @@ const rows: readonly Row[] = [
       ['GET', 'auth-methods'],
       ['PUT', 'auth-method'],
       ['GET', 'auth-method/none'],
+      ['GET', 'auth-method/'],
+      ['GET', 'auth-method/a/b'],
       ['GET', 'binding-rules'],
       ['PUT', 'binding-rule'],
       ['GET', 'binding-rule/none'],
+      ['GET', 'binding-rule/'],
+      ['GET', 'binding-rule/a/b'],
       ['PUT', 'oidc/auth-url'],
       ['PUT', 'login'],
     ] as const

@@ -4,8 +4,6 @@ const NO_RAFT_LOG = 'Steppe’s servers have no Raft log; use `steppe operator s
 
 /** Nomad commands that Steppe lacks, by their first words, with the reason. Hidden from help and completion. */
 const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
-  ['acl auth-method', notYet('OIDC or JWT login')],
-  ['acl binding-rule', notYet('OIDC or JWT login')],
   ['alloc pause', enterprise('task schedules')],
   ['license', enterprise('licenses')],
   ['login', notYet('OIDC or JWT login')],

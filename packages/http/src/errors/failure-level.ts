@@ -2,6 +2,8 @@ import { isSteppeError } from '@steppe/domain';
 
 /** Mistakes of callers to which Nomad answers with status 500. */
 const MISTAKES: ReadonlySet<string> = new Set([
+  'ACL_AUTH_METHOD_GONE',
+  'ACL_BINDING_RULE_GONE',
   'ACL_ONE_TIME_SECRET_MISSING',
   'ACL_ROLE_GONE',
   'ACL_TOKEN_PREFIX_INVALID',
