@@ -9,7 +9,7 @@ import { claimVariables, fillTemplate, templateProblem, tokenNameVariables } fro
 import { SelectorMatcher } from './selector.js';
 
 /** What a rule did in a login. */
-export interface RuleDecision {
+interface RuleDecision {
   readonly rule: BindingRule;
   /** The policy or role that it grants, which may not exist; empty for a management rule; undefined for nothing. */
   readonly name: string | undefined;

@@ -9,7 +9,7 @@ export interface MappedClaims {
   readonly list: ReadonlyMap<string, readonly string[] | undefined>;
 }
 
-export type Mappings = Pick<AuthMethodConfig, 'claimMappings' | 'listClaimMappings'>;
+type Mappings = Pick<AuthMethodConfig, 'claimMappings' | 'listClaimMappings'>;
 
 export const mapClaims = ({ claimMappings, listClaimMappings }: Mappings, claims: Claims): MappedClaims => ({
   value: mapped(claimMappings, claims, textOf),
