@@ -32,8 +32,8 @@ interface ListingDeps {
 }
 
 const WAIT_MS = 300_000;
-/** How often a region with servers of an earlier release is asked again. */
-const UPGRADE_POLL_MS = 5_000;
+/** How often a region with servers of an earlier release is asked again. They log a warning each time. */
+const UPGRADE_POLL_MS = 30_000;
 
 /** Serves the servers of other regions, if they have a management token. */
 export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): RpcEndpoint =>
