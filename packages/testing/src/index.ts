@@ -25,3 +25,6 @@ export type { RegisterAction, RegisterOperation } from './linearizability/check-
 export { RegisterHistory } from './linearizability/register-history.js';
 export type { FailedOutcome } from './linearizability/register-history.js';
 export { StallingClock } from './stalling-clock.js';
+export { OidcProvider } from './oidc-provider.js';
+export type { OidcInterceptor, OidcProviderOptions } from './oidc-provider.js';
+export type { OidcCallback } from './oidc-browser.js';
