@@ -4,7 +4,7 @@ import type { ApiCall, AuditedRequest } from '@steppe/http/internal';
 import { RotatingLogFile } from '@steppe/log-stream';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import type { ChainEnd } from './audit-record.js';
+import type { AuditEntry, ChainEnd } from './audit-record.js';
 import { CHAIN_START, chainRecord, verifyRecord } from './audit-record.js';
 
 export interface AuditLogOptions {
@@ -58,11 +58,14 @@ export class AuditLog implements Startable {
       by: (resolved) => {
         caller = callerLabel(resolved);
       },
-      end: (status) => this.#write(call, caller, status),
+      end: (status, login) => {
+        if (login === undefined) this.#write(call, { caller, status });
+        else this.#write(call, { caller: `token:${login.accessorId}`, status, login });
+      },
     };
   }
 
-  #write(call: ApiCall, caller: string, status: number): void {
+  #write(call: ApiCall, result: Pick<AuditEntry, 'caller' | 'status' | 'login'>): void {
     const { line, end } = chainRecord(
       {
         time: encodeTimestamp(this.#clock.now()),
@@ -70,9 +73,8 @@ export class AuditLog implements Startable {
         hops: call.hops,
         method: call.method,
         path: call.url.replace(/\?.*/s, ''),
-        caller,
-        decision: status === 403 ? 'denied' : 'authorised',
-        status,
+        decision: result.status === 401 || result.status === 403 ? 'denied' : 'authorised',
+        ...result,
       },
       this.#end,
     );

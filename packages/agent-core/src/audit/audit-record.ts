@@ -13,6 +13,8 @@ export interface AuditEntry {
   readonly caller: string;
   readonly decision: 'authorised' | 'denied';
   readonly status: number;
+  /** For a successful login, whose new token is the caller. */
+  readonly login?: { readonly authMethod: string; readonly subject: string };
 }
 
 /** The end of a hash chain. */
@@ -42,6 +44,7 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
     Caller: entry.caller,
     Decision: entry.decision,
     Status: entry.status,
+    ...(entry.login && { AuthMethod: entry.login.authMethod, Subject: entry.login.subject }),
     Prev: before.hash,
   };
   const hash = hashOf(content);

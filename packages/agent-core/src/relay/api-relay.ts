@@ -7,7 +7,7 @@ import { carriedHeaders } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import { restrictNodeHead } from './node-reply.js';
 import type { RelayHead, RelayRequest } from './relay-method.js';
-import { AgentApi, readRelayReply } from './relay-method.js';
+import { AgentApi, FORWARDED_FOR, readRelayReply } from './relay-method.js';
 import { ResendableBody } from './resendable-body.js';
 
 /** Replaces a token before it is sent to a client node, which must not learn its secret. */
@@ -57,7 +57,8 @@ export class ApiRelay {
    */
   async forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
     if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
-    const headers = carriedHeaders(call);
+    const from = to.kind !== 'node' && hasBody(call) && (call.connection?.remoteAddress ?? call.forwardedFor);
+    const headers = { ...carriedHeaders(call), ...(typeof from === 'string' && { [FORWARDED_FOR]: from }) };
     const request: RelayRequest = {
       id: call.id,
       method: call.method,

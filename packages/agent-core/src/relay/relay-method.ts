@@ -11,11 +11,14 @@ export interface RelayRequest {
   readonly url: string;
   /** `null` for an anonymous caller. The target agent checks it again. */
   readonly authToken: string | null;
-  /** See `ForwardedHeader`; absent if there are none. */
+  /** See `ForwardedHeader` and `FORWARDED_FOR`; absent if there are none. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Number of agents that have forwarded the request, including the sender. */
   readonly hops: number;
 }
+
+/** The header with `ApiCall.forwardedFor`. Agents set it; that of a caller is not forwarded. */
+export const FORWARDED_FOR = 'x-forwarded-for';
 
 /** Precedes the body of a forwarded reply: a length of 4 bytes, big-endian, and this object as JSON. */
 export interface RelayHead {

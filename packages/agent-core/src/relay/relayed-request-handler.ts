@@ -15,12 +15,14 @@ import {
 import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
 import { rpcStreamEndpoint } from '@steppe/rpc';
 import type { RelayRequest } from './relay-method.js';
-import { AgentApi, encodeRelayHead } from './relay-method.js';
+import { AgentApi, encodeRelayHead, FORWARDED_FOR } from './relay-method.js';
 
 interface Api {
   readonly table: RouteTable;
   readonly pipeline: RequestPipeline;
 }
+
+const MAX_ADDRESS_LENGTH = 64;
 
 type TokenReader = (text: string) => Secret;
 const asSecret: TokenReader = (text) => new Secret(text);
@@ -130,8 +132,9 @@ function callOf(
     token: authToken === null ? undefined : readToken(authToken),
     header: (name) => headers?.[name] ?? '',
     hops,
+    forwardedFor: headers?.[FORWARDED_FOR]?.slice(0, MAX_ADDRESS_LENGTH),
     signal,
-    body: () => body.whole(),
+    body: (limits) => body.whole(limits),
     bodyStream: (limits) => body.stream(limits),
   };
 }

@@ -20,7 +20,7 @@ import {
   refuseTargets,
   renamedCall,
 } from '../routing/named-target.js';
-import { isBlockingQuery } from './blocking-query.js';
+import { isBlockingQuery, isRead } from './blocking-query.js';
 import type { HttpErrorMapper } from '../errors/error-mapper.js';
 import type { Reply } from '../reply/reply.js';
 import { plainText } from '../reply/reply.js';
@@ -310,7 +310,8 @@ export class RequestPipeline {
     if (rule.kind === 'chosen') {
       // Only servers have the state that the choice depends on.
       if (!this.#options.roles.server) return this.#resolveByRole('leader', common);
-      return rule.choose(request).then((kind) => this.#resolveByRole(kind, common));
+      const stale = common.stale && isRead({}, call.method);
+      return rule.choose(request).then((kind) => this.#resolveByRole(kind, { ...common, stale }));
     }
     if (rule.kind === 'allocation') {
       const allocationId = rule.id(parameters);
@@ -355,7 +356,7 @@ const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
 function endAudit(audited: AuditedRequest, reply: Reply): Reply {
-  audited.end('status' in reply ? reply.status : 200);
+  audited.end('status' in reply ? reply.status : 200, reply.kind === 'json' ? reply.login : undefined);
   return reply;
 }
 

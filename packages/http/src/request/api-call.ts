@@ -40,10 +40,12 @@ export interface ApiCall {
   readonly hops: number;
   /** Absent unless the request came directly by HTTP. */
   readonly connection?: CallerConnection;
+  /** Of a forwarded write: the IP address of its caller, as the forwarding agent claims. */
+  readonly forwardedFor?: string | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;
-  /** Reads the complete body; can be called more than once. @throws BODY_TOO_LARGE */
-  body(): Promise<Buffer>;
+  /** Reads the complete body; can be called more than once. The first call may lower the limit. @throws BODY_TOO_LARGE */
+  body(limits?: BodyLimits): Promise<Buffer>;
   /** Reads a large body in chunks, instead of {@link body}. @throws BODY_TOO_LARGE while it is read */
   bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array>;
 }
@@ -93,8 +95,8 @@ export class HttpCall implements ApiCall {
     return this.#signal();
   }
 
-  body(): Promise<Buffer> {
-    return this.#ownBody().whole();
+  body(limits?: BodyLimits): Promise<Buffer> {
+    return this.#ownBody().whole(limits);
   }
 
   bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array> {

@@ -82,6 +82,14 @@ export class ApiRequest<Parameters = unknown> {
     return this.#call.connection;
   }
 
+  /**
+   * The IP address of the caller, also for forwarded writes; empty if it is unknown. Client agents can forge it, so it
+   * must not grant anything.
+   */
+  get callerAddress(): string {
+    return this.#call.connection?.remoteAddress ?? this.#call.forwardedFor ?? '';
+  }
+
   /** A forwarded header; empty if it is missing. */
   header(name: ForwardedHeader): string {
     return this.#call.header(name);
@@ -124,9 +132,9 @@ export class ApiRequest<Parameters = unknown> {
     return this.authorize(requirement);
   }
 
-  /** Reads the complete body. @throws BODY_TOO_LARGE */
-  body(): Promise<Buffer> {
-    return this.#call.body();
+  /** Reads the complete body. The first call may lower the limit of 1 MiB. @throws BODY_TOO_LARGE */
+  body(limits?: BodyLimits): Promise<Buffer> {
+    return this.#call.body(limits);
   }
 
   /**

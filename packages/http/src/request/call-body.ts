@@ -1,5 +1,5 @@
 import type { BodyLimits } from './body.js';
-import { limitBody } from './body.js';
+import { collectBody, limitBody } from './body.js';
 
 /** Reads a body; used once. */
 interface BodySource {
@@ -16,8 +16,9 @@ export class CallBody {
     this.#source = source;
   }
 
-  whole(): Promise<Buffer> {
-    this.#whole ??= this.#source.whole();
+  /** @param limits - lower than the default, if this is the first read */
+  whole(limits?: BodyLimits): Promise<Buffer> {
+    this.#whole ??= limits === undefined ? this.#source.whole() : collectBody(this.#source.stream(limits));
     return this.#whole;
   }
 

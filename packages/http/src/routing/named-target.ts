@@ -102,6 +102,6 @@ export const callTo = (call: ApiCall, url: string): ApiCall => ({
   hops: call.hops,
   signal: call.signal,
   header: (name) => call.header(name),
-  body: () => call.body(),
+  body: (limits) => call.body(limits),
   bodyStream: (limits) => call.bodyStream(limits),
 });
