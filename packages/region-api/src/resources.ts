@@ -5,6 +5,7 @@ import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
 import { jobsModule } from './jobs/module.js';
 import { joinModule } from './join/module.js';
+import { loginModule } from './login/module.js';
 import { membersModule } from './members/module.js';
 import { namespacesModule } from './namespaces/module.js';
 import { nodePoolsModule } from './node-pools/module.js';
@@ -31,6 +32,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   eventsModule,
   jobsModule,
   joinModule,
+  loginModule,
   membersModule,
   namespacesModule,
   nodePoolsModule,

@@ -6,6 +6,7 @@ import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
 import { JOBS_API } from '../jobs/contract.js';
 import { JOIN_API } from '../join/contract.js';
+import { LOGIN_API } from '../login/contract.js';
 import { MEMBERS_API } from '../members/contract.js';
 import { NAMESPACES_API } from '../namespaces/contract.js';
 import { NODE_POOLS_API } from '../node-pools/contract.js';
@@ -30,6 +31,7 @@ export const RESOURCE_CONTRACTS = [
   EVENTS_API,
   JOBS_API,
   JOIN_API,
+  LOGIN_API,
   MEMBERS_API,
   NAMESPACES_API,
   NODE_POOLS_API,

@@ -1,0 +1,127 @@
+import type { Secret } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
+import type { AuthMethod } from '@steppe/domain/internal';
+import type { Claims } from '@steppe/region/internal';
+import { requireKey } from '@steppe/region/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { StateStore } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state';
+import { AUTH_METHODS } from '@steppe/state/internal';
+import { loginError, quoted } from './errors.js';
+import type { LoginTerms } from './oidc/begun-logins.js';
+import { BegunLogins } from './oidc/begun-logins.js';
+import { OidcClient } from './oidc/oidc-client.js';
+import { isAllowedRedirect } from './oidc/redirect-uri.js';
+import type { Discovery } from './provider/discovery.js';
+import { IdentityProvider } from './provider/identity-provider.js';
+import type { BeginRequest, CompleteRequest } from './requests.js';
+
+/** A failed exchange keeps its turn this long, which limits the rate at which made-up codes reach the provider. */
+const FAILURE_PAUSE_MS = 250;
+
+interface AuthenticatorDeps {
+  readonly state: StateStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborts when the agent stops. */
+  readonly signal: AbortSignal;
+}
+
+/** What is cached for one version of an auth method. */
+interface MethodClients {
+  readonly hash: string;
+  readonly provider: IdentityProvider;
+  readonly oidc: OidcClient;
+}
+
+/** Turns the credentials of logins into verified claims. */
+export class Authenticator {
+  readonly #deps: AuthenticatorDeps;
+  readonly #begun: BegunLogins;
+  /** By the name of the method. */
+  readonly #clients = new Map<string, MethodClients>();
+
+  constructor(deps: AuthenticatorDeps) {
+    this.#deps = deps;
+    this.#begun = new BegunLogins(deps.clock);
+  }
+
+  /** @throws LOGIN_METHOD_UNSUPPORTED, LOGIN_TOKEN_REFUSED */
+  async verifyJwt(method: AuthMethod, jwt: Secret): Promise<Claims> {
+    if (method.type !== 'JWT') throw loginError('LOGIN_METHOD_UNSUPPORTED', method.type);
+    try {
+      return await this.#clientsOf(method).provider.verify(jwt);
+    } catch (error) {
+      throw loginError('LOGIN_TOKEN_REFUSED', errorMessage(error));
+    }
+  }
+
+  /** Returns the authorization URL. @throws OIDC_PROVIDER_UNUSABLE, OIDC_REDIRECT_REFUSED */
+  async begin(method: AuthMethod, request: BeginRequest): Promise<string> {
+    const oidc = this.#oidcOf(method);
+    if (!isAllowedRedirect(request.redirectUri, method.config.allowedRedirectUris)) {
+      throw loginError('OIDC_REDIRECT_REFUSED', quoted(request.redirectUri));
+    }
+    const { privateKey } = requireKey(this.#deps.state.snapshot());
+    return oidc.authUrl(request, this.#begun.begin(termsOf(method, request), privateKey));
+  }
+
+  /** @throws the errors of `LOGIN_ERRORS` that begin with `OIDC_` */
+  async complete(method: AuthMethod, request: CompleteRequest, signal: AbortSignal): Promise<Claims> {
+    const oidc = this.#oidcOf(method);
+    const reader = this.#deps.state.snapshot();
+    const rootKey = requireKey(reader);
+    // The root key may have been rotated since the login began.
+    const keys = reader.rows(SIGNING_KEYS).map(({ privateKey }) => privateKey);
+    return this.#begun.complete({ ...termsOf(method, request), state: request.state }, keys, async (login) => {
+      if (!isAllowedRedirect(request.redirectUri, method.config.allowedRedirectUris)) {
+        throw loginError('OIDC_EXCHANGE_FAILED', 'the RedirectURI is no longer allowed');
+      }
+      this.#checkIssuer(method, request, await oidc.discover());
+      try {
+        return await oidc.claims({ request, login, rootKey, signal });
+      } catch (error) {
+        await sleep(this.#deps.clock, FAILURE_PAUSE_MS);
+        throw error;
+      }
+    });
+  }
+
+  /**
+   * The parameter `iss` keeps the code of one provider from being sent to another (RFC 9207). Older clients do not pass it
+   * on, which is harmless if all auth methods have the same provider.
+   */
+  #checkIssuer({ config }: AuthMethod, { issuer: given }: CompleteRequest, { issuer, sendsIssuer }: Discovery): void {
+    if (given === issuer || (!sendsIssuer && (given ?? '') === '')) return;
+    if (given !== undefined) throw loginError('OIDC_ISSUER_INVALID', `Iss must be ${quoted(issuer)}`);
+    const methods = this.#deps.state.snapshot().rows(AUTH_METHODS);
+    if (methods.some((other) => other.type === 'OIDC' && other.config.oidcDiscoveryUrl !== config.oidcDiscoveryUrl)) {
+      throw loginError('OIDC_ISSUER_INVALID', 'with several providers, the client must send Iss; upgrade it');
+    }
+  }
+
+  #oidcOf(method: AuthMethod): OidcClient {
+    if (method.type === 'OIDC') return this.#clientsOf(method).oidc;
+    throw loginError('OIDC_PROVIDER_UNUSABLE', `the auth method has the type ${method.type}`);
+  }
+
+  #clientsOf(method: AuthMethod): MethodClients {
+    const known = this.#clients.get(method.name);
+    if (known?.hash === method.hash) return known;
+    const { state, clock, logger, signal } = this.#deps;
+    for (const name of this.#clients.keys()) {
+      if (state.snapshot().get(AUTH_METHODS, name) === undefined) this.#clients.delete(name);
+    }
+    const provider = new IdentityProvider(method, { clock, signal, logger: logger.with({ auth_method: method.name }) });
+    const clients = { hash: method.hash, provider, oidc: new OidcClient(method.config, provider) };
+    this.#clients.set(method.name, clients);
+    return clients;
+  }
+}
+
+const termsOf = ({ name, config }: AuthMethod, { nonce, redirectUri }: BeginRequest): LoginTerms => ({
+  method: JSON.stringify([name, config.oidcDiscoveryUrl, config.oidcClientId]),
+  nonce,
+  redirectUri,
+});

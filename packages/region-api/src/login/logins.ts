@@ -1,0 +1,103 @@
+import { encodeAclToken, errorMessage, isSteppeError } from '@steppe/domain';
+import type { AuthMethod } from '@steppe/domain/internal';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { json } from '@steppe/http';
+import type { Claims, LoginTokens } from '@steppe/region/internal';
+import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import type { StateStore } from '@steppe/state';
+import { writeHeaders } from '../acl/write-headers.js';
+import { Authenticator } from './authenticator.js';
+import { loginError, quoted } from './errors.js';
+import { loggedClaims, subjectOf } from './logged-claims.js';
+import { LoginQueue } from './login-queue.js';
+import { LOGIN_METRICS } from './metrics.js';
+import { decodeBegin, decodeComplete, decodeLogin, readFields } from './requests.js';
+
+/** Nomad: logins report no index. */
+const HEADERS = { ...writeHeaders(0), 'Cache-Control': 'no-store' };
+
+export interface LoginsDeps {
+  readonly tokens: LoginTokens;
+  readonly state: StateStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+interface Attempt {
+  readonly request: ApiRequest;
+  readonly step: 'login' | 'auth-url' | 'complete-auth';
+  readonly authMethod: string;
+}
+
+/** Answers the requests of logins in turns, and logs and counts their results. */
+export class Logins {
+  readonly #deps: LoginsDeps;
+  readonly #authenticator: Authenticator;
+  readonly #queue: LoginQueue;
+
+  /** @param signal - aborts when the agent stops */
+  constructor(deps: LoginsDeps, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#authenticator = new Authenticator({ ...deps, signal });
+    this.#queue = new LoginQueue(deps.clock);
+  }
+
+  async logIn(request: ApiRequest): Promise<Reply> {
+    const { authMethod, jwt } = decodeLogin(await readFields(request));
+    return this.#attempt({ request, step: 'login', authMethod }, async (method) =>
+      this.#issue(method, await this.#authenticator.verifyJwt(method, jwt)),
+    );
+  }
+
+  async begin(request: ApiRequest): Promise<Reply> {
+    const asked = decodeBegin(await readFields(request));
+    return this.#attempt({ request, step: 'auth-url', authMethod: asked.authMethod }, async (method) =>
+      json({ AuthURL: await this.#authenticator.begin(method, asked) }, HEADERS),
+    );
+  }
+
+  async complete(request: ApiRequest): Promise<Reply> {
+    const asked = decodeComplete(await readFields(request));
+    return this.#attempt({ request, step: 'complete-auth', authMethod: asked.authMethod }, async (method) =>
+      this.#issue(method, await this.#authenticator.complete(method, asked, request.signal)),
+    );
+  }
+
+  async #attempt({ request, step, authMethod }: Attempt, work: (method: AuthMethod) => Promise<Reply>): Promise<Reply> {
+    const { clock, logger, metrics } = this.#deps;
+    // Only the names of existing methods may become queues and labels.
+    this.#method(authMethod);
+    const { callerAddress: address, signal } = request;
+    const startedAt = clock.monotonic();
+    let result = 'ok';
+    try {
+      return await this.#queue.run({ authMethod, address, signal }, async () => work(this.#method(authMethod)));
+    } catch (error) {
+      result = isSteppeError(error, 'LOGINS_OVERLOADED') ? 'overloaded' : 'failed';
+      const fields = { auth_method: authMethod, step, address, reason: errorMessage(error) };
+      logger[result === 'failed' ? 'info' : 'debug']('login failed', fields);
+      throw error;
+    } finally {
+      metrics.incrCounter(LOGIN_METRICS.requests, 1, { auth_method: authMethod, step, result });
+      metrics.addSample(LOGIN_METRICS.seconds, (clock.monotonic() - startedAt) / 1_000, { step });
+    }
+  }
+
+  #method(name: string): AuthMethod {
+    const method = this.#deps.tokens.method(name);
+    if (method === undefined) throw loginError('LOGIN_METHOD_UNKNOWN', quoted(name));
+    return method;
+  }
+
+  async #issue(method: AuthMethod, claims: Claims): Promise<Reply> {
+    const { tokens, logger } = this.#deps;
+    const subject = subjectOf(claims);
+    const who = { auth_method: method.name, subject };
+    if (method.config.verboseLogging) logger.info('claims verified', { ...who, claims: loggedClaims(claims) });
+    const { value: token } = await tokens.issue(method, claims);
+    logger.info('logged in', { ...who, accessor_id: token.accessorId });
+    const login = { authMethod: method.name, subject, accessorId: token.accessorId };
+    return { kind: 'json', value: encodeAclToken(token), headers: HEADERS, login };
+  }
+}

@@ -1,0 +1,16 @@
+import { LoginTokens } from '@steppe/region/internal';
+import { Clock, Metrics, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { LOGIN_API } from './contract.js';
+import { LoginHandlers } from './handlers.js';
+
+export const loginModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(LoginHandlers),
+    { tokens: LoginTokens, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl'), metrics: Metrics },
+    (deps) => new LoginHandlers(deps),
+  );
+  bind(LOGIN_API.handlers).toService(LoginHandlers);
+  bind(Startable).toService(LoginHandlers);
+});

@@ -1,0 +1,166 @@
+import { errorMessage, Secret } from '@steppe/domain';
+import type { AuthMethodConfig } from '@steppe/domain/internal';
+import type { Claims } from '@steppe/region/internal';
+import type { SigningKey } from '@steppe/state';
+import * as openid from 'openid-client';
+import { loginError } from '../errors.js';
+import { allowedAlgorithms } from '../jwt/verify-signature.js';
+import type { Discovery } from '../provider/discovery.js';
+import type { IdentityProvider } from '../provider/identity-provider.js';
+import { sendToProvider } from '../provider/provider-request.js';
+import type { BeginRequest, CompleteRequest } from '../requests.js';
+import type { BegunLogin } from './begun-logins.js';
+import { signAssertion } from './client-assertion.js';
+import { describeFailure, isClientRefused } from './describe-failure.js';
+
+const ASSERTION_TYPE = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer';
+/** `IdentityProvider` checks the times, with the agent's clock and the leeways of the auth method. */
+const ANY_TIME = { [openid.clockTolerance]: Number.MAX_SAFE_INTEGER };
+
+interface Exchange {
+  readonly request: CompleteRequest;
+  readonly login: BegunLogin;
+  /** Signs client assertions with the key source `nomad`. */
+  readonly rootKey: SigningKey;
+  readonly signal: AbortSignal;
+}
+
+interface Grant {
+  readonly claims: Claims;
+  readonly accessToken: string;
+}
+
+/** The authorization code flow with the provider of one auth method. */
+export class OidcClient {
+  readonly #config: AuthMethodConfig;
+  readonly #provider: IdentityProvider;
+  /** How the provider last accepted the client secret. */
+  #acceptsForm: boolean | undefined;
+
+  constructor(config: AuthMethodConfig, provider: IdentityProvider) {
+    this.#config = config;
+    this.#provider = provider;
+  }
+
+  /** @throws OIDC_PROVIDER_UNUSABLE */
+  async discover(): Promise<Discovery> {
+    try {
+      const discovery = await this.#provider.discovery.read();
+      if (discovery.authorization !== undefined && discovery.token !== undefined) return discovery;
+      throw new Error('the discovery document lacks authorization_endpoint or token_endpoint');
+    } catch (error) {
+      throw loginError('OIDC_PROVIDER_UNUSABLE', errorMessage(error));
+    }
+  }
+
+  /** @throws OIDC_PROVIDER_UNUSABLE */
+  async authUrl({ nonce, redirectUri }: BeginRequest, { state, verifier }: BegunLogin): Promise<string> {
+    const { oidcScopes, oidcEnablePkce } = this.#config;
+    return openid.buildAuthorizationUrl(this.#configure(await this.discover()), {
+      nonce,
+      redirect_uri: redirectUri,
+      scope: [...new Set(['openid', ...oidcScopes])].join(' '),
+      state,
+      ...(oidcEnablePkce && {
+        code_challenge: await openid.calculatePKCECodeChallenge(verifier.reveal()),
+        code_challenge_method: 'S256',
+      }),
+    }).href;
+  }
+
+  /**
+   * Redeems a code. Returns the claims of the verified ID token, and those that only the user info has.
+   * @throws OIDC_PROVIDER_UNUSABLE, OIDC_EXCHANGE_FAILED, OIDC_USER_INFO_FAILED
+   */
+  async claims(exchange: Exchange): Promise<Claims> {
+    const { oidcClientSecret, oidcDisableUserInfo } = this.#config;
+    const discovery = await this.discover();
+    const { claims, accessToken } = await this.#grant(discovery, exchange).catch((error: unknown) => {
+      const secrets = [exchange.request.code.reveal(), oidcClientSecret.reveal()];
+      throw loginError('OIDC_EXCHANGE_FAILED', describeFailure(error, secrets));
+    });
+    if (oidcDisableUserInfo || discovery.userInfo === undefined) return claims;
+    try {
+      const client = this.#configure(discovery, exchange.signal);
+      return { ...(await openid.fetchUserInfo(client, accessToken, String(claims['sub']))), ...claims };
+    } catch (error) {
+      throw loginError('OIDC_USER_INFO_FAILED', describeFailure(error, [accessToken]));
+    }
+  }
+
+  async #grant(discovery: Discovery, exchange: Exchange): Promise<Grant> {
+    const { oidcClientAssertion, oidcClientSecret } = this.#config;
+    if (oidcClientAssertion !== undefined) {
+      const signing = { rootKey: exchange.rootKey, nowMs: this.#provider.link.clock.now() };
+      const assertion = await signAssertion(this.#config, oidcClientAssertion, signing);
+      return this.#redeem(discovery, exchange, withAssertion(assertion));
+    }
+    const secret = oidcClientSecret.reveal();
+    if (secret === '') return this.#redeem(discovery, exchange, openid.None());
+    const redeem = async (inForm: boolean): Promise<Grant> => {
+      const auth = inForm ? openid.ClientSecretPost(secret) : openid.ClientSecretBasic(secret);
+      const grant = await this.#redeem(discovery, exchange, auth);
+      this.#acceptsForm = inForm;
+      return grant;
+    };
+    // Discovery does not tell which of the two is registered for this client.
+    const inForm = this.#acceptsForm ?? discovery.prefersForm;
+    return redeem(inForm).catch((error: unknown) => {
+      if (!isClientRefused(error)) throw error;
+      return redeem(!inForm);
+    });
+  }
+
+  /** The library checks issuer, client, subject and nonce of the ID token, but not its signature. */
+  async #redeem(discovery: Discovery, { request, login, signal }: Exchange, auth: openid.ClientAuth): Promise<Grant> {
+    const client = this.#configure(discovery, signal, (server, metadata, body, headers) => {
+      // The library normalizes the URI and drops its query, but providers compare it exactly.
+      body.set('redirect_uri', request.redirectUri);
+      auth(server, metadata, body, headers);
+    });
+    const callback = new URL(request.redirectUri);
+    callback.search = new URLSearchParams({ code: request.code.reveal(), state: request.state }).toString();
+    const tokens = await openid.authorizationCodeGrant(client, callback, {
+      expectedState: login.state,
+      expectedNonce: request.nonce,
+      idTokenExpected: true,
+      ...(this.#config.oidcEnablePkce && { pkceCodeVerifier: login.verifier.reveal() }),
+    });
+    return { claims: await this.#provider.verify(new Secret(tokens.id_token ?? '')), accessToken: tokens.access_token };
+  }
+
+  #configure(discovery: Discovery, signal?: AbortSignal, auth?: openid.ClientAuth): openid.Configuration {
+    const { issuer, authorization, token, userInfo } = discovery;
+    const algorithms = [...allowedAlgorithms(this.#config.signingAlgs)];
+    const server = {
+      issuer,
+      ...(authorization && { authorization_endpoint: authorization.href }),
+      ...(token && { token_endpoint: token.href }),
+      ...(userInfo && { userinfo_endpoint: userInfo.href }),
+      id_token_signing_alg_values_supported: algorithms,
+      userinfo_signing_alg_values_supported: algorithms,
+    };
+    const client = new openid.Configuration(server, this.#config.oidcClientId, ANY_TIME, auth);
+    // Nomad accepts issuers without TLS. `discover` has refused plain endpoints of the others.
+    openid.allowInsecureRequests(client);
+    client.timeout = 0;
+    client[openid.customFetch] = async (url, { method, headers, body }) => {
+      const request = { method, headers, body: body instanceof URLSearchParams ? body.toString() : undefined };
+      const reply = await sendToProvider(new URL(url), request, { ...this.#provider.link, ...(signal && { signal }) });
+      const { 'content-type': type = '', 'www-authenticate': challenge } = reply.headers;
+      return new Response(reply.body.length === 0 ? null : reply.body, {
+        status: reply.status,
+        headers: { 'content-type': type, ...(challenge !== undefined && { 'www-authenticate': challenge }) },
+      });
+    };
+    return client;
+  }
+}
+
+const withAssertion =
+  (assertion: string): openid.ClientAuth =>
+  (_, { client_id: id }, body) => {
+    body.set('client_id', id);
+    body.set('client_assertion_type', ASSERTION_TYPE);
+    body.set('client_assertion', assertion);
+  };

@@ -1,0 +1,150 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock } from '@steppe/runtime';
+import { clientTls, proxyTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { HttpsProxyAgent } from 'https-proxy-agent';
+import type { Agent, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import http from 'node:http';
+import https from 'node:https';
+import { getProxyForUrl } from 'proxy-from-env';
+
+/** For the whole exchange, so that a trickling body ends too. */
+const TIMEOUT_MS = 10_000;
+const MAX_BYTES = 1_048_576;
+const MAX_REDIRECTS = 3;
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+
+/** How an identity provider is reached. */
+export interface ProviderLink {
+  /** The only CAs to trust, in PEM format; the system's if there are none. */
+  readonly cas: readonly string[];
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+interface ProviderRequest {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string | undefined;
+}
+
+interface ProviderReply {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+/** A failed request to a provider. The message has no secrets. */
+export class ProviderError extends Error {
+  constructor({ origin, pathname }: URL, problem: string) {
+    super(`${origin}${pathname}: ${problem}`);
+  }
+}
+
+/** Sends a request with credentials, which therefore follows no redirect. @throws {@link ProviderError} */
+export function sendToProvider(url: URL, request: ProviderRequest, link: ProviderLink): Promise<ProviderReply> {
+  return inTime(url, link, async (timed) => {
+    const reply = await exchange(url, request, timed);
+    if (REDIRECTS.has(reply.status)) throw new Error('the provider redirects a request with credentials');
+    return reply;
+  });
+}
+
+/** Fetches a public JSON document. @throws {@link ProviderError}, also for what `decode` throws */
+export function fetchDocument<T>(
+  url: URL,
+  link: ProviderLink,
+  decode: (fields: ReadonlyMap<string, unknown>) => T,
+): Promise<T> {
+  return inTime(url, link, async (timed) => {
+    let next = url;
+    for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
+      const request = { method: 'GET', headers: { accept: 'application/json, */*' } };
+      const { status, headers, body } = await exchange(next, request, timed);
+      if (status === 200) return decode(jsonFields(body));
+      if (!REDIRECTS.has(status)) throw new Error(`the response has the status ${status}`);
+      next = linkedUrl('the redirect', headers.location, next);
+    }
+    throw new Error(`more than ${MAX_REDIRECTS} redirects`);
+  });
+}
+
+/** Parses the URL in a setting of an auth method. */
+export function configuredUrl(setting: string, text: string): URL {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url?.protocol === 'https:' || url?.protocol === 'http:') return url;
+  throw new Error(`${setting} is not an HTTP or HTTPS URL`);
+}
+
+/** Parses a URL that a provider has sent, which must not leave TLS. */
+export function linkedUrl(name: string, value: unknown, from: URL): URL {
+  const url = typeof value === 'string' && URL.canParse(value, from.href) ? new URL(value, from) : undefined;
+  if (url !== undefined && (url.protocol === 'https:' || url.protocol === from.protocol)) return url;
+  throw new Error(`${name} has no ${from.protocol === 'https:' ? 'HTTPS' : 'HTTP or HTTPS'} URL`);
+}
+
+async function inTime<T>(url: URL, link: ProviderLink, work: (link: ProviderLink) => Promise<T>): Promise<T> {
+  const ended = new AbortController();
+  const cancel = (): void => ended.abort(new Error('the request was cancelled'));
+  const timer = link.clock.setTimer(TIMEOUT_MS, () =>
+    ended.abort(new Error(`no complete response within ${TIMEOUT_MS / 1_000} s`)),
+  );
+  link.signal.addEventListener('abort', cancel);
+  if (link.signal.aborted) cancel();
+  try {
+    return await work({ ...link, signal: ended.signal });
+  } catch (error) {
+    throw new ProviderError(url, describe(ended.signal.aborted ? ended.signal.reason : error));
+  } finally {
+    timer.cancel();
+    link.signal.removeEventListener('abort', cancel);
+  }
+}
+
+/** A host with several addresses fails with one error for each, and no message. */
+const describe = (error: unknown): string =>
+  error instanceof AggregateError ? error.errors.map(errorMessage).join('; ') : errorMessage(error);
+
+async function exchange(
+  url: URL,
+  { method, headers, body }: ProviderRequest,
+  { cas, signal }: ProviderLink,
+): Promise<ProviderReply> {
+  signal.throwIfAborted();
+  const options = { method, headers: { ...headers, 'user-agent': 'steppe' }, signal };
+  const tls = { ca: cas.length === 0 ? undefined : cas };
+  const request =
+    url.protocol === 'https:'
+      ? https.request(url, { ...options, ...clientTls(tls), agent: proxyFor(url, signal) })
+      : http.request(url, { ...options, agent: false });
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    // A request that waits for its proxy reports no error when it is aborted.
+    signal.addEventListener('abort', () => reject(signal.reason as Error));
+    request.on('error', (error) => reject(withTrustProblems(error)));
+    request.once('response', resolve).end(body);
+  });
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > MAX_BYTES) throw new Error('the response is larger than 1 MiB');
+    chunks.push(chunk);
+  }
+  return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };
+}
+
+/** From `HTTPS_PROXY` and `NO_PROXY`; `false` for a direct connection. */
+function proxyFor(url: URL, signal: AbortSignal): Agent | false {
+  const proxy = LOOPBACK.test(url.hostname) ? '' : getProxyForUrl(url.href);
+  return proxy !== '' && new HttpsProxyAgent(proxy, { ...proxyTls(new URL(proxy)), signal });
+}
+
+function jsonFields(body: Buffer): ReadonlyMap<string, unknown> {
+  try {
+    const value: unknown = JSON.parse(new TextDecoder().decode(body));
+    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return new Map(Object.entries(value));
+  } catch {
+    // The parser's message would quote the body.
+  }
+  throw new Error('the response is not a JSON object');
+}
