@@ -175,6 +175,38 @@ export interface ACLExplanation {
   }[];
 }
 
+export interface ACLLoginRequest {
+  AuthMethodName: string;
+  /** A JWT. */
+  LoginToken: string;
+}
+
+export interface ACLOIDCAuthURLRequest {
+  AuthMethodName: string;
+  /** A new random text for each login, the same in both of its requests. */
+  ClientNonce: string;
+  /** Where the provider sends the browser; one of `AllowedRedirectURIs`. */
+  RedirectURI: string;
+}
+
+export interface ACLOIDCAuthURLResponse {
+  /** The page of the provider at which the user logs in. */ AuthURL: string;
+}
+
+export interface ACLOIDCCompleteAuthRequest {
+  AuthMethodName: string;
+  /** A new random text for each login, the same in both of its requests. */
+  ClientNonce: string;
+  /** The parameter `code` of the callback. */
+  Code: string;
+  /** The parameter `iss` of the callback; empty if there is none. */
+  Iss?: string;
+  /** Where the provider sends the browser; one of `AllowedRedirectURIs`. */
+  RedirectURI: string;
+  /** The parameter `state` of the callback. */
+  State: string;
+}
+
 export interface ACLPolicy {
   CreateIndex: number;
   Description: string;
@@ -3817,6 +3849,36 @@ export interface Paths {
       };
       body: ClientIntroductionTokenRequest;
       reply: ClientIntroductionTokenResponse;
+    };
+  };
+  '/v1/acl/login': {
+    /** Exchange a JWT for a token. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ACLLoginRequest;
+      reply: ACLToken;
+    };
+  };
+  '/v1/acl/oidc/auth-url': {
+    /** Begin a login at an OIDC provider. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ACLOIDCAuthURLRequest;
+      reply: ACLOIDCAuthURLResponse;
+    };
+  };
+  '/v1/acl/oidc/complete-auth': {
+    /** Exchange the code of an OIDC provider for a token. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ACLOIDCCompleteAuthRequest;
+      reply: ACLToken;
     };
   };
   '/v1/acl/policies': {

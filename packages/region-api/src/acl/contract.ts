@@ -7,7 +7,6 @@ import { policyContracts } from './policy-contract.js';
 import { roleContracts } from './role-contract.js';
 import { ACL_TOKEN, EXPLAIN_REQUEST, EXPLANATION } from './schemas.js';
 import { tokenContracts } from './token-contract.js';
-import { unsupportedContracts } from './unsupported-contract.js';
 
 /** `/v1/acl/…`: tokens, roles and policies. */
 export const ACL_API = defineResource({
@@ -29,7 +28,6 @@ export const ACL_API = defineResource({
       answeredBy: AUTHORITATIVE,
       acl: undefined,
     }),
-    ...unsupportedContracts(config),
     explain: aclContract(config, {
       path: '/v1/acl/explain',
       methods: ['PUT', 'POST'],

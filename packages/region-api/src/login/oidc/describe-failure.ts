@@ -12,7 +12,10 @@ const OPAQUE_TEXT = /[\w+/=%.~-]{32,}/g;
 export function describeFailure(error: unknown, secrets: readonly string[]): string {
   const refusal = (status: number, ...parts: readonly unknown[]): string => {
     const said = parts.filter((part) => typeof part === 'string').join(': ');
-    const redacted = secrets.reduce((text, secret) => (secret === '' ? text : text.replaceAll(secret, '***')), said);
+    const redacted = secrets
+      .filter((secret) => secret !== '')
+      .flatMap((secret) => [secret, new URLSearchParams({ '': secret }).toString().slice(1)])
+      .reduce((text, secret) => text.replaceAll(secret, '***'), said);
     const reason = said === '' ? '' : `: ${quoted(redacted.replace(OPAQUE_TEXT, '***'))}`;
     return `the provider responded with the status ${status}${reason}`;
   };
