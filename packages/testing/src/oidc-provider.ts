@@ -5,11 +5,12 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import http from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { ClientMetadata, Configuration, Provider } from 'oidc-provider';
+import type { Configuration, Provider } from 'oidc-provider';
 import { ownLoopbackHost } from './loopback-host.js';
 import type { OidcCallback } from './oidc-browser.js';
 import { followAuthUrl } from './oidc-browser.js';
 import { LOGIN_PAGE, serveLoginPage } from './oidc-login-page.js';
+import { OidcStorage } from './oidc-storage.js';
 
 type Claims = Readonly<Record<string, unknown>>;
 
@@ -47,6 +48,7 @@ export class OidcProvider {
   readonly #options: OidcProviderOptions;
   readonly #host: string;
   readonly #server: Server;
+  readonly #storages = new Map<string, OidcStorage>();
   #port = 0;
   /** The first one signs. */
   #keys: readonly [JWK, ...JWK[]] = [newKey()];
@@ -62,6 +64,11 @@ export class OidcProvider {
 
   static async start(options: OidcProviderOptions = {}): Promise<OidcProvider> {
     const provider = new OidcProvider(options);
+    const standard = { client_id: provider.clientId, client_secret: provider.clientSecret };
+    // Not in the configuration: the provider would clone them into another realm than Jest's, and then refuse their keys.
+    for (const client of [standard, ...(options.clients ?? [])]) {
+      await provider.#storageOf('Client').upsert(client.client_id, { redirect_uris: ['http://localhost/'], ...client });
+    }
     await provider.restart();
     return provider;
   }
@@ -104,7 +111,7 @@ export class OidcProvider {
     this.#provider = await this.#create();
   }
 
-  /** Listens again on the same address, with the same keys. */
+  /** Listens again on the same address, with the same keys, sessions and codes. */
   async restart(): Promise<void> {
     await this.stop();
     await once(this.#server.listen(this.#port, this.#host), 'listening');
@@ -149,13 +156,18 @@ export class OidcProvider {
     return provider;
   }
 
+  #storageOf(kind: string): OidcStorage {
+    const storage = this.#storages.get(kind) ?? new OidcStorage();
+    this.#storages.set(kind, storage);
+    return storage;
+  }
+
   #configuration(): Configuration {
     const accounts = this.#accounts;
     const names = new Set(Object.values(accounts).flatMap((claims) => Object.keys(claims)));
-    const clients = [{ client_id: this.clientId, client_secret: this.clientSecret }, ...(this.#options.clients ?? [])];
     const lifetimes = ['AccessToken', 'Grant', 'IdToken', 'Interaction', 'Session'].map((name) => [name, LIFETIME_S]);
     return {
-      clients: clients.map((client): ClientMetadata => ({ redirect_uris: ['http://localhost/'], ...client })),
+      adapter: (kind) => this.#storageOf(kind),
       jwks: { keys: this.#keys.map((key) => ({ ...key })) },
       cookies: { keys: ['key of the cookies'] },
       claims: {

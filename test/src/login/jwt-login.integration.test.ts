@@ -87,6 +87,8 @@ test('only the keys and asymmetric algorithms of the method are accepted', async
   expect(await attempt(KEYS, 'a.b.c')).toBe(
     `${UNVERIFIED}error verifying token signature: the token is not a signed JWT`,
   );
+  const weak = pemOf(generateKeyPairSync('rsa', { modulusLength: 1_024 }).publicKey);
+  expect(await attempt({ JWTValidationPubKeys: [weak] }, jwt())).toBe(`${NO_KEY}; RSA keys need at least 2048 bits`);
   expect(await attempt({ JWTValidationPubKeys: ['x'] }, jwt())).toContain(
     `${REFUSED}unable to parse public key for JWT auth: JWTValidationPubKeys[0]`,
   );

@@ -208,6 +208,19 @@ describe('complete-auth', () => {
     expect(provider.requests).not.toContain('/elsewhere');
   });
 
+  test('an access token that cannot be sent is not quoted', async () => {
+    const callback = await api.callback(provider, method);
+    const claims = { iss: provider.issuer, sub: 'alice', aud: 'steppe', nonce: callback.ClientNonce };
+    const idToken = await provider.sign({ ...claims, iat: inSeconds(0), exp: inSeconds(3_600) });
+    provider.interceptors.set(
+      '/token',
+      answer(200, { access_token: 'hidden\nx', token_type: 'Bearer', id_token: idToken }),
+    );
+    const result = await outcome(api.complete(callback));
+    expect(result).toContain('500 failed to retrieve the user info claims: ');
+    expect(result).not.toContain('hidden');
+  });
+
   test('an error that repeats the request reveals neither code nor secret', async () => {
     provider.interceptors.set('/token', (request, response, pass) => {
       void text(request).then((body) =>

@@ -3,6 +3,8 @@ import { errorFactory } from '@steppe/http';
 
 export const ACL_ERRORS = {
   ACL_DISABLED: { status: 400, text: 'ACL support disabled' },
+  // No route throws it, but the table is exported.
+  ACL_LATER: { status: 501, text: (what: string) => `${what} are not supported` },
   ACL_POLICY_UNKNOWN: { status: 404, text: 'ACL policy not found' },
   ACL_POLICY_NAME_MISSING: { status: 400, text: 'Missing Policy Name' },
   ACL_POLICY_NAME_MISMATCH: { status: 400, text: 'ACL policy name does not match request path' },

@@ -5,6 +5,8 @@ import type { KeySource, PublicKey } from './key-sources.js';
 
 /** Only asymmetric ones: with `none` or HMAC, whoever knows a public key could sign. */
 const ALGORITHMS = /^(?:[RPE]S(?:256|384|512)|EdDSA|Ed25519)$/;
+/** `jose` refuses shorter keys. */
+const MIN_RSA_BITS = 2_048;
 const NO_KEY = 'no known key successfully validated the token signature';
 
 interface SignedToken {
@@ -45,8 +47,11 @@ export async function verifySignature(
     ...(tried.size > 0 ? [NO_KEY] : []),
     ...[...failures.values()].map((text) => `fetching keys: ${text}`),
   ];
+  if ([...tried].flat().some(isWeak)) causes.push(`RSA keys need at least ${MIN_RSA_BITS} bits`);
   throw new Error(`error verifying token signature: ${causes.join('; ') || NO_KEY}`);
 }
+
+const isWeak = ({ key }: PublicKey): boolean => (key.asymmetricKeyDetails?.modulusLength ?? Infinity) < MIN_RSA_BITS;
 
 function parse(jwt: string): SignedToken {
   try {

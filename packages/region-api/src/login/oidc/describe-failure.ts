@@ -4,6 +4,8 @@ import { quoted } from '../errors.js';
 
 /** Long enough to be a credential in any encoding. */
 const OPAQUE_TEXT = /[\w+/=%.~-]{32,}/g;
+/** Replacing shorter ones would only garble the text. */
+const MIN_SECRET_LENGTH = 4;
 
 /**
  * Describes an error of `openid-client`. Its causes hold tokens, so only their messages are used.
@@ -12,13 +14,11 @@ const OPAQUE_TEXT = /[\w+/=%.~-]{32,}/g;
 export function describeFailure(error: unknown, secrets: readonly string[]): string {
   const refusal = (status: number, ...parts: readonly unknown[]): string => {
     const said = parts.filter((part) => typeof part === 'string').join(': ');
-    const redacted = secrets
-      .filter((secret) => secret !== '')
-      .flatMap((secret) => [secret, new URLSearchParams({ '': secret }).toString().slice(1)])
-      .reduce((text, secret) => text.replaceAll(secret, '***'), said);
-    const reason = said === '' ? '' : `: ${quoted(redacted.replace(OPAQUE_TEXT, '***'))}`;
+    const reason = said === '' ? '' : `: ${quoted(redact(said, secrets))}`;
     return `the provider responded with the status ${status}${reason}`;
   };
+  // For example, an access token that cannot be a header.
+  if (error instanceof TypeError) return redact(error.message, secrets);
   if (error instanceof ResponseBodyError) return refusal(error.status, error.error, error.error_description);
   if (error instanceof WWWAuthenticateChallengeError) {
     const { parameters } = error.cause[0] ?? {};
@@ -29,6 +29,13 @@ export function describeFailure(error: unknown, secrets: readonly string[]): str
   if (cause instanceof Response) return cause.status === 200 ? 'the response is not JSON' : refusal(cause.status);
   return cause instanceof Error ? cause.message : message;
 }
+
+const redact = (text: string, secrets: readonly string[]): string =>
+  secrets
+    .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
+    .flatMap((secret) => [secret, new URLSearchParams({ '': secret }).toString().slice(1)])
+    .reduce((rest, secret) => rest.replaceAll(secret, '***'), text)
+    .replace(OPAQUE_TEXT, '***');
 
 /** Whether a token endpoint may have refused the way in which the client authenticated, rather than the code. */
 export function isClientRefused(error: unknown): boolean {

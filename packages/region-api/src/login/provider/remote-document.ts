@@ -28,7 +28,10 @@ export class RemoteDocument<T> {
 
   /** @throws the error of the last fetch, if there is no usable copy */
   async read(): Promise<T> {
-    if (this.#ageMs >= FRESH_MS) await this.#update();
+    if (this.#ageMs < FRESH_MS) return this.#usable();
+    const updated = this.#update();
+    // During an outage, not every login waits for the timeout.
+    if (this.#failure === undefined || this.#ageMs >= USABLE_MS) await updated;
     return this.#usable();
   }
 

@@ -1,0 +1,169 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
+import { eventually, OidcProvider, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:http';
+import { join } from 'node:path';
+import { finished, steppe } from '../e2e/built-agent.js';
+import type { RunningAgent } from '../e2e/cluster-agents.js';
+import { ClusterAgents } from '../e2e/cluster-agents.js';
+import { must } from '../e2e/token-requests.js';
+import { answer, DISCOVERY, TLS } from './fixtures.js';
+import { inSeconds, LoginApi, outcome, REDIRECT } from './login-api.js';
+
+const NOMAD = process.env['STEPPE_TEST_NOMAD'];
+const EXCHANGE = '500 failed to exchange token with provider: ';
+
+skipUnless(
+  describe,
+  HAS_ETCD,
+  'etcd is not installed',
+)('two servers, a worker and a real provider', () => {
+  const agents = new ClusterAgents();
+  const auditLog = (name: string): string => join(agents.folder, `${name}.audit`);
+  const settings = (name: string): string =>
+    `log_level = "TRACE" acl { enabled = true } audit_log { enabled = true path = "${auditLog(name)}" }`;
+  let etcd: EtcdCluster;
+  let provider: OidcProvider;
+  let leader: RunningAgent;
+  let follower: RunningAgent;
+  let worker: RunningAgent;
+  let viaFollower: LoginApi;
+  let viaWorker: LoginApi;
+  let sso: string;
+  let ci: string;
+
+  beforeAll(async () => {
+    const [a, b, c = '0'] = ownLoopbackHost().split('.');
+    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}`, size: 1 });
+    [provider] = await Promise.all([OidcProvider.start({ tls: TLS }), etcd.start()]);
+    const hosts = [ownLoopbackHost(), ownLoopbackHost()] as const;
+    const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} } }`;
+    const start = (name: string, host: string): Promise<RunningAgent> =>
+      agents.server({ name, host, seeds: hosts, region: 'one', server, rest: settings(name) });
+    leader = await start('first', hosts[0]);
+    const root = await eventually(60_000, () =>
+      must<{ SecretID: string }>(leader, '/v1/acl/bootstrap', { method: 'PUT' }),
+    );
+    [follower, worker] = await Promise.all([
+      start('second', hosts[1]),
+      agents.worker('worker', ownLoopbackHost(), hosts, settings('worker')),
+    ]);
+    viaFollower = new LoginApi(follower.url, root.SecretID);
+    viaWorker = new LoginApi(worker.url, root.SecretID);
+    sso = await eventually(60_000, () => viaFollower.addMethod('OIDC', provider.methodConfig(REDIRECT)));
+    const keys = { JWKSURL: `${provider.issuer}/jwks`, JWKSCACert: TLS.ca, BoundAudiences: ['steppe'] };
+    ci = await eventually(60_000, () => viaWorker.addMethod('JWT', keys));
+  });
+  afterAll(async () => {
+    await agents.killAll();
+    await Promise.all([etcd.stop(), provider.stop()]);
+    agents.removeFiles();
+  });
+
+  const jwt = (): Promise<string> => provider.sign({ sub: 'pipeline', aud: 'steppe', exp: inSeconds(3_600) });
+
+  test('a login spans two agents and is audited, and no secret is logged', async () => {
+    const callback = await viaWorker.callback(provider, sso);
+    expect(await outcome(viaFollower.complete({ ...callback, State: 'st_other' }))).toContain(EXCHANGE);
+    expect(await outcome(viaFollower.complete({ ...callback, ClientNonce: 'other' }))).toContain('no OIDC request');
+    const reply = await viaFollower.post('oidc/complete-auth?stale', callback);
+    const { AccessorID, SecretID } = JSON.parse(reply.text) as { AccessorID: string; SecretID: string };
+    await must(worker, '/v1/agent/self', { token: SecretID });
+    expect(await outcome(viaWorker.complete(callback))).toContain('the login was used already');
+    expect(await outcome(viaWorker.logIn(ci, `${await jwt()}x`))).toMatch(/^401 /);
+    await eventually(30_000, () => {
+      const lines = readFileSync(auditLog('first'), 'utf8').trim().split('\n');
+      expect(lines.map((line): unknown => JSON.parse(line))).toEqual(
+        expect.arrayContaining([
+          expect.objectContaining({ Caller: `token:${AccessorID}`, AuthMethod: sso, Subject: 'alice' }),
+          expect.objectContaining({ Path: '/v1/acl/login', Decision: 'denied' }),
+        ]),
+      );
+    });
+    expect((await finished(steppe('audit', 'verify', auditLog('first')))).code).toBe(0);
+    for (const { name, program } of [leader, follower, worker]) {
+      const written = program.output + readFileSync(auditLog(name), 'utf8');
+      for (const secret of [SecretID, callback.Code, provider.clientSecret, 'eyJ'])
+        expect(written).not.toContain(secret);
+    }
+  });
+
+  test('logins continue after the provider has rotated its keys and restarted', async () => {
+    expect(await outcome(viaWorker.logIn(ci, await jwt()))).toBe('ok');
+    await provider.rotateKeys();
+    const callback = await viaWorker.callback(provider, sso);
+    await provider.stop();
+    expect(await outcome(viaFollower.complete(callback))).toMatch(/^500 failed to exchange token .*ECONNREFUSED/);
+    await provider.restart();
+    expect(await outcome(viaFollower.complete(callback))).toBe('ok');
+    expect(await outcome(viaWorker.logIn(ci, await jwt()))).toBe('ok');
+  });
+
+  test.each(['nonce', 'aud', 'iss'])('an ID token with another %s is refused', async (claim) => {
+    provider.editIdToken = (claims) => provider.sign({ ...claims, [claim]: 'other' });
+    const result = await outcome(viaFollower.logInAt(provider, sso));
+    provider.editIdToken = undefined;
+    expect(result).toMatch(new RegExp(`^${EXCHANGE}.*"${claim}"`));
+  });
+
+  test('a malformed and a missing answer end with their cause', async () => {
+    const method = await viaFollower.addMethod('OIDC', provider.methodConfig(REDIRECT));
+    provider.interceptors.set(DISCOVERY, answer(200, '{'));
+    expect(await outcome(viaFollower.begin(method))).toContain('the response is not a JSON object');
+    provider.interceptors.set(DISCOVERY, () => undefined);
+    expect(await outcome(viaFollower.begin(method))).toContain('no complete response within 10 s');
+    provider.interceptors.clear();
+    expect(await outcome(viaFollower.logInAt(provider, method))).toBe('ok');
+  });
+
+  test('a caller with many made-up codes does not block the others of its agent', async () => {
+    const callbacks = await Promise.all(Array.from({ length: 8 }, () => viaWorker.callback(provider, sso)));
+    const held: (() => void)[] = [];
+    provider.interceptors.set('/token', (_request, _response, pass) => void held.push(pass));
+    const flood = callbacks.map(async (callback) => {
+      const sent = request(`${worker.url}/v1/acl/oidc/complete-auth`, { method: 'POST', localAddress: '127.0.0.2' });
+      const [reply] = (await once(sent.end(JSON.stringify({ ...callback, Code: 'x' })), 'response')) as [
+        IncomingMessage,
+      ];
+      return reply.resume().statusCode;
+    });
+    await eventually(60_000, () => expect(held.length).toBeGreaterThanOrEqual(4));
+    provider.interceptors.clear();
+    expect(await outcome(viaWorker.logInAt(provider, sso))).toBe('ok');
+    for (const pass of held) pass();
+    expect(await Promise.all(flood)).not.toContain(200);
+    // The turns are shared by the address that the worker has passed on.
+    await eventually(30_000, () => expect(leader.program.output).toContain('address=127.0.0.2 '));
+  });
+
+  skipUnless(
+    test,
+    NOMAD !== undefined,
+    'STEPPE_TEST_NOMAD is not set',
+  )('the nomad CLI logs in', async () => {
+    const opened = join(agents.folder, 'opened');
+    writeFileSync(join(agents.folder, 'xdg-open'), `#!/bin/sh\necho "$1" > ${opened}\n`, { mode: 0o755 });
+    const environment = { NOMAD_ADDR: worker.url, PATH: agents.folder };
+    const nomad = (...flags: readonly string[]) =>
+      finished(new Program(NOMAD ?? '', ['login', ...flags], { runner: [], environment }));
+    const done = nomad(`-method=${sso}`, '-oidc-callback-addr=localhost:4651');
+    const { url } = await eventually(60_000, () => provider.logIn(readFileSync(opened, 'utf8').trim()));
+    await (await fetch(url)).text();
+    expect((await done).text).toContain(`Successfully logged in via OIDC and ${sso}`);
+    expect((await nomad(`-method=${ci}`, `-login-token=${await jwt()}`)).text).toContain(
+      'Successfully logged in via JWT',
+    );
+  });
+
+  test('the next leader completes a begun login, and no completed one', async () => {
+    const [begun, used] = [await viaFollower.callback(provider, sso), await viaFollower.callback(provider, sso)];
+    expect(await outcome(viaFollower.complete(used))).toBe('ok');
+    await agents.end(leader, 'SIGTERM');
+    await eventually(60_000, async () => expect(await outcome(viaFollower.logIn(ci, await jwt()))).toBe('ok'));
+    expect(await outcome(viaFollower.complete(begun))).toBe('ok');
+    expect(await outcome(viaFollower.complete(used))).toContain('invalid_grant');
+  });
+});
