@@ -169,6 +169,10 @@ test('every operation that changes something requires a permission', () => {
       // These check the caller themselves, because every caller has some rights there.
       '/v1/acl/token/onetime',
       '/v1/acl/token/onetime/exchange',
+      // The identity provider vouches for the caller.
+      '/v1/acl/login',
+      '/v1/acl/oidc/auth-url',
+      '/v1/acl/oidc/complete-auth',
       // The body has the credential: a join token, or the secret of a node.
       '/v1/join/enroll',
       '/v1/join/renew',
@@ -183,8 +187,6 @@ test('every operation that changes something requires a permission', () => {
       '/v1/acl/binding-rule/*',
       '/v1/acl/binding-rules',
       '/v1/acl/identity/client-introduction-token',
-      '/v1/acl/login',
-      '/v1/acl/oidc/*',
     ].toSorted(),
   );
 });

@@ -462,13 +462,6 @@ describe('roles', () => {
   });
 });
 
-test.each(['/v1/acl/auth-methods', '/v1/acl/binding-rule/x', '/v1/acl/login', '/v1/acl/oidc/auth-url'])(
-  '%s is reported as unsupported',
-  async (path) => {
-    expect(await put(path, {})).toMatchObject({ status: 501, text: expect.stringMatching(/ are not supported$/) });
-  },
-);
-
 test('a denied request is logged with its id and reason, but without the secret', async () => {
   const dev = await startDevAgent({ tokens: SPEC_TOKENS });
   await dev.request('/v1/agent/self?secret=hidden', { token: 'node-read' });

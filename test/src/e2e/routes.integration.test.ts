@@ -446,6 +446,7 @@ const rows: readonly Row[] = [
       ['PUT', 'binding-rule'],
       ['GET', 'binding-rule/none'],
       ['PUT', 'oidc/auth-url'],
+      ['PUT', 'oidc/complete-auth'],
       ['PUT', 'login'],
     ] as const
   ).map(([method, path]) => ({
