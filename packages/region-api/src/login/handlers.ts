@@ -15,7 +15,7 @@ export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
   readonly completeOidcLogin = this.#handler('complete');
   readonly #deps: LoginsDeps;
   readonly #stopped = new AbortController();
-  #logins: Logins | undefined;
+  #logins: Promise<Logins> | undefined;
 
   constructor(deps: LoginsDeps) {
     this.#deps = deps;
@@ -35,9 +35,8 @@ export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
     return {
       choose: async (request) => ((await this.#isGlobal(request)) ? 'authoritative' : 'leader'),
       handle: async (request) => {
-        const { Logins } = await import('./logins.js');
-        this.#logins ??= new Logins(this.#deps, this.#stopped.signal);
-        return this.#logins[step](request);
+        this.#logins ??= import('./logins.js').then(({ Logins }) => new Logins(this.#deps, this.#stopped.signal));
+        return (await this.#logins)[step](request);
       },
     };
   }

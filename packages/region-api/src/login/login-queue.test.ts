@@ -31,7 +31,7 @@ test.each([
   await clock.advance(0);
   expect(started).toHaveLength(5);
   expect(started).toContain('10.0.0.2');
-  expect(refused).toHaveLength(600 - 4 - 512 + 1);
+  expect(refused).toHaveLength(601 - 512);
 });
 
 test('a flood from many addresses neither drops a newcomer nor blocks other methods', async () => {
