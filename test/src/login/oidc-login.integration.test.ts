@@ -277,7 +277,7 @@ describe('the client', () => {
     provider.interceptors.set('/token', (request, response) => {
       void text(request).then((body) => {
         form = new URLSearchParams(request.headers.authorization === undefined ? body : '');
-        response.writeHead(500).end();
+        return response.writeHead(500).end();
       });
     });
     const assertion = { KeySource: 'private_key', Audience: ['a', 'b'], ExtraHeaders: { team: 'x' } };

@@ -33,8 +33,8 @@ export function checkTimes(claims: Claims, leeways: Leeways, nowMs: number): voi
 }
 
 export function checkAudience({ aud }: Claims, bound: readonly string[]): void {
-  const audiences: readonly unknown[] = [aud].flat();
-  if (bound.length === 0 || bound.some((each) => audiences.includes(each))) return;
+  const audiences = new Set<unknown>([aud].flat());
+  if (bound.length === 0 || bound.some((each) => audiences.has(each))) return;
   throw new Error('invalid audience (aud) claim: audience claim does not match any expected audience');
 }
 

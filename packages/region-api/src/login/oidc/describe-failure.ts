@@ -30,10 +30,11 @@ export function describeFailure(error: unknown, secrets: readonly string[]): str
   return cause instanceof Error ? cause.message : message;
 }
 
+const formEncoded = (text: string): string => new URLSearchParams({ '': text }).toString().slice(1);
+
 const redact = (text: string, secrets: readonly string[]): string =>
   secrets
-    .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
-    .flatMap((secret) => [secret, new URLSearchParams({ '': secret }).toString().slice(1)])
+    .flatMap((secret) => (secret.length < MIN_SECRET_LENGTH ? [] : [secret, formEncoded(secret)]))
     .reduce((rest, secret) => rest.replaceAll(secret, '***'), text)
     .replace(OPAQUE_TEXT, '***');
 

@@ -27,7 +27,7 @@ export async function discover(discoveryUrl: string, link: ProviderLink): Promis
     }
     const optional = (name: string): URL | undefined =>
       (fields.get(name) ?? '') === '' ? undefined : linkedUrl(name, fields.get(name), url);
-    const methods = [fields.get('token_endpoint_auth_methods_supported')].flat();
+    const methods = new Set([fields.get('token_endpoint_auth_methods_supported')].flat());
     return {
       issuer,
       keys: linkedUrl('jwks_uri', fields.get('jwks_uri'), url),
@@ -35,7 +35,7 @@ export async function discover(discoveryUrl: string, link: ProviderLink): Promis
       token: optional('token_endpoint'),
       userInfo: optional('userinfo_endpoint'),
       sendsIssuer: fields.get('authorization_response_iss_parameter_supported') === true,
-      prefersForm: methods.includes('client_secret_post') && !methods.includes('client_secret_basic'),
+      prefersForm: methods.has('client_secret_post') && !methods.has('client_secret_basic'),
     };
   });
 }
