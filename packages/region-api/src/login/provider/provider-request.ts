@@ -34,14 +34,7 @@ interface ProviderReply {
   readonly body: Buffer;
 }
 
-/** A failed request to a provider. The message has no secrets. */
-export class ProviderError extends Error {
-  constructor({ origin, pathname }: URL, problem: string) {
-    super(`${origin}${pathname}: ${problem}`);
-  }
-}
-
-/** Sends a request with credentials, which therefore follows no redirect. @throws {@link ProviderError} */
+/** Sends a request with credentials, which therefore follows no redirect. */
 export function sendToProvider(url: URL, request: ProviderRequest, link: ProviderLink): Promise<ProviderReply> {
   return inTime(url, link, async (timed) => {
     const reply = await exchange(url, request, timed);
@@ -50,7 +43,7 @@ export function sendToProvider(url: URL, request: ProviderRequest, link: Provide
   });
 }
 
-/** Fetches a public JSON document. @throws {@link ProviderError}, also for what `decode` throws */
+/** Fetches a public JSON document. Errors name its URL, also those of `decode`. */
 export function fetchDocument<T>(
   url: URL,
   link: ProviderLink,
@@ -94,7 +87,9 @@ async function inTime<T>(url: URL, link: ProviderLink, work: (link: ProviderLink
   try {
     return await work({ ...link, signal: ended.signal });
   } catch (error) {
-    throw new ProviderError(url, describe(ended.signal.aborted ? ended.signal.reason : error));
+    const problem = describe(ended.signal.aborted ? ended.signal.reason : error);
+    // The user and query of a URL may be secret.
+    throw new Error(`${url.origin}${url.pathname}: ${problem}`, { cause: error });
   } finally {
     timer.cancel();
     link.signal.removeEventListener('abort', cancel);
