@@ -450,6 +450,7 @@ const rows: readonly Row[] = [
       ['GET', 'binding-rule/'],
       ['GET', 'binding-rule/a/b'],
       ['PUT', 'oidc/auth-url'],
+      ['PUT', 'oidc/complete-auth'],
       ['PUT', 'login'],
     ] as const
   ).map(([method, path]) => ({

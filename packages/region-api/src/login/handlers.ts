@@ -1,0 +1,48 @@
+import type { ApiRequest, ChoosingHandler } from '@steppe/http';
+import type { Phase, Startable } from '@steppe/runtime';
+import { setMaxListeners } from 'node:events';
+import type { HandlersOf } from '../resource.js';
+import type { LOGIN_API } from './contract.js';
+import type { Logins, LoginsDeps } from './logins.js';
+import { readFields } from './requests.js';
+
+/** Routes logins. The code that verifies them is loaded for the first one. */
+export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
+  readonly name = 'logins';
+  readonly phase: Phase = 'work';
+  readonly logIn = this.#handler('logIn');
+  readonly beginOidcLogin = this.#handler('begin');
+  readonly completeOidcLogin = this.#handler('complete');
+  readonly #deps: LoginsDeps;
+  readonly #stopped = new AbortController();
+  #logins: Promise<Logins> | undefined;
+
+  constructor(deps: LoginsDeps) {
+    this.#deps = deps;
+    // Each fetch from a provider listens.
+    setMaxListeners(0, this.#stopped.signal);
+  }
+
+  async start(): Promise<void> {
+    // Nothing runs before the first login.
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+  }
+
+  #handler(step: keyof Logins): ChoosingHandler<undefined> {
+    return {
+      choose: async (request) => ((await this.#isGlobal(request)) ? 'authoritative' : 'leader'),
+      handle: async (request) => {
+        this.#logins ??= import('./logins.js').then(({ Logins }) => new Logins(this.#deps, this.#stopped.signal));
+        return (await this.#logins)[step](request);
+      },
+    };
+  }
+
+  async #isGlobal(request: ApiRequest): Promise<boolean> {
+    const name = (await readFields(request)).get('authmethodname');
+    return typeof name === 'string' && this.#deps.tokens.isGlobal(name);
+  }
+}
