@@ -25,7 +25,7 @@ const NOT_SET = { value: undefined };
 
 /** The blocks whose files this agent uses. */
 export function tlsBlocks(config: AgentConfig): readonly TlsBlock[] {
-  const { tls, server } = config;
+  const { tls, server, client } = config;
   const consul = consulSettings(config);
   const hasFiles = ({ caFile, certFile, keyFile }: Paths): boolean => `${caFile}${certFile}${keyFile}` !== '';
   const { engine, etcd } = server.state;
