@@ -189,6 +189,8 @@ test('every operation that changes something requires a permission', () => {
       '/v1/acl/binding-rule/*',
       '/v1/acl/binding-rules',
       '/v1/acl/identity/client-introduction-token',
+      '/v1/acl/login',
+      '/v1/acl/oidc/*',
     ].toSorted(),
   );
 });

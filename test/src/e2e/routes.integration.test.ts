@@ -451,6 +451,8 @@ const rows: readonly Row[] = [
       ['GET', 'binding-rule/a/b'],
       ['PUT', 'oidc/auth-url'],
       ['PUT', 'oidc/complete-auth'],
+      ['PUT', 'oidc/none'],
+      ['GET', 'login'],
       ['PUT', 'login'],
     ] as const
   ).map(([method, path]) => ({

@@ -112,6 +112,8 @@ describe('auth-url', () => {
       '400 invalid OIDC auth-url request: 3 errors occurred:\n\t* missing auth method name\n\t* missing client nonce\n\t* missing redirect URI\n\n',
     );
     expect(await outcome(api.complete({}))).toMatch(/^400 invalid OIDC complete-auth request: 5 errors occurred:/);
+    expect(await outcome(api.post('oidc/other', {}))).toMatch(/^404 /);
+    for (const path of ['login', 'oidc/auth-url']) expect((await agent.request(`/v1/acl/${path}`)).status).toBe(405);
     expect(await outcome(api.begin('none'))).toBe('400 auth-method "none" not found');
     expect(await outcome(api.begin(method, { ClientNonce: 'x'.repeat(3_000) }))).toMatch(/^400 .*at most 2048/);
     expect(await outcome(api.begin(await api.addMethod('JWT', { JWKSURL: provider.issuer })))).toBe(

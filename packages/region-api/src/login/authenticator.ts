@@ -67,7 +67,7 @@ export class Authenticator {
     return oidc.authUrl(request, this.#begun.begin(termsOf(method, request), privateKey));
   }
 
-  /** @throws the errors of `LOGIN_ERRORS` that begin with `OIDC_` */
+  /** @throws OIDC_PROVIDER_UNUSABLE, OIDC_REQUEST_UNKNOWN, OIDC_ISSUER_INVALID, OIDC_EXCHANGE_FAILED, OIDC_USER_INFO_FAILED */
   async complete(method: AuthMethod, request: CompleteRequest, signal: AbortSignal): Promise<Claims> {
     const oidc = this.#oidcOf(method);
     const reader = this.#deps.state.snapshot();

@@ -1,8 +1,8 @@
-import { CHOSEN_BY_HANDLER } from '@steppe/http';
-import { aclContract } from '../acl/acl-contract.js';
+import { apiError, CHOSEN_BY_HANDLER } from '@steppe/http';
+import { aclContract, failingAclRoute } from '../acl/acl-contract.js';
 import { ACL_TOKEN } from '../acl/schemas.js';
 import { defineResource } from '../resource.js';
-import { LOGIN_ERRORS } from './errors.js';
+import { LOGIN_ERRORS, loginError } from './errors.js';
 import { AUTH_URL, AUTH_URL_REQUEST, COMPLETE_AUTH_REQUEST, LOGIN_REQUEST } from './schemas.js';
 
 /** The body has the credential. Answered by the leader of the region that stores the tokens of the auth method. */
@@ -31,5 +31,16 @@ export const LOGIN_API = defineResource({
       summary: 'Exchange the code of an OIDC provider for a token.',
       describes: { body: COMPLETE_AUTH_REQUEST, reply: ACL_TOKEN },
     }),
+    // Released routes that have no meaning.
+    wrongLoginMethod: failingAclRoute(
+      config,
+      { path: '/v1/acl/login', methods: ['GET', 'DELETE'], summary: 'Report an invalid method.' },
+      () => apiError('INVALID_METHOD'),
+    ),
+    invalidOidcPath: failingAclRoute(
+      config,
+      { path: '/v1/acl/oidc/*', methods: ['GET', 'PUT', 'POST', 'DELETE'], summary: 'Report an invalid OIDC path.' },
+      () => loginError('OIDC_PATH_UNKNOWN'),
+    ),
   }),
 });

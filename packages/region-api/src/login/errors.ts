@@ -16,6 +16,7 @@ export const LOGIN_ERRORS = {
   LOGIN_METHOD_UNSUPPORTED: { status: 400, text: after('unsupported auth-method type') },
   LOGIN_TOKEN_REFUSED: { status: 401, text: after('unable to validate provided token') },
   LOGINS_OVERLOADED: { status: 429, text: 'too many logins are in progress; try again' },
+  OIDC_PATH_UNKNOWN: { status: 404, text: 'unknown OIDC endpoint: use auth-url or complete-auth' },
   OIDC_PROVIDER_UNUSABLE: { status: 500, text: after('failed to generate OIDC provider') },
   OIDC_REDIRECT_REFUSED: {
     status: 500,
