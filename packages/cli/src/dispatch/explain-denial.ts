@@ -63,7 +63,7 @@ async function causeOf(secret: string, inquiry: Inquiry): Promise<readonly strin
   const isRefused = self instanceof UnexpectedResponse;
   if (isRefused ? self.body.includes('ACL support disabled') : self.AccessorID === 'acls-disabled')
     return needs(missing);
-  if (secret === '') return [`No ACL token was sent. ${SET_TOKEN}`, ...needs(missing)];
+  if (secret === '') return [`No ACL token was sent. ${SET_TOKEN}`, ...(await loginAdvice(inquiry)), ...needs(missing)];
   if (isRefused) return missing === undefined && UUID.test(secret) && self.status === 403 ? UNKNOWN : needs(missing);
   if (self.Type === 'management') return needs(missing);
   const [found, policies] = await Promise.all([
@@ -84,16 +84,28 @@ const needs = (missing: string | undefined): readonly string[] =>
   missing === undefined ? [] : [`The request needs ${missing}.`];
 
 /** @returns `undefined` if the token may be valid */
-async function invalidToken(secret: string, { client, options }: Inquiry): Promise<readonly string[] | undefined> {
+async function invalidToken(secret: string, inquiry: Inquiry): Promise<readonly string[] | undefined> {
+  const { client, options } = inquiry;
   // Every valid token may call this route, and it names an expired one.
   const refusal = await client.get('/v1/namespaces', {}, options).catch((error: unknown) => error);
   if (!(refusal instanceof UnexpectedResponse) || !DENIED.test(refusal.body)) return undefined;
-  if (refusal.body.includes('expired'))
-    return ['The token has expired. Get a new one, as with steppe acl token create.'];
-  if (UUID.test(secret)) return UNKNOWN;
+  if (refusal.body.includes('expired')) {
+    const [advice = 'Get a new one, as with steppe acl token create.'] = await loginAdvice(inquiry);
+    return [`The token has expired. ${advice}`];
+  }
+  if (UUID.test(secret)) return [...UNKNOWN, ...(await loginAdvice(inquiry))];
   return SIGNED.test(secret)
     ? ['The signed token is not valid: its task has ended, or another cluster issued it.']
     : [`The token is malformed: it has ${secret.length} characters, and is not a UUID. ${SET_TOKEN}`];
+}
+
+/** Empty if the region has no auth methods. */
+async function loginAdvice({ client, options }: Inquiry): Promise<readonly string[]> {
+  const methods = await client.get('/v1/acl/auth-methods', {}, options).catch(() => []);
+  const method = methods.find(({ Default }) => Default) ?? methods.find(({ Type }) => Type === 'OIDC') ?? methods[0];
+  if (method === undefined) return [];
+  const flags = `${method.Default ? '' : ` -method=${method.Name}`}${method.Type === 'JWT' ? ' -login-token=@FILE' : ''}`;
+  return [`To get a token, run: steppe login${flags} -save`];
 }
 
 /** For routes that decide by themselves, and for agents that do not name the permission. */

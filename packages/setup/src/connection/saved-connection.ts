@@ -21,7 +21,7 @@ export function connectionFile(environment: Environment): string | undefined {
 }
 
 /**
- * The connection that `steppe init` or `steppe join` has saved for the user of an environment, if any.
+ * The connection that `steppe init`, `steppe join` or `steppe login -save` has saved for the user of an environment, if any.
  * @throws SAVED_CONNECTION_INVALID
  */
 export function savedConnection(environment: Environment): SavedConnection | undefined {

@@ -1,0 +1,18 @@
+/** Receives the query with which the browser returns from the provider. */
+export interface Callback {
+  readonly redirectUri: string;
+  /** Waits for the query that has this state. */
+  receive(state: string, signal: AbortSignal): Promise<URLSearchParams>;
+  /** Tells the browser the outcome, and frees all resources. @param problem - `undefined` after a success */
+  close(problem: string | undefined): Promise<void>;
+}
+
+/** Settles like `promise`, or rejects when the signal is aborted. */
+export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(new Error('aborted'));
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort, { once: true });
+    promise.then(resolve, reject);
+  });
+}
