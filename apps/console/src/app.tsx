@@ -2,6 +2,7 @@ import { Compass } from 'lucide-preact';
 import { h } from 'preact';
 import { Suspense } from 'preact/compat';
 import { Link, Redirect, Route, Router, Switch, useLocation } from 'wouter-preact';
+import { base } from './data/console-address.js';
 import { consolePathOf } from './data/nomad-address.js';
 import { inRegion, useLocationInRegion } from './data/region.js';
 import { token } from './data/session.js';
@@ -15,9 +16,6 @@ import { Loading } from './parts/loading.js';
 import { Page } from './parts/page.js';
 import { Shortcuts } from './parts/palette/shortcuts.js';
 import { SIGN_IN } from './parts/sign-in-link.js';
-
-/** Path of the console, perhaps below a path of another server. */
-const base = new URL(document.baseURI).pathname.replace(/\/$/, '');
 
 function Elsewhere() {
   const [path] = useLocation();

@@ -28,6 +28,8 @@ export interface ConsoleOptions {
 export interface VisitOptions extends BrowserContextOptions {
   /** Messages in the browser's console that belong to the test, such as those about refused requests. */
   readonly expected?: RegExp;
+  /** A host that the test visits besides the console, such as an identity provider. */
+  readonly otherHost?: string;
 }
 
 export const PHONE: VisitOptions = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' };
@@ -53,11 +55,11 @@ export class ConsoleBrowser {
    * @throws if the page reported errors, sent a request to another host, or cannot be used by everybody
    */
   async visit(address: string, use: (page: Page) => Promise<void>, options: VisitOptions = {}): Promise<void> {
-    const { expected, ...rest } = options;
+    const { expected, otherHost, ...rest } = options;
     const context = await this.#browser.newContext(rest);
     const page = await context.newPage();
     page.setDefaultTimeout(STEP_MS);
-    const faults = faultsOf(page, new URL(address).host, expected);
+    const faults = faultsOf(page, [new URL(address).host, otherHost], expected);
     try {
       await page.goto(address);
       await use(page);
@@ -143,8 +145,8 @@ export class ConsoleCluster {
   }
 }
 
-/** Collects what a page does wrong from now on. @param own - the only host that it may send requests to */
-function faultsOf(page: Page, own: string, expected: RegExp | undefined): string[] {
+/** Collects what a page does wrong from now on. @param hosts - the only ones that it may send requests to */
+function faultsOf(page: Page, hosts: readonly (string | undefined)[], expected: RegExp | undefined): string[] {
   const faults: string[] = [];
   page.on('pageerror', (error) => void faults.push(String(error.stack ?? error)));
   page.on('console', (message) => {
@@ -153,7 +155,7 @@ function faultsOf(page: Page, own: string, expected: RegExp | undefined): string
   });
   page.on('request', (request) => {
     const { host, protocol } = new URL(request.url());
-    if (protocol !== 'data:' && host !== own) faults.push(`request to another host: ${request.url()}`);
+    if (protocol !== 'data:' && !hosts.includes(host)) faults.push(`request to another host: ${request.url()}`);
   });
   return faults;
 }

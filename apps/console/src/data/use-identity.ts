@@ -20,6 +20,9 @@ export type Identity =
 const CHECK_MS = 10_000;
 /** How long the window stays blank before the frame appears and names the outage. */
 const PENDING_MS = 2_000;
+/** Allows for a server whose clock is a little behind. */
+const EXPIRY_MARGIN_MS = 500;
+const MAX_TIMER_MS = 2 ** 31;
 
 export const IdentityContext = createContext<Identity>({ state: 'unknown' });
 
@@ -89,5 +92,13 @@ export function useIdentity(checkKey: string): Identity {
       document.removeEventListener('visibilitychange', checkIfVisible);
     };
   }, [session, checkKey]);
+  // Without this, pages would show denied requests until the next check.
+  const expiry = identity.state === 'signed-in' ? identity.self.ExpirationTime : null;
+  useEffect(() => {
+    const leftMs = Date.parse(expiry ?? '') + EXPIRY_MARGIN_MS - Date.now();
+    if (!(leftMs > 0 && leftMs < MAX_TIMER_MS)) return undefined;
+    const timer = setTimeout(() => setSession((count) => count + 1), leftMs);
+    return () => clearTimeout(timer);
+  }, [expiry]);
   return identity;
 }

@@ -9,8 +9,9 @@ import { Loading } from '../parts/loading.js';
 import { Page } from '../parts/page.js';
 import { ASKED, SIGN_IN } from '../parts/sign-in-link.js';
 import { Tabs, useTab } from '../parts/tabs.js';
-import type { AccessKind } from './access/access-link.js';
-import { newAccessLink } from './access/access-link.js';
+import { KIND_NAMES, kindOfTab, newAccessLink } from './access/access-link.js';
+import { AuthMethods } from './access/auth-methods.js';
+import { BindingRules } from './access/binding-rules.js';
 import { Explain } from './access/explain.js';
 import { Policies } from './access/policies.js';
 import { Roles } from './access/roles.js';
@@ -20,11 +21,12 @@ const TABS = [
   { name: 'tokens', title: 'Tokens' },
   { name: 'policies', title: 'Policies' },
   { name: 'roles', title: 'Roles' },
+  { name: 'methods', title: 'Auth methods' },
+  { name: 'rules', title: 'Binding rules' },
   { name: 'explain', title: 'Explain' },
 ];
-const KINDS: Readonly<Record<string, AccessKind>> = { tokens: 'token', policies: 'policy', roles: 'role' };
 
-/** Tokens, policies and roles. */
+/** Tokens, what they may do, and how users get them. */
 export function Access() {
   const self = useOwnToken();
   const [query] = useQuery();
@@ -43,7 +45,7 @@ export function Access() {
     );
   }
   const isManager = self?.Type === 'management';
-  const kind = KINDS[tab];
+  const kind = kindOfTab(tab);
   const isListing = kind !== undefined && query['new'] !== kind && query[kind] === undefined;
   return (
     <Page
@@ -63,7 +65,7 @@ export function Access() {
           {isManager && isListing ? (
             <Link href={newAccessLink(kind)} class="button primary">
               <Plus />
-              New {kind}
+              New {KIND_NAMES[kind]}
             </Link>
           ) : null}
         </>
@@ -78,6 +80,8 @@ export function Access() {
           {tab === 'tokens' ? <Tokens /> : null}
           {tab === 'policies' ? <Policies isManager={isManager} /> : null}
           {tab === 'roles' ? <Roles isManager={isManager} /> : null}
+          {tab === 'methods' ? <AuthMethods isManager={isManager} /> : null}
+          {tab === 'rules' ? <BindingRules isManager={isManager} /> : null}
           {tab === 'explain' ? <Explain isManager={isManager} /> : null}
         </div>
       )}

@@ -1,12 +1,16 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import type { Refusal } from '../data/admission.js';
-import { homeRegion, region } from '../data/region.js';
+import { currentPage } from '../data/console-address.js';
+import { useAuthMethods } from '../data/login/use-auth-methods.js';
+import type { LoginFailure } from '../data/login/pending-login.js';
+import { homeRegion, inRegion, region } from '../data/region.js';
 import { onSession, setToken, token } from '../data/session.js';
 import type { Identity } from '../data/use-identity.js';
 import { isOpenToAnonymous } from '../data/use-identity.js';
 import { Callout } from '../parts/callout.js';
 import { Logo } from '../parts/logo.js';
+import { ProviderButtons } from '../parts/provider-buttons.js';
 import { RegionChoice } from '../parts/region-choice.js';
 import { SignInForm } from '../parts/sign-in-form.js';
 import type { SignInState } from '../parts/sign-in-link.js';
@@ -15,27 +19,41 @@ import { SIGN_IN } from '../parts/sign-in-link.js';
 /** The sign-in form, alone in the window. */
 export function SignIn({ identity }: { readonly identity: Identity }) {
   const [path, go] = useLocation();
+  const methods = useAuthMethods();
+  const entry = (history.state ?? {}) as SignInState;
+  const [failure, setFailure] = useState(entry.failure);
+  const returnTo = path === SIGN_IN ? (entry.returnTo ?? inRegion('/')) : currentPage();
   const leave = (): void => {
-    if ((history.state as SignInState | null)?.isAsked) history.back();
-    else go('/', { replace: true });
+    if (entry.isAsked) history.back();
+    else go(returnTo, { replace: true });
   };
   useEffect(() => {
     document.title = 'Sign in – Steppe';
   }, []);
   // At any other address, the page that was asked for takes the place of the form.
   useLayoutEffect(() => (path === SIGN_IN ? onSession(() => token() === '' || leave()) : undefined), [path]);
+  if (methods === undefined) return null;
   return (
     <main class="sign-in">
       <Logo />
       <h1>Sign in to Steppe</h1>
-      {identity.state === 'refused' ? <Refused refusal={identity.refusal} /> : null}
+      {failure !== undefined ? (
+        <Failed {...failure} />
+      ) : identity.state === 'refused' ? (
+        <Refused refusal={identity.refusal} />
+      ) : null}
       <div class="sign-in-box">
         <RegionChoice staysOnPage />
-        <SignInForm />
+        <ProviderButtons methods={methods} returnTo={returnTo} onFailure={setFailure} />
+        <SignInForm methods={methods} onFailure={setFailure} />
       </div>
       <p class="quiet">
-        Or run <code>steppe ui -authenticate</code>. A new cluster gets its first token from{' '}
-        <code>steppe acl bootstrap</code>.
+        Or run <code>steppe ui -authenticate</code>.{' '}
+        {methods.length > 0 ? null : (
+          <>
+            A new cluster gets its first token from <code>steppe acl bootstrap</code>.
+          </>
+        )}
       </p>
       {identity.state === 'refused' ? (
         <WithoutToken />
@@ -46,8 +64,21 @@ export function SignIn({ identity }: { readonly identity: Identity }) {
   );
 }
 
+const Failed = ({ title, cause, remedy }: LoginFailure) => (
+  <Callout tone="danger" isAlert title={title}>
+    {cause === undefined ? null : <p class="sign-in-cause">{cause}</p>}
+    {remedy === undefined ? null : <p>{remedy}</p>}
+  </Callout>
+);
+
 function Refused({ refusal }: { readonly refusal: Refusal }) {
-  if (refusal === 'expired') return <Callout tone="warning" isAlert title="Your token has expired." />;
+  if (refusal === 'expired') {
+    return (
+      <Callout tone="warning" isAlert title="Your token has expired.">
+        <p>Sign in again to return to this page.</p>
+      </Callout>
+    );
+  }
   return region === '' || region === homeRegion ? (
     <Callout tone="warning" isAlert title="Your token no longer exists.">
       <p>It was deleted, or it has expired.</p>

@@ -1,7 +1,10 @@
+import type { ACLAuthMethodListStub } from '@steppe/api';
 import { ApiClient } from '@steppe/api';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { refusalIn } from '../data/admission.js';
 import { apiAddress } from '../data/client.js';
+import { logInWithJwt } from '../data/login/logins.js';
+import type { LoginFailure } from '../data/login/pending-login.js';
 import { region } from '../data/region.js';
 import { setToken } from '../data/session.js';
 import { problemOf } from '../data/use-live.js';
@@ -38,27 +41,53 @@ async function problemWith(secret: string): Promise<string | undefined> {
   }
 }
 
-/** Signs in with the secret ID of a token. */
-export function SignInForm() {
+interface SignInFormProps {
+  readonly methods: readonly ACLAuthMethodListStub[];
+  readonly onFailure: (failure: LoginFailure | undefined) => void;
+}
+
+/** Signs in with the secret ID of a token, or with a JWT for an auth method. */
+export function SignInForm({ methods, onFailure }: SignInFormProps) {
   const field = useRef<HTMLInputElement>(null);
   const [problem, setProblem] = useState<string>();
   const [isChecking, setChecking] = useState(false);
-  useLayoutEffect(() => field.current?.focus(), []);
+  const jwtMethods = methods.filter(({ Type }) => Type === 'JWT');
+  // Empty for an ACL token.
+  const [method, setMethod] = useState(jwtMethods.find(({ Default }) => Default)?.Name ?? '');
+  const isPrimary = !methods.some(({ Type, Default }) => Type === 'OIDC' && Default);
+  useLayoutEffect(() => void (isPrimary && field.current?.focus()), []);
+  const signIn = async (text: string): Promise<void> => {
+    if (method !== '') return text === '' ? setProblem('Enter a JWT.') : onFailure(await logInWithJwt(method, text));
+    const found = await problemWith(text);
+    setProblem(found);
+    if (found === undefined) setToken(text);
+  };
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
-    const secret = field.current?.value.trim() ?? '';
     setProblem(undefined);
+    onFailure(undefined);
     setChecking(true);
-    const found = await problemWith(secret);
+    await signIn(field.current?.value.trim() ?? '');
     setChecking(false);
-    setProblem(found);
-    if (found === undefined) setToken(secret);
-    else field.current?.select();
+    field.current?.select();
   };
   return (
     <form class="stacked" onSubmit={(event) => void submit(event)}>
+      {jwtMethods.length === 0 ? null : (
+        <label>
+          Credential
+          <select value={method} onChange={({ currentTarget }) => setMethod(currentTarget.value)}>
+            <option value="">ACL token</option>
+            {jwtMethods.map(({ Name }) => (
+              <option key={Name} value={Name}>
+                JWT for {Name}
+              </option>
+            ))}
+          </select>
+        </label>
+      )}
       <label>
-        Secret ID of your ACL token
+        {method === '' ? 'Secret ID of your ACL token' : 'JSON Web Token'}
         <input ref={field} type="password" autocomplete="off" aria-invalid={problem !== undefined} />
       </label>
       {problem === undefined ? null : (
@@ -66,7 +95,7 @@ export function SignInForm() {
           {problem}
         </p>
       )}
-      <button class="primary" disabled={isChecking}>
+      <button class={isPrimary ? 'primary' : undefined} disabled={isChecking}>
         Sign in
       </button>
     </form>

@@ -1,12 +1,24 @@
 /** The tab that lists each kind of ACL object. */
-const TABS = { token: 'tokens', policy: 'policies', role: 'roles' } as const;
+const TABS = { token: 'tokens', policy: 'policies', role: 'roles', method: 'methods', rule: 'rules' } as const;
 
 export type AccessKind = keyof typeof TABS;
 
-/** The address of the list of a kind. */
-const accessListLink = (kind: AccessKind): string => `/access?tab=${TABS[kind]}`;
+export const KIND_NAMES: Readonly<Record<AccessKind, string>> = {
+  token: 'token',
+  policy: 'policy',
+  role: 'role',
+  method: 'auth method',
+  rule: 'binding rule',
+};
 
-/** The address of a token by its accessor ID, of a policy by its name, or of a role by its ID. */
+export const ACCESS_KINDS = Object.keys(TABS) as readonly AccessKind[];
+
+export const kindOfTab = (tab: string): AccessKind | undefined => ACCESS_KINDS.find((kind) => TABS[kind] === tab);
+
+/** The address of the list of a kind. */
+export const accessListLink = (kind: AccessKind): string => `/access?tab=${TABS[kind]}`;
+
+/** The address of a token by its accessor ID, of a policy or auth method by its name, or of a role or binding rule by its ID. */
 export const accessLink = (kind: AccessKind, id: string): string =>
   `${accessListLink(kind)}&${kind}=${encodeURIComponent(id)}`;
 

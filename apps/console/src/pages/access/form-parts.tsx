@@ -9,22 +9,26 @@ interface FieldProps {
   /** Shown below the field. */
   readonly hint?: string;
   readonly placeholder?: string;
+  /** For text of several lines. */
+  readonly rows?: number;
 }
 
-/** A line of text with its label. */
-export function Field({ label, value, onInput, hint, placeholder }: FieldProps) {
+/** Text with its label. */
+export function Field({ label, value, onInput, hint, placeholder, rows }: FieldProps) {
   const id = useId();
+  const control = {
+    value,
+    placeholder,
+    spellcheck: false,
+    'aria-describedby': hint === undefined ? undefined : id,
+    onInput: ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) =>
+      onInput(currentTarget.value),
+  };
   return (
     <div>
       <label>
         {label}
-        <input
-          value={value}
-          placeholder={placeholder}
-          spellcheck={false}
-          aria-describedby={hint === undefined ? undefined : id}
-          onInput={({ currentTarget }) => onInput(currentTarget.value)}
-        />
+        {rows === undefined ? <input {...control} /> : <textarea rows={rows} {...control} />}
       </label>
       {hint === undefined ? null : (
         <small id={id} class="quiet">
@@ -34,6 +38,40 @@ export function Field({ label, value, onInput, hint, placeholder }: FieldProps) 
     </div>
   );
 }
+
+interface SelectProps<Value extends string> {
+  readonly label: string;
+  readonly value: Value;
+  readonly options: readonly (readonly [value: Value, text: string])[];
+  readonly onChange: (value: Value) => void;
+}
+
+export function Select<Value extends string>({ label, value, options, onChange }: SelectProps<Value>) {
+  return (
+    <label>
+      {label}
+      <select value={value} onChange={({ currentTarget }) => onChange(currentTarget.value as Value)}>
+        {options.map(([each, text]) => (
+          <option key={each} value={each}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+interface FlagProps {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly onChange: (isOn: boolean) => void;
+}
+
+export const Flag = ({ label, isOn, onChange }: FlagProps) => (
+  <label class="access-flag">
+    <input type="checkbox" checked={isOn} onChange={({ currentTarget }) => onChange(currentTarget.checked)} /> {label}
+  </label>
+);
 
 /** A form above a list. It takes the focus, because the link that opens it may be far below. */
 export function FormCard({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {

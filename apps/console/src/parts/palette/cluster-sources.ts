@@ -119,8 +119,16 @@ const tokens: Source = async ({ text, signal }) => {
   }));
 };
 
+const authMethods: Source = async ({ once }) =>
+  (await once('methods', (signal) => client.get('/v1/acl/auth-methods', {}, { signal }))).map(({ Name, Type }) => ({
+    kind: 'Auth methods',
+    title: Name,
+    details: [Type],
+    href: accessLink('method', Name),
+  }));
+
 /** Machines, data and what divides them. */
 export const CLUSTER_SOURCES: readonly Source[] = [nodes, servers, variables, volumes, namespaces, nodePools];
 
 /** Agents without ACLs refuse these. */
-export const ACL_SOURCES: readonly Source[] = [policies, roles, tokens];
+export const ACL_SOURCES: readonly Source[] = [policies, roles, tokens, authMethods];

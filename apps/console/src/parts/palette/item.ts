@@ -23,6 +23,7 @@ export const KINDS = [
   'Policies',
   'Roles',
   'Tokens',
+  'Auth methods',
 ] as const;
 
 export type Kind = (typeof KINDS)[number];

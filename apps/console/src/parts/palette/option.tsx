@@ -11,6 +11,7 @@ import {
   KeyRound,
   Layers,
   ListChecks,
+  LogIn,
   Network,
   Rocket,
   ScrollText,
@@ -45,6 +46,7 @@ const ICONS: Readonly<Record<Kind, LucideIcon>> = {
   Policies: ScrollText,
   Roles: Users,
   Tokens: KeyRound,
+  'Auth methods': LogIn,
 };
 
 /** A name with the typed text in bold. */

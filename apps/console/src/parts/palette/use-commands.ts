@@ -7,7 +7,7 @@ import { useEntries } from '../../data/use-entries.js';
 import { shownRegion, useRegions } from '../../data/use-regions.js';
 import type { Section } from '../../navigation.js';
 import { BUILT_IN, sectionOf } from '../../navigation.js';
-import { newAccessLink } from '../../pages/access/access-link.js';
+import { ACCESS_KINDS, accessListLink, KIND_NAMES, newAccessLink } from '../../pages/access/access-link.js';
 import { CHANGE_ACCESS } from '../../pages/access/change-access.js';
 import { ASKED, SIGN_IN } from '../sign-in-link.js';
 import type { Item } from './item.js';
@@ -22,15 +22,23 @@ const pageOf = ({ title, icon, href, page, key, aliases = [] }: Section): Item =
   ...(page === undefined ? { run: () => void open(href, '_blank', 'noopener,noreferrer') } : { href }),
 });
 
-const ACCESS_TABS = ['Tokens', 'Policies', 'Roles', 'Explain'].map(
-  (title): Item => ({
-    kind: 'Pages',
-    title,
-    details: ['Access'],
-    icon: KeyRound,
-    href: `/access?tab=${title.toLowerCase()}`,
-  }),
-);
+const accessTab = (title: string, href: string, ...aliases: readonly string[]): Item => ({
+  kind: 'Pages',
+  title,
+  aliases,
+  details: ['Access'],
+  icon: KeyRound,
+  href,
+});
+
+const ACCESS_TABS = [
+  accessTab('Tokens', accessListLink('token')),
+  accessTab('Policies', accessListLink('policy')),
+  accessTab('Roles', accessListLink('role')),
+  accessTab('Auth methods', accessListLink('method'), 'Single sign-on', 'SSO', 'OIDC', 'JWT'),
+  accessTab('Binding rules', accessListLink('rule')),
+  accessTab('Explain', '/access?tab=explain'),
+];
 
 const creation = (what: string, href: string): Item => ({
   kind: 'Actions',
@@ -60,10 +68,7 @@ export function useCommands(): readonly Item[] {
     creation('variable', '/variables/new'),
     ...only(mayCreateVolume, creation('volume', '/storage/volumes/new')),
     ...only(mayManage, creation('namespace', '/namespaces?new=namespace')),
-    ...only(
-      hasAcl && mayManage,
-      ...(['token', 'policy', 'role'] as const).map((what) => creation(what, newAccessLink(what))),
-    ),
+    ...only(hasAcl && mayManage, ...ACCESS_KINDS.map((what) => creation(KIND_NAMES[what], newAccessLink(what)))),
     ...regions.map(
       (name): Item => ({
         kind,
