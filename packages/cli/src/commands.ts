@@ -9,6 +9,7 @@ import { FMT_GROUP } from './fmt/commands.js';
 import { GOSSIP_GROUP } from './gossip/commands.js';
 import { JOB_GROUP } from './job/commands.js';
 import { JOIN_TOKEN_GROUP } from './join-token/commands.js';
+import { LOGIN_GROUP } from './login/commands.js';
 import { MONITOR_GROUP } from './monitor/commands.js';
 import { NAMESPACE_GROUP } from './namespace/commands.js';
 import { NODE_GROUP } from './node/commands.js';
@@ -44,6 +45,7 @@ const GROUPS: readonly CommandGroup[] = [
   FMT_GROUP,
   GOSSIP_GROUP,
   JOIN_TOKEN_GROUP,
+  LOGIN_GROUP,
   MONITOR_GROUP,
   OPERATOR_GROUP,
   PLUGIN_GROUP,

@@ -8,7 +8,6 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['acl binding-rule', notYet('OIDC or JWT login')],
   ['alloc pause', enterprise('task schedules')],
   ['license', enterprise('licenses')],
-  ['login', notYet('OIDC or JWT login')],
   ['operator raft info', NO_RAFT_LOG],
   ['operator raft logs', NO_RAFT_LOG],
   ['operator raft migrate-backend', NO_RAFT_LOG],
