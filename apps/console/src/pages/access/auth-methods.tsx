@@ -1,5 +1,6 @@
 import type { ACLAuthMethodListStub } from '@steppe/api';
 import { LogIn } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
@@ -12,6 +13,7 @@ import { Shown } from '../../parts/shown.js';
 import { accessLink, accessListLink, newAccessLink } from './access-link.js';
 import { MethodForm } from './method-form.js';
 import { NameLink } from './name-links.js';
+import { SaveWarnings } from './save-warnings.js';
 
 const DELETE: Column<ACLAuthMethodListStub> = {
   name: 'Actions',
@@ -43,7 +45,8 @@ export function AuthMethods({ isManager }: { readonly isManager: boolean }) {
   const rules = useLive(isManager ? '/v1/acl/binding-rules' : undefined).value;
   const isEditing = isManager && edited !== undefined;
   const chosen = useLive(isEditing ? '/v1/acl/auth-method/{name}' : undefined, { name: edited ?? '' });
-  const close = (): void => change({ method: '', new: '' });
+  const [warnings, onWarnings] = useState<readonly string[]>([]);
+  const form = { close: () => change({ method: '', new: '' }), onWarnings };
   const ruleCount: Column<ACLAuthMethodListStub> = {
     name: 'Binding rules',
     show: ({ Name }) =>
@@ -51,10 +54,11 @@ export function AuthMethods({ isManager }: { readonly isManager: boolean }) {
   };
   return (
     <>
+      <SaveWarnings warnings={warnings} />
       {isManager && added === 'method' ? (
-        <MethodForm close={close} />
+        <MethodForm {...form} />
       ) : isEditing ? (
-        <Shown live={chosen}>{(method) => <MethodForm key={method.Name} latest={method} close={close} />}</Shown>
+        <Shown live={chosen}>{(method) => <MethodForm key={method.Name} latest={method} {...form} />}</Shown>
       ) : null}
       <Card title="Auth methods">
         <Shown live={methods}>

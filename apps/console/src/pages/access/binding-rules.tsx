@@ -1,5 +1,6 @@
 import type { ACLBindingRule, ACLBindingRuleListStub } from '@steppe/api';
 import { Link2 } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
@@ -16,6 +17,7 @@ import { Shown } from '../../parts/shown.js';
 import { accessLink, newAccessLink } from './access-link.js';
 import { NameLink } from './name-links.js';
 import { RuleForm } from './rule-form.js';
+import { SaveWarnings } from './save-warnings.js';
 import { useRuleDetails } from './use-rule-details.js';
 
 /** Each row takes a request. */
@@ -94,7 +96,9 @@ function AllRules() {
   const methods = useLive('/v1/acl/auth-methods');
   const chosen = useLive(edited === undefined ? undefined : '/v1/acl/binding-rule/{id}', { id: edited ?? '' });
   const names = (methods.value ?? []).map(({ Name }) => Name);
+  const [warnings, onWarnings] = useState<readonly string[]>([]);
   const form = {
+    onWarnings,
     methods: names.toSorted((a, b) => Number(b === of) - Number(a === of)),
     close: () => change({ rule: '', new: '' }),
   };
@@ -108,6 +112,7 @@ function AllRules() {
   const choose = (name: string): void => change({ of: name, from: '' });
   return (
     <>
+      <SaveWarnings warnings={warnings} />
       {added === 'rule' ? (
         <Shown live={methods}>{() => (names.length === 0 ? <NoMethod /> : <RuleForm {...form} />)}</Shown>
       ) : edited === undefined ? null : (

@@ -23,8 +23,15 @@ const NEW_CONFIGS: Readonly<Record<MethodType, Readonly<Record<string, unknown>>
   JWT: {},
 };
 
-/** Creates or changes an auth method. @param latest - absent for a new one */
-export function MethodForm({ latest, close }: { readonly latest?: ACLAuthMethod; readonly close: () => void }) {
+interface MethodFormProps {
+  /** Absent for a new method. */
+  readonly latest?: ACLAuthMethod;
+  readonly close: () => void;
+  readonly onWarnings: (warnings: readonly string[]) => void;
+}
+
+/** Creates or changes an auth method. */
+export function MethodForm({ latest, close, onWarnings }: MethodFormProps) {
   const [from] = useState(latest);
   const [name, setName] = useState(from?.Name ?? '');
   const [type, setType] = useState<MethodType>(from?.Type === 'JWT' ? 'JWT' : 'OIDC');
@@ -58,7 +65,8 @@ export function MethodForm({ latest, close }: { readonly latest?: ACLAuthMethod;
       Default: isDefault,
       Config: { ...editedConfig(stored, fields, edits), ...(type === 'OIDC' ? oidc : {}) },
     };
-    await client.put('/v1/acl/auth-method/{name}', { name }, method);
+    const { Warnings = [] } = await client.put('/v1/acl/auth-method/{name}', { name }, method);
+    onWarnings(Warnings);
     close();
     return from === undefined ? 'Auth method created. Logins need a binding rule too.' : 'Auth method saved.';
   };

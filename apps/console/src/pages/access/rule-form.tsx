@@ -19,6 +19,7 @@ interface RuleFormProps {
   /** The auth methods to choose from, the preferred one first. */
   readonly methods: readonly string[];
   readonly close: () => void;
+  readonly onWarnings: (warnings: readonly string[]) => void;
 }
 
 /** What the selectors of a method can refer to. */
@@ -33,7 +34,7 @@ function useClaimHint(name: string): string {
 }
 
 /** Creates or changes a binding rule. */
-export function RuleForm({ latest, methods, close }: RuleFormProps) {
+export function RuleForm({ latest, methods, close, onWarnings }: RuleFormProps) {
   const [from] = useState(latest);
   const [method, setMethod] = useState(from?.AuthMethod ?? methods[0] ?? '');
   const [description, setDescription] = useState(from?.Description ?? '');
@@ -47,8 +48,10 @@ export function RuleForm({ latest, methods, close }: RuleFormProps) {
       throw new Error('Somebody has changed this rule meanwhile. Cancel, and open it again.');
     const BindName = isManagement ? '' : name.trim();
     const rule = { AuthMethod: method, Description: description, Selector: selector.trim(), BindType: type, BindName };
-    if (from === undefined) await client.put('/v1/acl/binding-rule', {}, rule);
-    else await client.put('/v1/acl/binding-rule/{id}', { id: from.ID }, { ...rule, ID: from.ID });
+    const { Warnings = [] } = await (from === undefined
+      ? client.put('/v1/acl/binding-rule', {}, rule)
+      : client.put('/v1/acl/binding-rule/{id}', { id: from.ID }, { ...rule, ID: from.ID }));
+    onWarnings(Warnings);
     close();
     return 'Binding rule saved.';
   };
