@@ -136,8 +136,9 @@ export class OidcProvider {
   }
 
   async #create(): Promise<Provider> {
-    // Most tests need no provider, and these take long to load.
-    const [{ Provider }, { decodeJwt }] = await Promise.all([import('oidc-provider'), import('jose')]);
+    // Most tests need no provider, and these take long to load. In turn, because Jest cannot link shared modules twice at once.
+    const { decodeJwt } = await import('jose');
+    const { Provider } = await import('oidc-provider');
     const provider = new Provider(this.issuer, this.#configuration());
     provider.Client.prototype.redirectUriAllowed = () => true;
     provider.use(async (context, next) => {
