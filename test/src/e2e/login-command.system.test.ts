@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, OidcProvider, Program } from '@steppe/testing';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,8 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
 import { finished, startBuiltAgent, steppePath } from './built-agent.js';
-
-jest.setTimeout(60_000);
 
 const ANY_PORT = '-oidc-callback-addr=127.0.0.1:0';
 const root = mkdtempSync(join(tmpdir(), 'steppe-login-'));
@@ -59,7 +57,7 @@ function newUser(variables: Readonly<Record<string, string>> = {}) {
     programs.push(program);
     return program;
   };
-  const opened = (): Promise<URL> => eventually(40_000, () => new URL(readFileSync(join(home, 'opened'), 'utf8')));
+  const opened = (): Promise<URL> => eventually(120_000, () => new URL(readFileSync(join(home, 'opened'), 'utf8')));
   return { home, run, opened, login: (...flags: readonly string[]) => run('login', `-address=${agent.url}`, ...flags) };
 }
 

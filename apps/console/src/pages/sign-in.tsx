@@ -66,8 +66,8 @@ export function SignIn({ identity }: { readonly identity: Identity }) {
 
 const Failed = ({ title, cause, remedy }: LoginFailure) => (
   <Callout tone="danger" isAlert title={title}>
-    {cause === undefined ? null : <p class="sign-in-cause">{cause}</p>}
     {remedy === undefined ? null : <p>{remedy}</p>}
+    {cause === undefined ? null : <p class="sign-in-cause">{cause}</p>}
   </Callout>
 );
 

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { Card } from '../../parts/card.js';
 
 interface FieldProps {
@@ -76,7 +76,7 @@ export const Flag = ({ label, isOn, onChange }: FlagProps) => (
 /** A form above a list. It takes the focus, because the link that opens it may be far below. */
 export function FormCard({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
   const form = useRef<HTMLFormElement>(null);
-  useEffect(() => form.current?.querySelector<HTMLElement>('input, textarea')?.focus(), []);
+  useLayoutEffect(() => form.current?.querySelector<HTMLElement>('input, textarea')?.focus(), []);
   return (
     <Card title={title}>
       <form ref={form} class="stacked access-form" onSubmit={(event) => event.preventDefault()}>

@@ -63,8 +63,8 @@ const mappings = (key: string, label: string, hint: string): ConfigField => ({
   rows: 3,
 });
 const MAPPED = [
-  mappings('ClaimMappings', 'Claim mappings', 'One per line: "email = mail" gives rules value.mail'),
-  mappings('ListClaimMappings', 'List claim mappings', 'One per line: "groups = teams" gives rules list.teams'),
+  mappings('ClaimMappings', 'Claim mappings', 'One per line. With "email = mail", rules can use value.mail'),
+  mappings('ListClaimMappings', 'List claim mappings', 'One per line. With "groups = teams", rules can use list.teams'),
 ];
 
 /** The rows of fields for each type. */
@@ -75,10 +75,8 @@ export const CONFIG_FIELDS: Readonly<Record<'OIDC' | 'JWT', readonly (readonly C
       { key: 'OIDCClientID', label: 'Client ID', notation: TEXT },
       { key: 'OIDCScopes', label: 'Scopes', notation: NAMES, hint: 'Besides openid; separated by commas' },
     ],
-    [
-      perLine('AllowedRedirectURIs', 'Allowed redirect URIs', 'One per line. The provider must allow them too'),
-      ...MAPPED,
-    ],
+    [perLine('AllowedRedirectURIs', 'Allowed redirect URIs', 'One per line. The provider must allow them too')],
+    MAPPED,
   ],
   JWT: [
     [

@@ -100,12 +100,12 @@ export function MethodForm({ latest, close, onWarnings }: MethodFormProps) {
           onInput={setFormat}
         />
       </div>
-      <Flag label="Default method of the sign-in form and steppe login" isOn={isDefault} onChange={setDefault} />
+      <Flag label="Default method for logins" isOn={isDefault} onChange={setDefault} />
       <h3>{type === 'OIDC' ? 'Identity provider' : 'Issuer of the JWTs'}</h3>
       {firstRow}
       {type === 'OIDC' ? <ClientSecret value={secret} isStored={hasSecret} onChange={setSecret} /> : null}
-      {otherRows}
       {type === 'OIDC' ? <Flag label="Use PKCE" isOn={hasPkce} onChange={setPkce} /> : null}
+      {otherRows}
       <details open={others !== ''}>
         <summary>Other settings</summary>
         <Field
