@@ -100,11 +100,11 @@ export interface ConfigEdits {
 }
 
 /** Keys with controls of their own. */
-const OWN_CONTROLS = ['OIDCClientSecret', 'OIDCEnablePKCE'];
+const OWN_CONTROLS = new Set(['OIDCClientSecret', 'OIDCEnablePKCE']);
 
 const isUnset = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
 const hasControl = (key: string, fields: readonly ConfigField[]): boolean =>
-  OWN_CONTROLS.includes(key) || fields.some((field) => field.key === key);
+  OWN_CONTROLS.has(key) || fields.some((field) => field.key === key);
 
 /** The settings that have no field, as JSON; empty if there are none. */
 export function otherSettings(config: Config, fields: readonly ConfigField[]): string {
