@@ -2,7 +2,6 @@ import { escapeHtml } from '@steppe/domain';
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { finished } from 'node:stream/promises';
 import type { CallbackAddress } from './callback-address.js';
 import { CALLBACK_PATH, redirectUri } from './callback-address.js';
@@ -20,7 +19,7 @@ const STYLE =
   ':root{color-scheme:light dark}body{max-width:30rem;margin:25vh auto 0;padding:1rem;font:15px/1.5 system-ui;' +
   'text-align:center;overflow-wrap:anywhere}h1{font-size:1.4rem}p{white-space:pre-line}';
 
-export const errorCode = (error: unknown): unknown => (Object(error) as { readonly code?: unknown }).code;
+export const isInUse = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
 
 /** An HTTP server for the browser's return. Any program or web page can reach it, so only the right state ends the wait. */
 export class CallbackListener implements Callback {
@@ -70,7 +69,7 @@ export class CallbackListener implements Callback {
     await this.#listen('127.0.0.1');
     await this.#listen('::1').catch((error: unknown) => {
       // Other errors mean that the machine has no IPv6.
-      if (errorCode(error) === 'EADDRINUSE') throw error;
+      if (isInUse(error)) throw error;
     });
   }
 
@@ -78,7 +77,9 @@ export class CallbackListener implements Callback {
     const server = createServer((request, response) => this.#handle(request, response));
     await once(server.listen(this.#address.port, host), 'listening');
     this.#servers.push(server);
-    this.#address = { ...this.#address, port: (server.address() as AddressInfo).port };
+    // For port 0, the system has chosen one.
+    const bound = server.address();
+    if (bound !== null && typeof bound === 'object') this.#address = { ...this.#address, port: bound.port };
   }
 
   #handle({ method, url = '' }: IncomingMessage, response: ServerResponse): void {

@@ -5,7 +5,7 @@ import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CallbackAddress } from './callback-address.js';
 import { callbackAddress, DEFAULT_CALLBACK } from './callback-address.js';
-import { CallbackListener, errorCode } from './callback-listener.js';
+import { CallbackListener, isInUse } from './callback-listener.js';
 import type { Callback } from './callback.js';
 import { PastedCallback } from './pasted-callback.js';
 
@@ -95,7 +95,7 @@ async function listenIfFree(address: CallbackAddress): Promise<Callback | undefi
   try {
     return await CallbackListener.start(address);
   } catch (error) {
-    if (errorCode(error) === 'EADDRINUSE') return undefined;
+    if (isInUse(error)) return undefined;
     throw error;
   }
 }

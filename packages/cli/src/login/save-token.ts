@@ -5,14 +5,14 @@ import { errorMessage } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 
-/** Options that the saved connection cannot hold. */
-const UNSAVED = {
-  region: 'region',
-  caPath: 'ca-path',
-  clientCert: 'client-cert',
-  clientKey: 'client-key',
-  tlsSkipVerify: 'tls-skip-verify',
-} as const;
+/** Options that the saved connection cannot hold, with their flags. */
+const UNSAVED = [
+  ['region', '-region'],
+  ['caPath', '-ca-path'],
+  ['clientCert', '-client-cert'],
+  ['clientKey', '-client-key'],
+  ['tlsSkipVerify', '-tls-skip-verify'],
+] as const;
 
 /**
  * Checks that a connection can be saved.
@@ -25,9 +25,7 @@ export function tokenSaver(connection: ConnectionOptions, io: CliIo): (token: st
   // A file that cannot be read may still hold the only copy of a token.
   savedConnection(environment);
   const say = (line: string): void => io.writeError(`${line}\n`);
-  const unsaved = (Object.keys(UNSAVED) as readonly (keyof typeof UNSAVED)[])
-    .filter((option) => Boolean(connection[option]))
-    .map((option) => `-${UNSAVED[option]}`);
+  const unsaved = UNSAVED.filter(([option]) => Boolean(connection[option])).map(([, flag]) => flag);
   return (token, authMethod) => {
     try {
       const { file, backup } = saveLogin({ address, caCert, tlsServerName, token, authMethod }, environment);
