@@ -6,7 +6,6 @@ const NO_RAFT_LOG = 'Steppe’s servers have no Raft log; use `steppe operator s
 const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['alloc pause', enterprise('task schedules')],
   ['license', enterprise('licenses')],
-  ['login', notYet('OIDC or JWT login')],
   ['operator raft info', NO_RAFT_LOG],
   ['operator raft logs', NO_RAFT_LOG],
   ['operator raft migrate-backend', NO_RAFT_LOG],
