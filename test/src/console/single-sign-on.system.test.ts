@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { eventually, OidcProvider } from '@steppe/testing';
+import { OidcProvider } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { ConsoleCluster } from './console-page.js';
@@ -23,10 +23,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('single sign-on in the conso
     proxy = await PrefixProxy.start('/cluster', cluster.agent.url);
     cluster.token = (await cluster.request<{ readonly SecretID: string }>('PUT', '/v1/acl/bootstrap')).SecretID;
     await cluster.request('PUT', '/v1/acl/policy/read', { Name: 'read', Rules: 'namespace "*" { policy = "read" }' });
-    // Client secrets need the root key, which a new leader has yet to create.
-    await eventually(60_000, async () =>
-      expect(await cluster.request('GET', '/v1/operator/keyring/keys')).not.toEqual([]),
-    );
   });
   afterAll(() => Promise.all([cluster.stop(), provider.stop(), proxy.stop()]));
 

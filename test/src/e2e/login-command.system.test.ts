@@ -27,10 +27,7 @@ beforeAll(async () => {
   const common = { TokenLocality: 'local', MaxTokenTTL: '1h' };
   const oidc = provider.methodConfig('http://localhost:4649/oidc/callback', 'http://127.0.0.1:4649/oidc/callback');
   const jwt = { OIDCDiscoveryURL: provider.issuer, BoundAudiences: ['steppe'] };
-  // The client secret is encrypted with the root key, which a new leader has yet to create.
-  await eventually(60_000, () =>
-    put('auth-method', { ...common, Name: 'sso', Type: 'OIDC', Default: true, Config: oidc }),
-  );
+  await put('auth-method', { ...common, Name: 'sso', Type: 'OIDC', Default: true, Config: oidc });
   await put('auth-method', { ...common, Name: 'ci', Type: 'JWT', Config: jwt });
   await put('binding-rule', { AuthMethod: 'sso', Selector: '"admins" in list.groups', BindType: 'management' });
   await put('binding-rule', { AuthMethod: 'ci', BindType: 'management' });

@@ -2,9 +2,9 @@ import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetada
 import { DEFAULT_NAMESPACE, goQuote, itemsProblem, pathProblem } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, VariableRow } from '@steppe/state';
-import { NAMESPACES, SIGNING_KEYS, variableKey, VARIABLES } from '@steppe/state';
+import { NAMESPACES, variableKey, VARIABLES } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { activeKey, requireKey } from '../workload/active-key.js';
+import { firstKey, requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
 /** Why a conditional write was rejected. */
@@ -25,9 +25,6 @@ interface VariableChange {
   /** The end of the lock delay, Unix milliseconds; default 0. */
   readonly delayedUntilMs?: number;
 }
-
-/** How long a write waits for the first root key of a new region, milliseconds. */
-const KEY_TIMEOUT_MS = 10_000;
 
 /**
  * Writes a variable.
@@ -79,14 +76,6 @@ export const readVariable = (reader: StateReader, row: VariableRow): Variable =>
   ...variableMetadata(row),
   items: openItems(reader, row),
 });
-
-/** The leader of a new region creates its first key right after it was elected. */
-async function firstKey(state: StateStore): Promise<void> {
-  const snapshot = state.snapshot();
-  if (activeKey(snapshot) !== undefined) return;
-  const index = snapshot.tableIndex(SIGNING_KEYS);
-  await state.waitBeyond({ table: SIGNING_KEYS }, index, { timeoutMs: KEY_TIMEOUT_MS });
-}
 
 /** @throws VARIABLE_REFUSED */
 function requireNamespace(reader: StateReader, { namespace, path }: VariableKey): void {
