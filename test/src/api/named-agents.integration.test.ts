@@ -60,6 +60,7 @@ test('only the routes that clients of Nomad or the console need accept an empty 
     '/v1/agent/pprof/*',
     '/v1/client/gc',
     '/v1/client/stats',
+    '/v1/client/stats/history',
   ]);
   expect(await accepting('region=nowhere')).toEqual(['/v1/agent/console', '/v1/agent/members', '/v1/agent/self']);
 });

@@ -7,9 +7,9 @@ import { rpcClientModule } from '@steppe/rpc/di';
 import { runtimeModule } from '@steppe/runtime/di';
 import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
-import { statsdModule } from '../statsd/module.js';
 import { commonModule } from './common-module.js';
 import { hostModule, httpListenerModule } from './host-module.js';
+import { statsdModule } from './statsd-module.js';
 
 /** The modules that every agent loads first, whatever its roles. */
 export function baseModules(options: {

@@ -12,10 +12,18 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'steppe-servers-'));
   file = join(directory, 'servers.json');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+const opened: RememberedServers[] = [];
+afterEach(async () => {
+  // Discarding a list writes in the background.
+  await Promise.all(opened.splice(0).map((each) => each.settled()));
+  rmSync(directory, { recursive: true });
+});
 
-const open = (seeds = ['a', 'b'], logger = new RecordingLogger()) =>
-  new RememberedServers({ file, seeds: () => seeds }, { logger });
+function open(seeds = ['a', 'b'], logger = new RecordingLogger()): RememberedServers {
+  const remembered = new RememberedServers({ file, seeds: () => seeds }, { logger });
+  opened.push(remembered);
+  return remembered;
+}
 
 function save(remembered: RememberedServers, servers = SERVERS): Promise<void> {
   remembered.remember(servers);

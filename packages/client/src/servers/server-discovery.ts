@@ -100,7 +100,9 @@ export class ServerDiscovery {
       this.#reportChange();
       return true;
     } catch (error) {
-      logger.debug('found no other servers', { error: errorMessage(error) });
+      // Pings that fail are the usual case, and `Promise.any` names no cause for them.
+      if (!(error instanceof AggregateError))
+        logger.debug('failed to search for servers', { error: errorMessage(error) });
       return false;
     } finally {
       this.#nextSearchMs = clock.monotonic() + SEARCH_INTERVAL_MS;

@@ -6,7 +6,6 @@ import { SecretStore } from '@steppe/extension/internal';
 import { Clock, many, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
-import { bindSecretPrograms } from '../secret-programs/bindings.js';
 import { SecretPrograms } from '../secret-programs/secret-programs.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
 import { SecretsHook } from '../secrets/secrets-hook.js';
@@ -14,6 +13,7 @@ import { variablesProvider } from '../secrets/variables-provider.js';
 import { ApiSocketHook } from '../socket/api-socket-hook.js';
 import { DispatchPayloadHook } from '../payload/dispatch-payload-hook.js';
 import { TemplatesHook } from '../templates/templates-hook.js';
+import { bindSecretPrograms } from './secret-programs.js';
 
 /**
  * Binds the templates of tasks, with the settings of `client { template }`, their secrets, the payloads of dispatched

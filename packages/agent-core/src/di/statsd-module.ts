@@ -2,7 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { statsdTargets } from '@steppe/config/internal';
 import { Clock, MetricSink, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import type { StatsdSink } from './statsd-sink.js';
+import type { StatsdSink } from '../statsd/statsd-sink.js';
 
 /** Contributes a sink for each address in `telemetry`. Their code loads with the first push. */
 export const statsdModule = (config: AgentConfig): ContainerModule =>
@@ -13,7 +13,11 @@ export const statsdModule = (config: AgentConfig): ContainerModule =>
         return {
           name: `telemetry.${target.key}`,
           write: async (points, options) => {
-            sink ??= new (await import('./statsd-sink.js')).StatsdSink(target, config.telemetry.datadogTags, deps);
+            sink ??= new (await import('../statsd/statsd-sink.js')).StatsdSink(
+              target,
+              config.telemetry.datadogTags,
+              deps,
+            );
             await sink.write(points, options);
           },
           close: () => sink?.close(),

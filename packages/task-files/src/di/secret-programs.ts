@@ -4,7 +4,7 @@ import { SecretProvider } from '@steppe/extension';
 import { Clock, many, namedLogger, provide } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { join, resolve } from 'node:path';
-import { SecretPrograms } from './secret-programs.js';
+import { SecretPrograms } from '../secret-programs/secret-programs.js';
 
 export function bindSecretPrograms(bind: Bind): void {
   provide(
