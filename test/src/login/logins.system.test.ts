@@ -79,7 +79,8 @@ skipUnless(
       expect(lines.map((line): unknown => JSON.parse(line))).toEqual(
         expect.arrayContaining([
           expect.objectContaining({ Caller: `token:${AccessorID}`, AuthMethod: sso, Subject: 'alice' }),
-          expect.objectContaining({ Path: '/v1/acl/login', Decision: 'denied' }),
+          expect.objectContaining({ Path: '/v1/acl/login', Decision: 'denied', AuthMethod: ci, Subject: '' }),
+          expect.objectContaining({ Path: '/v1/acl/oidc/complete-auth', Decision: 'denied', Status: 500 }),
         ]),
       );
     });

@@ -54,18 +54,22 @@ export class AuditLog implements Startable {
     if (this.#file === undefined) return undefined;
     if (!mutates && READING.has(call.method)) return undefined;
     let caller = '';
+    let login: AuditEntry['login'];
     return {
       by: (resolved) => {
         caller = callerLabel(resolved);
       },
-      end: (status, login) => {
-        if (login === undefined) this.#write(call, { caller, status });
-        else this.#write(call, { caller: `token:${login.accessorId}`, status, login });
+      noteLogin: ({ authMethod, subject = '', accessorId }) => {
+        login = { authMethod, subject };
+        if (accessorId !== undefined) caller = `token:${accessorId}`;
       },
+      end: (status) => this.#write(call, { caller, status, ...(login && { login }) }),
     };
   }
 
   #write(call: ApiCall, result: Pick<AuditEntry, 'caller' | 'status' | 'login'>): void {
+    // Refused logins have various statuses.
+    const isDenied = result.login === undefined ? [401, 403].includes(result.status) : result.status >= 400;
     const { line, end } = chainRecord(
       {
         time: encodeTimestamp(this.#clock.now()),
@@ -73,7 +77,7 @@ export class AuditLog implements Startable {
         hops: call.hops,
         method: call.method,
         path: call.url.replace(/\?.*/s, ''),
-        decision: result.status === 401 || result.status === 403 ? 'denied' : 'authorised',
+        decision: isDenied ? 'denied' : 'authorised',
         ...result,
       },
       this.#end,

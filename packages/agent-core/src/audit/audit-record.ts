@@ -13,7 +13,7 @@ export interface AuditEntry {
   readonly caller: string;
   readonly decision: 'authorised' | 'denied';
   readonly status: number;
-  /** For a successful login, whose new token is the caller. */
+  /** For a login, whose new token is the caller. The subject is empty unless it was verified. */
   readonly login?: { readonly authMethod: string; readonly subject: string };
 }
 

@@ -1,5 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import type { AuditedLogin, Reply } from '../reply/reply.js';
+import type { Reply } from '../reply/reply.js';
+import type { AuditedLogin } from '../request/api-request.js';
 import type { ApiCall } from '../request/api-call.js';
 import type { Destination } from '../routing/destination.js';
 import type { AnyHttpRoute } from '../routing/route.js';
@@ -8,7 +9,8 @@ import type { AnyHttpRoute } from '../routing/route.js';
 export interface AuditedRequest {
   /** Sets the caller once it is known. */
   readonly by: (caller: ResolvedCaller) => void;
-  end(status: number, login?: AuditedLogin): void;
+  readonly noteLogin?: (login: AuditedLogin) => void;
+  end(status: number): void;
 }
 
 export interface RequestAuditor {

@@ -159,7 +159,8 @@ export class RequestPipeline {
       const parameters = route.validateFirst === true ? early : route.parameters?.(query, target.path);
       const { path } = target;
       const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
-      const request = new ApiRequest<never>(call, { path, query, common, parameters, agentId: '' }, access);
+      const values = { path, query, common, parameters, agentId: '', noteLogin: audited?.noteLogin };
+      const request = new ApiRequest<never>(call, values, access);
       return { route, request, call, access };
     });
   }
@@ -356,7 +357,7 @@ const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
 function endAudit(audited: AuditedRequest, reply: Reply): Reply {
-  audited.end('status' in reply ? reply.status : 200, reply.kind === 'json' ? reply.login : undefined);
+  audited.end('status' in reply ? reply.status : 200);
   return reply;
 }
 

@@ -6,18 +6,9 @@ export interface ByteSink {
   onDrain(callback: () => void): void;
 }
 
-/** Who has logged in with a request, for the audit log. */
-export interface AuditedLogin {
-  readonly authMethod: string;
-  /** The user, as the identity provider names it. */
-  readonly subject: string;
-  /** Of the new token. */
-  readonly accessorId: string;
-}
-
 /** The reply of a handler. Create it with the functions below. */
 export type Reply =
-  | { readonly kind: 'json'; readonly value: unknown; readonly headers?: ReplyHeaders; readonly login?: AuditedLogin }
+  | { readonly kind: 'json'; readonly value: unknown; readonly headers?: ReplyHeaders }
   | { readonly kind: 'empty'; readonly status: number; readonly headers?: ReplyHeaders }
   | {
       readonly kind: 'bytes';

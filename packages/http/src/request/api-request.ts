@@ -15,6 +15,7 @@ interface RequestValues {
   readonly parameters: unknown;
   /** The id that this agent was selected by. */
   readonly agentId: string;
+  readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
 }
 
 /** Gives a request access to its caller's identity and permissions. */
@@ -29,6 +30,15 @@ export interface CallerAccess {
   signal(): AbortSignal;
 }
 
+/** What is known about a login, for the audit log. */
+export interface AuditedLogin {
+  readonly authMethod: string;
+  /** The user, as the identity provider names it; absent until that is verified. */
+  readonly subject?: string;
+  /** Of the new token. */
+  readonly accessorId?: string;
+}
+
 /** A request as handlers receive it. */
 export class ApiRequest<Parameters = unknown> {
   readonly path: PathParameters;
@@ -37,6 +47,8 @@ export class ApiRequest<Parameters = unknown> {
   readonly common: CommonParameters;
   /** The route's own validated parameters. */
   readonly parameters: Parameters;
+  /** Adds a login to the audit record, which then counts a failure as a denial. The last call applies. */
+  readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
   readonly #call: ApiCall;
   readonly #access: CallerAccess;
   #agentId: string;
@@ -47,6 +59,7 @@ export class ApiRequest<Parameters = unknown> {
     this.query = values.query;
     this.common = values.common;
     this.parameters = values.parameters as Parameters;
+    this.noteLogin = values.noteLogin;
     this.#agentId = values.agentId;
     this.#call = call;
     this.#access = access;

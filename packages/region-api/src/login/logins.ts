@@ -30,6 +30,9 @@ interface Attempt {
   readonly authMethod: string;
 }
 
+/** @param issue - answers with a token for verified claims */
+type Work = (method: AuthMethod, issue: (claims: Claims) => Promise<Reply>) => Promise<Reply>;
+
 /** Answers the requests of logins in turns, and logs and counts their results. */
 export class Logins {
   readonly #deps: LoginsDeps;
@@ -45,8 +48,8 @@ export class Logins {
 
   async logIn(request: ApiRequest): Promise<Reply> {
     const { authMethod, jwt } = decodeLogin(await readFields(request));
-    return this.#attempt({ request, step: 'login', authMethod }, async (method) =>
-      this.#issue(method, await this.#authenticator.verifyJwt(method, jwt)),
+    return this.#attempt({ request, step: 'login', authMethod }, async (method, issue) =>
+      issue(await this.#authenticator.verifyJwt(method, jwt)),
     );
   }
 
@@ -59,23 +62,38 @@ export class Logins {
 
   async complete(request: ApiRequest): Promise<Reply> {
     const asked = decodeComplete(await readFields(request));
-    return this.#attempt({ request, step: 'complete-auth', authMethod: asked.authMethod }, async (method) =>
-      this.#issue(method, await this.#authenticator.complete(method, asked, request.signal)),
+    return this.#attempt({ request, step: 'complete-auth', authMethod: asked.authMethod }, async (method, issue) =>
+      issue(await this.#authenticator.complete(method, asked, request.signal)),
     );
   }
 
-  async #attempt({ request, step, authMethod }: Attempt, work: (method: AuthMethod) => Promise<Reply>): Promise<Reply> {
+  async #attempt({ request, step, authMethod }: Attempt, work: Work): Promise<Reply> {
     const { clock, logger, metrics } = this.#deps;
     // Only the names of existing methods may become queues and labels.
     this.#method(authMethod);
     const { callerAddress: address, signal } = request;
     const startedAt = clock.monotonic();
     let result = 'ok';
+    let subject: string | undefined;
+    request.noteLogin?.({ authMethod });
+    const run = async (): Promise<Reply> => {
+      const method = this.#method(authMethod);
+      return work(method, (claims) => {
+        subject = subjectOf(claims);
+        return this.#issue(request, method, claims);
+      });
+    };
     try {
-      return await this.#queue.run({ authMethod, address, signal }, async () => work(this.#method(authMethod)));
+      return await this.#queue.run({ authMethod, address, signal }, run);
     } catch (error) {
       result = isSteppeError(error, 'LOGINS_OVERLOADED') ? 'overloaded' : 'failed';
-      const fields = { auth_method: authMethod, step, address, reason: errorMessage(error) };
+      const fields = {
+        auth_method: authMethod,
+        step,
+        address,
+        ...(subject !== undefined && { subject }),
+        reason: errorMessage(error),
+      };
       logger[result === 'failed' ? 'info' : 'debug']('login failed', fields);
       throw error;
     } finally {
@@ -90,14 +108,15 @@ export class Logins {
     return method;
   }
 
-  async #issue(method: AuthMethod, claims: Claims): Promise<Reply> {
+  async #issue(request: ApiRequest, method: AuthMethod, claims: Claims): Promise<Reply> {
     const { tokens, logger } = this.#deps;
     const subject = subjectOf(claims);
+    request.noteLogin?.({ authMethod: method.name, subject });
     const who = { auth_method: method.name, subject };
     if (method.config.verboseLogging) logger.info('claims verified', { ...who, claims: loggedClaims(claims) });
     const { value: token } = await tokens.issue(method, claims);
     logger.info('logged in', { ...who, accessor_id: token.accessorId });
-    const login = { authMethod: method.name, subject, accessorId: token.accessorId };
-    return { kind: 'json', value: encodeAclToken(token), headers: HEADERS, login };
+    request.noteLogin?.({ authMethod: method.name, subject, accessorId: token.accessorId });
+    return json(encodeAclToken(token), HEADERS);
   }
 }
