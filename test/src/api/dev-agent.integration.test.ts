@@ -663,7 +663,7 @@ describe('everything else', () => {
     expect(await agent.request('/v1/unknown/endpoint')).toMatchObject({ status: 404, text: '' });
     const root = await agent.request('/?ott=x');
     expect([root.status, root.headers.get('location')]).toEqual([307, '/ui/?ott=x']);
-    expect((await agent.request('/ui/')).text).toBe('<html><p>Nomad UI is disabled</p></html>');
+    expect((await agent.request('/ui/')).text).toContain('<p>Nomad UI is disabled</p>');
   });
 
   test('GET is not allowed for reload', async () => {

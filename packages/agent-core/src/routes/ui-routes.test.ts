@@ -56,5 +56,5 @@ test('the page names the region, whatever its characters are', () => {
 });
 
 test('without the built console, the page says that there is none', () => {
-  expect(textOf(asked(new UiRoutes(), ''))).toBe('<html><p>Nomad UI is disabled</p></html>');
+  expect(textOf(asked(new UiRoutes(), ''))).toMatch(/^<html><p>Nomad UI is disabled<.*Servers have one/);
 });

@@ -7,7 +7,9 @@ import { extname, join } from 'node:path';
 import type { ConsoleEntries } from '../console/console-entries.js';
 
 const HTML = 'text/html; charset=utf-8';
-const NO_UI = '<html><p>Nomad UI is disabled</p></html>';
+/** Begins with Nomad's text. */
+const NO_UI =
+  '<html><p>Nomad UI is disabled</p><p>This agent has no console. Servers have one, unless ui.enabled is false.</p></html>';
 const PAGE = 'index.html';
 const ROOT = '/ui/';
 

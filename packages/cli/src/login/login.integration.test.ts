@@ -50,6 +50,7 @@ test.each([
   [['-method=ci', `-login-token=@${root}/none`], `Error reading ${root}/none`],
   [['-method=ci', '-type=JWT', '-paste'], 'deprecated and ignored\nWarning: -paste is ignored'],
   [['-method=sso', '-json', '-t=x'], 'Both json and template formatting are not allowed'],
+  [['-method=sso', '-login-token=x'], '-login-token needs a JWT method, but sso has the type OIDC'],
   [['-method=sso', '-timeout=0'], '-timeout must be a positive duration'],
   [['-method=sso', '-oidc-callback-addr=4649'], '-oidc-callback-addr must be a host and a port'],
   [['-method=sso', '-paste'], 'Error performing login: the input ended without the address of this login'],
@@ -89,7 +90,7 @@ test('-save keeps the token of steppe init, but not those of earlier logins', as
     });
 
   const first = await save();
-  expect(first.error).toContain(`The previous connection is now in ${directory}/connection.1.json.`);
+  expect(first.error).toContain(`The previous connection is now in ${directory}/connection.1.json;`);
   expect(first.out).toMatch(/^Secret ID += <saved>$/m);
   expect((await save({ NOMAD_TOKEN: 'old', NOMAD_REGION: 'eu' })).error).toMatch(
     /NOMAD_TOKEN takes.*\n.*need: -region/,

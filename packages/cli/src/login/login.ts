@@ -2,7 +2,7 @@ import type { ACLAuthMethodListStub, ACLToken, ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { tokenDetails } from '../acl/acl-format.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -46,6 +46,11 @@ export const login = defineCommand({
 
     const client = clientOf({ flags, io });
     const method = await findMethod(client, flags.method ?? '');
+    // A program that passes a JWT would wait for a browser.
+    if (method.Type === 'OIDC' && flags['login-token'] !== undefined)
+      throw new UsageError(
+        `-login-token needs a JWT method, but ${method.Name} has the type OIDC; choose one with -method`,
+      );
     warnAboutUnusedFlags(method, flags, io);
     const logIn = await loginFor(method, client, { flags, io });
     const token = await withErrorPrefix(FAILED, () => withinTime(logIn, { timeout, timeoutMs }, io));
@@ -74,7 +79,7 @@ async function findMethod(client: ApiClient, name: string): Promise<Method> {
 
 function warnAboutUnusedFlags({ Name, Type }: Method, flags: Flags, io: CliIo): void {
   if (flags.type !== undefined) io.writeError('Warning: -type is deprecated and ignored\n');
-  const unused = Type === 'OIDC' ? (['login-token'] as const) : (['oidc-callback-addr', 'paste'] as const);
+  const unused = Type === 'OIDC' ? [] : (['oidc-callback-addr', 'paste'] as const);
   for (const flag of unused.filter((each) => flags[each] !== undefined))
     io.writeError(`Warning: -${flag} is ignored, because ${Name} has the type ${Type}\n`);
 }

@@ -29,7 +29,9 @@ export function tokenSaver(connection: ConnectionOptions, io: CliIo): (token: st
   return (token, authMethod) => {
     try {
       const { file, backup } = saveLogin({ address, caCert, tlsServerName, token, authMethod }, environment);
-      say(`Saved the token in ${file}.${backup === undefined ? '' : ` The previous connection is now in ${backup}.`}`);
+      say(
+        `Saved the token in ${file}.${backup === undefined ? '' : ` The previous connection is now in ${backup}; copy that back to use it again.`}`,
+      );
     } catch (error) {
       say(`Error saving the token: ${errorMessage(error)}`);
       return false;

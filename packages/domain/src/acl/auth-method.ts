@@ -102,6 +102,9 @@ export interface AuthMethodChange extends Omit<Decoded, 'isDefault'> {
   readonly unknownKeys: readonly string[];
 }
 
+/** Only asymmetric ones: with `none` or HMAC, whoever knows a public key could sign. */
+export const isSigningAlgorithm = (name: string): boolean => /^(?:[RPE]S(?:256|384|512)|EdDSA|Ed25519)$/.test(name);
+
 /** What the API shows in place of a secret. */
 export const REDACTED_SECRET = 'redacted';
 

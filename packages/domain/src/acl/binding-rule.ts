@@ -28,6 +28,8 @@ export type BindingRule = WireOf<typeof BINDING_RULE_WIRE>;
 export interface BindingRuleChange extends Omit<BindingRule, 'description' | 'selector'> {
   readonly description: string | undefined;
   readonly selector: string | undefined;
+  /** Keys of the body that no rule has. */
+  readonly unknownKeys: readonly string[];
 }
 
 export const encodeBindingRule = (rule: BindingRule) => BINDING_RULE_WIRE.encode(rule);
@@ -49,9 +51,12 @@ export const decodeBindingRule = (value: unknown): BindingRule => BINDING_RULE_W
 export function decodeBindingRuleChange(value: unknown): BindingRuleChange {
   const rule = decodeBindingRule(value);
   const given = new WireFields('ACLBindingRule', value);
+  const known = new Set(Object.values(BINDING_RULE_WIRE.fields).map(({ name }) => name.toLowerCase()));
   return {
     ...rule,
     description: given.value('Description') === undefined ? undefined : rule.description,
     selector: given.value('Selector') === undefined ? undefined : rule.selector,
+    // A client may write back the reply to its last write.
+    unknownKeys: Object.keys(value ?? {}).filter((key) => !known.has(key.toLowerCase()) && key !== 'Warnings'),
   };
 }

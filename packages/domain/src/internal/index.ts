@@ -33,6 +33,7 @@ export {
   decodeAuthMethodChange,
   encodeAuthMethod,
   encodeAuthMethodStub,
+  isSigningAlgorithm,
   REDACTED_SECRET,
   secretsOf,
   withoutSecrets,

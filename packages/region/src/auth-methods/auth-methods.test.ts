@@ -136,6 +136,28 @@ test('a new method does not inherit the rules of a deleted namesake', async () =
   await expect(login({})).rejects.toThrow('no role or policy bindings matched');
 });
 
+test('a misspelt Selector is refused, and other likely mistakes get warnings', async () => {
+  await expect(putRule({ Selecter: 'value.team == eng', BindName: 'read' })).rejects.toThrow('unknown key "Selecter"');
+  expect((await putRule({ BindName: '${value.team}' })).warnings).toEqual([
+    'without a selector, the rule matches everybody who can log in',
+    'without a prefix, a claim can name any policy',
+  ]);
+  expect(
+    (await putRule({ Selector: 'value.team == eng', BindType: 'role', BindName: 'read', Note: '' })).warnings,
+  ).toEqual(['the key "Note" of the rule is unknown and ignored', 'the role "read" does not exist']);
+  const config = { SigningAlgs: ['HS256'], OIDCDiscoveryURL: 'https://idp.test/.well-known/openid-configuration' };
+  expect((await putConfig(config)).warnings).toEqual([
+    expect.stringContaining('"HS256" in SigningAlgs'),
+    expect.stringContaining('must be the issuer'),
+  ]);
+});
+
+test('a token has a name even if its user lacks the claim for it', async () => {
+  await putMethod({ TokenNameFormat: '${value.team}' });
+  await putRule({ BindName: 'read' });
+  expect((await login({})).name).toBe('OIDC-sso');
+});
+
 test('a name that is not mapped gets a warning, and matches nobody', async () => {
   const { warnings, value } = await putRule({ Selector: 'value.taem != "guests"', BindName: 'admin' });
   expect(warnings).toEqual(['a test in the selector never matches: value.taem is not mapped by the auth method']);

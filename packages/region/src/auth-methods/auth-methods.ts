@@ -58,7 +58,7 @@ export class AuthMethods {
     if (value === undefined) throw regionError('ACL_AUTH_METHOD_GONE');
     const warnings = [
       ...(leftovers === 0 ? [] : [`binding rules of a deleted method of this name were deleted: ${leftovers}`]),
-      ...unknownKeyWarnings(change),
+      ...unknownKeyWarnings(change.unknownKeys, 'Config'),
       ...methodWarnings(value, snapshot.find(BINDING_RULES, 'method', value.name)),
     ];
     for (const warning of warnings) logger.warn(warning, { auth_method: value.name });

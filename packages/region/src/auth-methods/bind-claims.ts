@@ -59,7 +59,9 @@ export function tokenName(method: AuthMethod, claims: MappedClaims): string {
   const problem = templateProblem(method.tokenNameFormat, variables);
   if (problem !== undefined) throw regionError('ACL_BINDING_FAILED', `failed to generate ACL token name: ${problem}`);
   const filled = fillTemplate(method.tokenNameFormat, (variable) => valueOf(variables, variable));
-  const name = filled.replace(/[\p{Cc}\p{Bidi_Control}\p{Cs}]/gu, ' ');
+  const printable = filled.replace(/[\p{Cc}\p{Bidi_Control}\p{Cs}]/gu, ' ');
+  // Without a name, nobody could find the token of a user who lacks the claim.
+  const name = printable.trim() === '' ? `${method.type}-${method.name}` : printable;
   return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(MAX_TOKEN_NAME_BYTES)).read);
 }
 

@@ -16,16 +16,17 @@ export class BindingRules {
   /** Adds a rule, or changes the one with the same id. @throws ACL_REQUEST_INVALID, and what a transaction throws */
   async upsert(change: BindingRuleChange): Promise<Written<BindingRule>> {
     const { prepareRule } = await import('./prepare-rule.js');
-    const { ruleWarnings } = await import('./warnings.js');
+    const { ruleWarnings, unknownKeyWarnings } = await import('./warnings.js');
     const { state, clock, logger } = this.#deps;
     const { index, value: written } = await state.transact((tx) => {
       const before = tx.get(BINDING_RULES, change.id);
       const rule = prepareRule(change, tx, nowNs(clock));
       if (rule !== before) tx.put(BINDING_RULES, rule);
       const method = tx.get(AUTH_METHODS, rule.authMethod);
-      return { id: rule.id, warnings: method === undefined ? [] : ruleWarnings(rule, method, before) };
+      return { id: rule.id, warnings: method === undefined ? [] : ruleWarnings(rule, method, { before, reader: tx }) };
     });
-    const { id, warnings } = written;
+    const { id } = written;
+    const warnings = [...unknownKeyWarnings(change.unknownKeys, 'the rule'), ...written.warnings];
     const value = state.snapshot().get(BINDING_RULES, id);
     // The rule was deleted concurrently.
     if (value === undefined) throw regionError('ACL_BINDING_RULE_GONE');

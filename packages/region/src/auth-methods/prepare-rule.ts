@@ -17,6 +17,11 @@ const MAX_BIND_NAME_LENGTH = 512;
 export function prepareRule(change: BindingRuleChange, reader: StateReader, nowNs: bigint): BindingRule {
   const stored = reader.get(BINDING_RULES, change.id);
   if (change.id !== '' && stored === undefined) throw requestInvalid(`cannot find binding rule ${change.id}`);
+  const [unknownKey] = change.unknownKeys;
+  if (unknownKey !== undefined && change.selector === undefined && stored === undefined) {
+    const key = goQuote(unknownKey.slice(0, 64));
+    throw requestInvalid(`binding rule has the unknown key ${key} and no Selector, so it would match everybody`);
+  }
   const rule = merged(change, stored);
   if (stored !== undefined && rule.authMethod !== stored.authMethod) {
     throw requestInvalid('cannot update auth method for binding rule, create a new rule instead');
@@ -41,7 +46,7 @@ export function prepareRule(change: BindingRuleChange, reader: StateReader, nowN
   };
 }
 
-function merged(change: BindingRuleChange, stored: BindingRule | undefined): BindingRule {
+function merged({ unknownKeys: _, ...change }: BindingRuleChange, stored: BindingRule | undefined): BindingRule {
   const bindType = change.bindType || (stored?.bindType ?? '');
   return {
     ...change,

@@ -1,7 +1,11 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
 import { goQuote } from '@steppe/domain';
-import type { AuthMethod, AuthMethodChange, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
+import type { AuthMethod, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
+import { isSigningAlgorithm } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ACL_POLICIES } from '@steppe/state';
 import { createPublicKey } from 'node:crypto';
+import { roleByName } from '../acl/acl-roles.js';
 import type { MappedClaims } from './mapped-claims.js';
 import { mapClaims } from './mapped-claims.js';
 import { claimVariables, fillTemplate, templateProblem, tokenNameVariables } from './name-template.js';
@@ -27,10 +31,8 @@ const jwtSettings = (config: AuthMethodConfig): Readonly<Record<string, boolean>
   JWKSCACert: config.jwksCaCert !== '',
 });
 
-export const unknownKeyWarnings = ({ unknownKeys }: AuthMethodChange): readonly string[] =>
-  unknownKeys
-    .slice(0, MAX_WARNINGS)
-    .map((key) => `the key ${goQuote(key.slice(0, 64))} of Config is unknown and ignored`);
+export const unknownKeyWarnings = (keys: readonly string[], owner: 'Config' | 'the rule'): readonly string[] =>
+  keys.slice(0, MAX_WARNINGS).map((key) => `the key ${goQuote(key.slice(0, 64))} of ${owner} is unknown and ignored`);
 
 /** Likely mistakes in a valid method, including what its mappings do to its rules. */
 export function methodWarnings(method: AuthMethod, rules: Iterable<BindingRule>): readonly string[] {
@@ -46,6 +48,15 @@ export function methodWarnings(method: AuthMethod, rules: Iterable<BindingRule>)
   }
   const unusable = config.jwtValidationPubKeys.findIndex((pem) => !isPublicKey(pem));
   if (unusable >= 0) warnings.push(`JWTValidationPubKeys[${unusable}] is no public key or certificate in PEM format`);
+  const algorithm = config.signingAlgs.find((name) => !isSigningAlgorithm(name));
+  if (algorithm !== undefined) {
+    warnings.push(
+      `${goQuote(algorithm.slice(0, 64))} in SigningAlgs is ignored: use an asymmetric algorithm, such as RS256`,
+    );
+  }
+  if (config.oidcDiscoveryUrl.includes('/.well-known/')) {
+    warnings.push('OIDCDiscoveryURL must be the issuer, without /.well-known/openid-configuration');
+  }
   if (type === 'OIDC' && config.allowedRedirectUris.length === 0) warnings.push('OIDC logins need AllowedRedirectURIs');
   const problem = templateProblem(method.tokenNameFormat, tokenNameVariables(method, names));
   if (problem !== undefined) warnings.push(`all logins will fail because of TokenNameFormat: ${problem}`);
@@ -60,15 +71,26 @@ export function methodWarnings(method: AuthMethod, rules: Iterable<BindingRule>)
 export function ruleWarnings(
   rule: BindingRule,
   method: AuthMethod,
-  before: BindingRule | undefined,
+  { before, reader }: { readonly before: BindingRule | undefined; readonly reader: StateReader },
 ): readonly string[] {
   const warnings: string[] = [];
   if (rule.selector === '' && rule.bindType === 'management') {
     warnings.push('without a selector, everybody who can log in gets a management token');
   } else if (rule.selector === '' && before !== undefined && before.selector !== '') {
     warnings.push('the selector was removed, so the rule now matches everybody who can log in');
+  } else if (rule.selector === '' && before === undefined) {
+    warnings.push('without a selector, the rule matches everybody who can log in');
   }
-  return [...warnings, ...mappingWarnings(rule, mapClaims(method.config, {}))].slice(0, MAX_WARNINGS);
+  const mistakes = mappingWarnings(rule, mapClaims(method.config, {}));
+  return [...warnings, ...mistakes, ...grantWarnings(rule, reader)].slice(0, MAX_WARNINGS);
+}
+
+function grantWarnings({ bindType, bindName }: BindingRule, reader: StateReader): readonly string[] {
+  if (bindType === 'management') return [];
+  if (/^(?:\$\{\s*value\.[^}]*\})+$/.test(bindName)) return [`without a prefix, a claim can name any ${bindType}`];
+  if (!OBJECT_NAME.test(bindName)) return [];
+  const granted = bindType === 'role' ? roleByName(reader, bindName) : reader.get(ACL_POLICIES, bindName);
+  return granted === undefined ? [`the ${bindType} ${goQuote(bindName)} does not exist`] : [];
 }
 
 function mappingWarnings({ selector, bindType, bindName }: BindingRule, names: MappedClaims): readonly string[] {

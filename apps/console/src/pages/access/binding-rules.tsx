@@ -38,7 +38,13 @@ function grantOf(rule: ACLBindingRule | undefined) {
   );
 }
 
-function RuleTable({ rules }: { readonly rules: readonly ACLBindingRuleListStub[] }) {
+interface RuleTableProps {
+  readonly rules: readonly ACLBindingRuleListStub[];
+  /** Whether a method no longer exists, so that its rules grant nothing. */
+  readonly isDeleted: (method: string) => boolean;
+}
+
+function RuleTable({ rules, isDeleted }: RuleTableProps) {
   const details = useRuleDetails(rules);
   return (
     <DataTable<ACLBindingRuleListStub>
@@ -57,10 +63,20 @@ function RuleTable({ rules }: { readonly rules: readonly ACLBindingRuleListStub[
         {
           name: 'Auth method',
           by: ({ AuthMethod }) => AuthMethod,
-          show: ({ AuthMethod }) => <NameLink name={AuthMethod} href={accessLink('method', AuthMethod)} />,
+          show: ({ AuthMethod }) =>
+            isDeleted(AuthMethod) ? (
+              <>
+                {AuthMethod} <Label status="deleted" tone="neutral" />
+              </>
+            ) : (
+              <NameLink name={AuthMethod} href={accessLink('method', AuthMethod)} />
+            ),
         },
         { name: 'Selector', isProse: true, show: ({ ID }) => selectorOf(details.get(ID)) },
-        { name: 'Grants', show: ({ ID }) => grantOf(details.get(ID)) },
+        {
+          name: 'Grants',
+          show: ({ ID, AuthMethod }) => (isDeleted(AuthMethod) ? 'nothing' : grantOf(details.get(ID))),
+        },
         {
           name: 'Actions',
           isNumber: true,
@@ -109,6 +125,7 @@ function AllRules() {
     0,
     listed.findIndex(({ ID }) => ID === from),
   );
+  const isDeleted = (name: string): boolean => methods.value !== undefined && !names.includes(name);
   const choose = (name: string): void => change({ of: name, from: '' });
   return (
     <>
@@ -126,7 +143,9 @@ function AllRules() {
           ) : undefined
         }
       >
-        <Shown live={rules}>{() => <RuleTable rules={listed.slice(first, first + PAGE_SIZE)} />}</Shown>
+        <Shown live={rules}>
+          {() => <RuleTable rules={listed.slice(first, first + PAGE_SIZE)} isDeleted={isDeleted} />}
+        </Shown>
       </Card>
       <Paging next={listed[first + PAGE_SIZE]?.ID} />
     </>

@@ -1,10 +1,9 @@
 import { errorMessage } from '@steppe/domain';
+import { isSigningAlgorithm } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import { compactVerify, decodeJwt, decodeProtectedHeader } from 'jose';
 import type { KeySource, PublicKey } from './key-sources.js';
 
-/** Only asymmetric ones: with `none` or HMAC, whoever knows a public key could sign. */
-const ALGORITHMS = /^(?:[RPE]S(?:256|384|512)|EdDSA|Ed25519)$/;
 /** `jose` refuses shorter keys. */
 const MIN_RSA_BITS = 2_048;
 const NO_KEY = 'no known key successfully validated the token signature';
@@ -18,7 +17,7 @@ interface SignedToken {
 
 /** The algorithms that a value of `SigningAlgs` allows. */
 export const allowedAlgorithms = (configured: readonly string[]): readonly string[] =>
-  configured.length === 0 ? ['RS256'] : configured.filter((name) => ALGORITHMS.test(name));
+  configured.length === 0 ? ['RS256'] : configured.filter(isSigningAlgorithm);
 
 /** Verifies that a key of one of the sources has signed a JWT. If none has, their keys are refreshed once. */
 export async function verifySignature(
