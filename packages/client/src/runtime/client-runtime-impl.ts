@@ -2,6 +2,7 @@ import type { CheckResult, Secret } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
+import { setMaxListeners } from 'node:events';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
 import type { AllocationState } from '../alloc/allocations.js';
@@ -69,6 +70,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     await allocations.restore();
     const restored = allocations.list().map(({ allocation }) => allocation);
     await Promise.all([region.load(this.nodeId, restored), session.load()]);
+    // All loops of the node listen, and so does each ping of a search for servers.
+    setMaxListeners(0, shutdown.signal);
     const lifetime = { signal: shutdown.signal };
     this.#running = Promise.all([session.run(registration, lifetime), collector.run(lifetime)]);
   }

@@ -36,6 +36,9 @@ test('datacenters are polled, and can be limited to those that respond', async (
   expect(task.read('local/a')).toBe('[down up] [up]');
   await task.clock.advance(20_000);
   expect(reads).toBe(4);
+  consul.get = async (url) => ({ status: url.includes('dc=') ? 500 : 200, index: 0, body: '["up","down"]' });
+  await task.clock.advance(60_000);
+  expect(task.read('local/a')).toBe('[down up] [up]');
 });
 
 test('a malformed response of Consul fails the task as consul_retry says', async () => {

@@ -54,6 +54,8 @@ const onlyReachable = (api: Pick<TaskApi, 'get'>): Pick<TaskApi, 'get'> => ({
       const probe = await api.get(urlOf('/v1/catalog/services', { dc }), options);
       if (probe.status === 200) reachable.push(dc);
     }
+    // The local datacenter is always listed, so an empty result means that Consul itself is failing.
+    if (reachable.length === 0) throw new Error('no datacenter of Consul responds');
     return { ...reply, body: JSON.stringify(reachable) };
   },
 });
