@@ -6,7 +6,8 @@ import type { FileOwner } from './directory.js';
 import { Directory, hasCode, ifPresent, openBelow, using } from './directory.js';
 import { EphemeralDisks } from './disk/ephemeral-disks.js';
 import { PinnedMounts } from './pinned-mounts.js';
-import { OWN_FOLDER, privateDirectory, recordsRoot, SHARED_DIR } from './records.js';
+import { reservePrivateDir } from './private-dir.js';
+import { OWN_FOLDER, PRIVATE_DIR, privateDirectory, recordsRoot, SHARED_DIR } from './records.js';
 import { replaceFile } from './regular-file.js';
 import { removeTree } from './remove-tree.js';
 import { namesBelow } from './resolve-path.js';
@@ -39,9 +40,15 @@ export interface AllocDirs {
   task(allocId: string, task: string): TaskFolders;
   /**
    * Creates all missing directories. @param secretsMb - size of each task's `secrets`, in the order of the tasks; default 1
+   * @param withPrivate - the tasks that also get `private`, for secrets that only the agent may read
    * @throws CLIENT_ALLOC_NAME_INVALID, and file system errors
    */
-  make(allocId: string, tasks: readonly string[], secretsMb?: readonly number[]): Promise<void>;
+  make(
+    allocId: string,
+    tasks: readonly string[],
+    secretsMb?: readonly number[],
+    withPrivate?: readonly string[],
+  ): Promise<void>;
   /** Lets tasks that run as other users reach their own directories and write to the allocation's shared directory. */
   share(allocId: string): Promise<void>;
   /**
@@ -127,7 +134,12 @@ export class DiskAllocDirs implements AllocDirs {
     };
   }
 
-  async make(allocId: string, tasks: readonly string[], secretsMb: readonly number[] = []): Promise<void> {
+  async make(
+    allocId: string,
+    tasks: readonly string[],
+    secretsMb: readonly number[] = [],
+    withPrivate: readonly string[] = [],
+  ): Promise<void> {
     for (const task of tasks) this.task(allocId, task);
     const root = this.root(allocId);
     this.#parents.claim(allocId);
@@ -138,8 +150,10 @@ export class DiskAllocDirs implements AllocDirs {
       const made = tasks.map(async (name, i) =>
         using(allocation.descend([name], { create: true }), async (task) => {
           for (const inner of ['local', 'tmp']) task.mkdir(inner);
-          if (this.#secrets === undefined) task.mkdir(SECRETS_DIR, 0o700);
-          else await this.#secrets.create(task, secretsMb[i] || DEFAULT_SECRETS_MB);
+          await Promise.all([
+            this.#makeSecrets(task, secretsMb[i] || DEFAULT_SECRETS_MB),
+            withPrivate.includes(name) && this.#makePrivate(task, join(root, name)),
+          ]);
         }),
       );
       await Promise.all(made);
@@ -235,6 +249,17 @@ export class DiskAllocDirs implements AllocDirs {
   async removeAll(): Promise<void> {
     await Promise.all(this.#parents.ids().map((allocId) => this.remove(allocId)));
     await removePath(this.#parents.current);
+  }
+
+  async #makeSecrets(task: Directory, sizeMb: number): Promise<void> {
+    if (this.#secrets === undefined) task.mkdir(SECRETS_DIR, 0o700);
+    else await this.#secrets.create(task, sizeMb);
+  }
+
+  async #makePrivate(task: Directory, path: string): Promise<void> {
+    reservePrivateDir(path);
+    if (this.#secrets === undefined) task.mkdir(PRIVATE_DIR, 0o700);
+    else await this.#secrets.createPrivate(task);
   }
 
   #records(allocId: string): string {

@@ -52,6 +52,26 @@ testWithMounts('the tmpfs returns after a reboot, and goes when the allocation i
   expect(existsSync(join(allocations, ID))).toBe(false);
 });
 
+testWithMounts('only the chosen tasks have private, whose tmpfs comes and goes like that of secrets', async () => {
+  const path = join(allocations, ID, 'web', 'private');
+  const isMounted = (): boolean => statSync(path).dev !== statSync(allocations).dev;
+  const make = (): Promise<void> => agent().folders.make(ID, ['web', 'db'], [], ['web']);
+  await make();
+  expect([isMounted(), statSync(path).mode & 0o777]).toEqual([true, 0o700]);
+  expect(readdirSync(join(allocations, ID, 'db'))).not.toContain('private');
+  writeFileSync(join(path, 'key'), 'secret');
+  await make();
+  expect(readdirSync(path)).toEqual(['key']);
+
+  const { folders, secrets } = agent();
+  await Promise.all([folders.discardSecrets(ID), secrets.flush()]);
+  expect([isMounted(), readdirSync(path)]).toEqual([false, []]);
+  await make();
+  expect(isMounted()).toBe(true);
+  await folders.remove(ID);
+  expect(existsSync(join(allocations, ID))).toBe(false);
+});
+
 test('without mounts the agent warns once, and no later agent hides the directory from a running task', async () => {
   const { folders, logger } = agent({ isEnabled: false });
   await folders.make(ID, ['web', 'db']);

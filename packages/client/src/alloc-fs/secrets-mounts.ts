@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Batches } from './batches.js';
 import { Directory, ifPresent, using } from './directory.js';
 import { mount, mountProblem, unmount } from './mount-programs.js';
-import { privateDirectory } from './records.js';
+import { PRIVATE_DIR, privateDirectory } from './records.js';
 
 export const SECRETS_DIR = 'secrets';
 
@@ -30,12 +30,13 @@ interface Tmpfs {
  */
 const MOUNT_POINT = 0o500;
 const ON_DISK = 0o700;
+const PRIVATE_MB = 1;
 /** Each file takes a page of 4 KiB, so this leaves room for directories and links. */
 const INODES_PER_MB = 1_024;
 /** How long mounts of ended allocations are collected for one `umount`, milliseconds. */
 const UNMOUNT_DELAY_MS = 500;
 
-/** Keeps the `secrets` directories of tasks in memory, each in a tmpfs of its own. */
+/** Keeps the `secrets` and `private` directories of tasks in memory, each in a tmpfs of its own. */
 export class SecretsMounts {
   readonly #options: SecretsMountsOptions;
   readonly #logger: Logger;
@@ -63,27 +64,37 @@ export class SecretsMounts {
   }
 
   /** Creates the `secrets` directory of a task, or mounts it again after a reboot. Falls back to the disk. */
-  async create(task: Directory, sizeMb: number): Promise<void> {
-    task.mkdir(SECRETS_DIR, MOUNT_POINT);
-    const mountPoint = ifPresent(() => task.directory(SECRETS_DIR));
-    if (mountPoint === undefined) return;
-    await using(mountPoint, async () => {
-      if (isMounted(task) || (mountPoint.stats.mode & 0o777) !== MOUNT_POINT) return;
-      const problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb }) : this.#problem?.text;
-      if (isMounted(task)) return;
-      mountPoint.chmod(ON_DISK);
-      if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: errorMessage(problem) });
-      this.#hasWarned = true;
-    });
+  create(task: Directory, sizeMb: number): Promise<void> {
+    return this.#create(task, SECRETS_DIR, sizeMb);
+  }
+
+  /** Like {@link create}, for its `private` directory. */
+  createPrivate(task: Directory): Promise<void> {
+    return this.#create(task, PRIVATE_DIR, PRIVATE_MB);
   }
 
   /** Discards the secrets of a task if they are in memory. Call {@link flush} to have that done at once. */
   async discard(task: Directory): Promise<void> {
-    if (isMounted(task)) await using(task.directory(SECRETS_DIR), (mounted) => this.#unmounts.add(mounted));
+    const names = [SECRETS_DIR, PRIVATE_DIR].filter((name) => isMounted(task, name));
+    await Promise.all(names.map(async (name) => using(task.directory(name), (mounted) => this.#unmounts.add(mounted))));
   }
 
   flush(): Promise<void> {
     return this.#unmounts.flush();
+  }
+
+  async #create(task: Directory, name: string, sizeMb: number): Promise<void> {
+    task.mkdir(name, MOUNT_POINT);
+    const mountPoint = ifPresent(() => task.directory(name));
+    if (mountPoint === undefined) return;
+    await using(mountPoint, async () => {
+      if (isMounted(task, name) || (mountPoint.stats.mode & 0o777) !== MOUNT_POINT) return;
+      const problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb }) : this.#problem?.text;
+      if (isMounted(task, name)) return;
+      mountPoint.chmod(ON_DISK);
+      if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: errorMessage(problem) });
+      this.#hasWarned = true;
+    });
   }
 
   async #mountAll(batch: readonly Tmpfs[]): Promise<void> {
@@ -102,7 +113,7 @@ export class SecretsMounts {
 const fstabLine = ({ mountPoint, sizeMb }: Tmpfs): string =>
   `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB} 0 0\n`;
 
-function isMounted(task: Directory): boolean {
-  const secrets = task.lstat(SECRETS_DIR);
-  return secrets?.isDirectory() === true && secrets.dev !== task.stats.dev;
+function isMounted(task: Directory, name: string): boolean {
+  const stats = task.lstat(name);
+  return stats?.isDirectory() === true && stats.dev !== task.stats.dev;
 }

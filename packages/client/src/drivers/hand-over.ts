@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { chownTree } from '../alloc-fs/chown-tree.js';
 import { openBelow, using } from '../alloc-fs/directory.js';
+import { isPrivateDirReserved } from '../alloc-fs/private-dir.js';
 import { OWN_FOLDER, PRIVATE_DIR } from '../alloc-fs/records.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import type { ProcessUser } from './process-user.js';
@@ -16,9 +17,7 @@ export async function handOver(taskDir: string, user: ProcessUser): Promise<void
   await using(openBelow(dirname(taskDir), [basename(taskDir)]), async (task) => {
     const { uid, mode } = task.stats;
     if ((mode & 0o7777) === STICKY) return chownTree(task, SECRETS_DIR, user);
-    // The mode tells the agent's directory from one that a template or an artifact has created.
-    const isPrivate = ((task.lstat(PRIVATE_DIR)?.mode ?? 0) & 0o777) === 0o700;
-    const kept = isPrivate ? [OWN_FOLDER, PRIVATE_DIR] : [OWN_FOLDER];
+    const kept = isPrivateDirReserved(taskDir) ? [OWN_FOLDER, PRIVATE_DIR] : [OWN_FOLDER];
     for (const name of task.names()) if (!kept.includes(name.toString())) await chownTree(task, name, user);
     // Changed last, because the mode marks the rest as done.
     task.chown({ uid, gid: user.gid });

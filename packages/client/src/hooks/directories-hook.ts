@@ -32,8 +32,9 @@ export class DirectoriesHook implements AttachedHook {
     const tasks = contexts.map((task) => task.task());
     const names = tasks.map(({ name }) => name);
     const secretsMb = tasks.map(({ resources }) => resources?.secretsMb ?? 0);
+    const withPrivate = tasks.filter(({ vault }) => vault !== undefined).map(({ name }) => name);
     try {
-      await folders.make(id, names, secretsMb);
+      await folders.make(id, names, secretsMb, withPrivate);
       // The disk of an allocation that is ending stays where its successor looks for it.
       if (!signal.aborted) folders.disks?.install(id, names);
       await this.#admitUsers(tasks);

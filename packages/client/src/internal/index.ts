@@ -2,6 +2,7 @@
  * Shared with Steppe's other packages and the fleet simulator. Not a public API: it may change in any release.
  * @packageDocumentation
  */
+export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir.js';
 export { PRIVATE_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { ServerFinder } from '../di/server-finder.js';

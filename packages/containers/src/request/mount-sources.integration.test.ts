@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { reservePrivateDir } from '@steppe/client/internal';
 import { removeDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import {
@@ -48,6 +49,15 @@ test.each(['.', '..', 'local/up', 'local/out', 'local/out/new', 'local/colon', '
     expect([readdirSync(dir).length, readdirSync(at('..')).length]).toEqual([1, 2]);
   },
 );
+
+test('private can be mounted, unless it is reserved for a Vault token', () => {
+  expect(withoutPins('private')).toBe(at('private'));
+  reservePrivateDir(taskFolder);
+  symlinkSync('../private', at('local/link'));
+  for (const path of ['private', 'private/vault_token', 'local/link']) {
+    expect(() => withoutPins(path, false)).toThrow('it is reserved for the Vault token');
+  }
+});
 
 const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 

@@ -1,6 +1,7 @@
 import { OWN_FOLDER } from '@steppe/client';
 import type { ResolvedPath } from '@steppe/client/files';
 import { Directory, listNamesSync, namesBelow, PinnedMounts, resolvePath, using } from '@steppe/client/files';
+import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/domain';
 import { basename, dirname, join } from 'node:path';
 import { startRefused } from '../errors.js';
@@ -82,6 +83,8 @@ export class MountSources {
         // Creates nothing next to the task directories, and nothing in that of another task.
         const check = ([top = '', second]: readonly string[]): void => {
           if (second === OWN_FOLDER || root.lstat(top) === undefined) throw volumesNotEnabled(source);
+          if (second === PRIVATE_DIR && isPrivateDirReserved(join(allocation, top)))
+            throw volumesNotEnabled(source, 'it is reserved for the Vault token of the task');
         };
         const create = source.create === true && [SHARED, this.#task].includes(names[0] ?? '');
         return resolvePath(root, names.join('/'), { create, check, maxSteps: MAX_STEPS });

@@ -1,5 +1,6 @@
 import type { TaskHookContext } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
+import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
 import { dirname, isAbsolute, join, normalize, relative, sep } from 'node:path';
 
 /** A file or directory that belongs to a task. */
@@ -14,7 +15,7 @@ export interface TaskPath {
  * Resolves a path in a job. Relative paths start in the task directory. `/local`, `/secrets` and `/alloc` are as an
  * isolated task sees them.
  * @param elsewhere - how other host paths are treated: as relative to the task directory, as they are, or as invalid
- * @returns `undefined` for a path that escapes the allocation, or names the agent's reserved directory
+ * @returns `undefined` for a path that escapes the allocation, or names a directory that is reserved for the agent
  */
 export function taskPath(
   path: string,
@@ -39,6 +40,7 @@ export function taskPath(
     real = place === undefined ? join(directories.root, normalize(path)) : join(place[1], relative(place[0], path));
   }
   if (isWithin(join(directories.root, OWN_FOLDER), real)) return undefined;
+  if (isWithin(join(directories.root, PRIVATE_DIR), real) && isPrivateDirReserved(directories.root)) return undefined;
   const root = [directories.root, directories.shared].find((directory) => isWithin(directory, real));
   if (root !== undefined) return { root, path: relative(root, real) };
   return elsewhere === 'allowed' ? { root: '/', path: relative('/', real) } : undefined;

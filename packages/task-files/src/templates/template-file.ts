@@ -1,5 +1,6 @@
 import type { TaskHookContext } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
+import { PRIVATE_DIR } from '@steppe/client/internal';
 import type { FileOwner } from '@steppe/client/files';
 import { isMountedFile, taskOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
@@ -46,7 +47,8 @@ export class TemplateFile {
     const { sandbox, task } = deps;
     const destination = taskPath(task.interpolate(block.destination), task, sandbox === 'off' ? 'allowed' : 'below');
     if (destination === undefined) {
-      const reserved = block.destination.includes(OWN_FOLDER) ? `, or is in the reserved ${OWN_FOLDER}` : '';
+      const name = [OWN_FOLDER, PRIVATE_DIR].find((each) => block.destination.split('/').includes(each));
+      const reserved = name === undefined ? '' : `, or is in the reserved ${name}`;
       throw new TemplatePathError(`template destination path escapes alloc directory${reserved}`);
     }
     const taskDirectory = task.folders().root;

@@ -10,9 +10,11 @@ import {
 } from '@steppe/client/files';
 import { PRIVATE_DIR } from '@steppe/client/internal';
 import type { Clock } from '@steppe/runtime';
+import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parseJsonObject } from '../connection/json-object.js';
+import { decrypt, encrypt, KEY_BYTES } from './record-cipher.js';
 import type { HeldToken } from './token-life.js';
 import { VALID_TOKEN } from './token-requests.js';
 
@@ -30,20 +32,26 @@ export interface TokenFiles {
   save(record: TokenRecord): Promise<void>;
   /** Writes the files in the task's directory. @param options - `isVisible`: also the one that the task can read */
   deliver(token: string, options: { readonly isVisible: boolean }): Promise<void>;
-  /** Removes the copies that are on disk. Never rejects. */
+  /** Removes the agent's copies. Never rejects. */
   discard(): Promise<void>;
 }
 
 const TOKEN_FILE = 'vault_token';
-const RECORD_FILE = 'vault-token.json';
+const RECORD_FILE = 'vault-token';
+const KEY_FILE = '.vault-token.key';
 const FORMAT = 1;
 const MAX_RECORD_BYTES = 65_536;
 const PLANS = ['renew', 'replace', 'keep', 'invalid'] as const;
 
-/** Only the record is ever read: a task could put any token into the files of its own directory. */
+/**
+ * A token is only ever read from the record, which no job can write. The record is encrypted with a key in `private`, so
+ * it ends with that tmpfs. A job that replaces the key only loses its token.
+ */
 export class DiskTokenFiles implements TokenFiles {
   readonly #taskDir: () => string;
   readonly #clock: Clock;
+  /** Either new, or the one that has opened the record: never one that a job has chosen. */
+  #key: Buffer | undefined;
 
   constructor(taskDir: () => string, { clock }: { readonly clock: Clock }) {
     this.#taskDir = taskDir;
@@ -51,19 +59,21 @@ export class DiskTokenFiles implements TokenFiles {
   }
 
   async load(): Promise<TokenRecord | undefined> {
-    try {
-      const file = using(this.#openRecords(), (records) => records.entry(RECORD_FILE));
-      return this.#decode((await using(file, () => readRegular(file, MAX_RECORD_BYTES))).toString());
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw error;
-    }
+    const record = await readIfPresent(() => this.#openRecords(), RECORD_FILE, MAX_RECORD_BYTES);
+    const key = record && (await readIfPresent(() => this.#open(PRIVATE_DIR), KEY_FILE, KEY_BYTES));
+    // A reboot leaves the record without its key.
+    if (record === undefined || key === undefined) return undefined;
+    const decoded = this.#decode(decrypt(record, key) ?? '');
+    this.#key = key;
+    return decoded;
   }
 
   async save({ token, isChangePending }: TokenRecord): Promise<void> {
     // JSON has `null` for a token that never expires.
     const expiresAtMs = Math.round(token.expiresAtMs + this.#aheadMs);
-    const content = Buffer.from(JSON.stringify({ format: FORMAT, ...token, expiresAtMs, isChangePending }));
+    this.#key ??= randomBytes(KEY_BYTES);
+    const content = encrypt(JSON.stringify({ format: FORMAT, ...token, expiresAtMs, isChangePending }), this.#key);
+    await this.#writePrivate(KEY_FILE, this.#key);
     await mkdir(recordsDirectory(this.#taskDir()), { recursive: true, mode: 0o700 });
     await using(this.#openRecords(), (records) => updateFile(records, RECORD_FILE, content, { mode: 0o600 }));
   }
@@ -77,8 +87,7 @@ export class DiskTokenFiles implements TokenFiles {
       const attributes = { mode: 0o644, keepInode, ...taskOwner(taskDir) };
       await using(this.#open('secrets'), (secrets) => updateFile(secrets, TOKEN_FILE, content, attributes));
     }
-    using(this.#open(), (task) => task.mkdir(PRIVATE_DIR, 0o700));
-    await using(this.#open(PRIVATE_DIR), (own) => updateFile(own, TOKEN_FILE, content, { mode: 0o600 }));
+    await this.#writePrivate(TOKEN_FILE, content);
   }
 
   async discard(): Promise<void> {
@@ -86,8 +95,21 @@ export class DiskTokenFiles implements TokenFiles {
       using(open(), (directory) => directory.unlink(name));
     await Promise.allSettled([
       remove(() => this.#openRecords(), RECORD_FILE),
+      remove(() => this.#open(PRIVATE_DIR), KEY_FILE),
       remove(() => this.#open(PRIVATE_DIR), TOKEN_FILE),
     ]);
+  }
+
+  async #writePrivate(name: string, content: Buffer): Promise<void> {
+    await using(this.#open(), (task) =>
+      using(task.directory(PRIVATE_DIR), async (own) => {
+        const disk = task.stats.dev;
+        if (own.stats.dev === disk && (task.lstat('secrets')?.dev ?? disk) !== disk) {
+          throw new Error(`${own.shownPath} is on disk, because its tmpfs is not mounted`);
+        }
+        await updateFile(own, name, content, { mode: 0o600 });
+      }),
+    );
   }
 
   /** How far the wall clock, which the record uses, is ahead of the monotonic one. */
@@ -113,5 +135,15 @@ export class DiskTokenFiles implements TokenFiles {
       throw new Error(`${RECORD_FILE} is not valid`);
     const expiresAtMs = endMs === null ? Number.POSITIVE_INFINITY : endMs - this.#aheadMs;
     return { token: { value, lifetimeMs, expiresAtMs, plan }, isChangePending: isChangePending === true };
+  }
+}
+
+async function readIfPresent(open: () => Directory, name: string, maxBytes: number): Promise<Buffer | undefined> {
+  try {
+    const file = using(open(), (directory) => directory.entry(name));
+    return await using(file, () => readRegular(file, maxBytes));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
   }
 }
