@@ -25,8 +25,8 @@ export function bindSecrets(bind: Bind): void {
     { store: Loader },
     ({ store }): Startable => ({
       name: 'vault-secrets',
-      // Before the client node, which uses it at once.
-      phase: 'membership',
+      // Before the client node, which uses it at once. Not beside `vault`: Jest cannot load shared modules in parallel.
+      phase: 'storage',
       start: async () => store?.load(),
       stop: async () => undefined,
     }),
