@@ -22,3 +22,4 @@ export { taskProcessTitle } from '../program/process-title.js';
 export { withoutServiceVariables } from '../program/service-variables.js';
 export { titledShell, titledShellPrefix } from '../program/titled-shell.js';
 export { withoutOomProtection } from '../program/oom-protection.js';
+export { REDACTION_MARK, redactValues } from '../redaction/redact-values.js';

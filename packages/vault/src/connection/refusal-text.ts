@@ -1,3 +1,4 @@
+import { REDACTION_MARK, redactValues } from '@steppe/runtime/internal';
 import type { VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
 
@@ -5,11 +6,8 @@ const MAX_ERRORS = 5;
 const MAX_ERROR_LENGTH = 500;
 /** Longer errors are dropped: cutting one before it is redacted could leave the start of a secret. */
 const MAX_SEARCHED_LENGTH = 65_536;
-/** Shorter values are redacted only as whole words, because they also occur within others. */
-const MIN_UNIQUE_LENGTH = 8;
 /** Tokens of Vault, and JWTs. */
 const TOKEN = /\bhv[sbr]\.[\w.-]{20,}|\beyJ[\w.-]{20,}/g;
-const REDACTED = '[redacted]';
 
 interface ErrorResponse {
   /** Without credentials. */
@@ -35,18 +33,10 @@ export const oneLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, '
 function withoutSecrets(text: string, { token = '', body = {}, publicKeys = [] }: VaultRequest): string {
   const values = Object.entries(body).flatMap(([key, value]) => (publicKeys.includes(key) ? [] : textsIn(value)));
   // Vault quotes values in some of its errors.
-  const secrets = [token, ...values].flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)]);
-  return [...new Set(secrets)]
-    .filter((secret) => secret !== '')
-    .sort((a, b) => b.length - a.length)
-    .reduce((clean, secret) => clean.replaceAll(patternOf(secret), REDACTED), text)
-    .replaceAll(TOKEN, REDACTED);
+  return redactValues(text, [token, ...values]).replaceAll(TOKEN, REDACTION_MARK);
 }
 
 function textsIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
-
-const patternOf = (secret: string): string | RegExp =>
-  secret.length >= MIN_UNIQUE_LENGTH ? secret : new RegExp(`(?<!\\w)${secret.replace(/\W/g, '\\$&')}(?!\\w)`, 'g');
