@@ -26,8 +26,10 @@ export interface Launch {
  * Builds a command line in which the job's environment, search path and working directory take effect only after the
  * launcher. Until then, the values are carried in variables with neutral names, which no program acts on and which
  * process lists do not show.
+ * @throws an `Error` if a variable or an argument contains a null character
  */
 export function launchOf({ launcher, command, env, folder }: JobCommand, tools: SystemTools): Launch {
+  assertNoNull({ command, env });
   const variables = Object.entries(env);
   // `env` would mistake a path that contains `=` for an assignment.
   const words = command[0]?.includes('=') === true ? ['/bin/sh', '-c', 'exec "$0" "$@"', ...command] : command;
@@ -41,6 +43,14 @@ export function launchOf({ launcher, command, env, folder }: JobCommand, tools: 
     env: { PATH: TOOL_PATH, ...Object.fromEntries(values.map((value, i) => [`V${i}`, value])) },
     cwd: isLaunched ? '/' : (folder ?? '/'),
   };
+}
+
+/** The error of `spawn` would name the carrier, and quote a value that may be secret. */
+function assertNoNull({ command, env }: Pick<JobCommand, 'command' | 'env'>): void {
+  const [name] = Object.entries(env).find((entry) => entry.some((text) => text.includes('\0'))) ?? [];
+  if (name !== undefined) throw new Error(`environment variable ${JSON.stringify(name)} contains a null character`);
+  const at = command.findIndex((word) => word.includes('\0'));
+  if (at !== -1) throw new Error(`${at === 0 ? 'the command' : `argument ${at}`} contains a null character`);
 }
 
 const carried = (from: number, count: number): readonly string[] =>
