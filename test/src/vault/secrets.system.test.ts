@@ -162,6 +162,43 @@ skipUnless(
   });
 
   describe('with a healthy Vault', () => {
+    const withPassword = (action: string): string => `{{ with secret "secret/app" }}{{ ${action} }}{{ end }}`;
+    const failing = { Secrets: [block('s', 'secret/data/app')], RestartPolicy: { Attempts: 0, Mode: 'fail' } };
+    const envFile = { EmbeddedTmpl: `A=${withPassword('.Data.data.password')}`, DestPath: 'local/env', Envvars: true };
+    test.concurrent.each<[string, object, string]>([
+      ['block', { Config: { command: '/no/${secret.s.password}' } }, 'failed to start /no/[redacted]: '],
+      [
+        'token',
+        { Vault: { Env: true }, Config: { command: '/no/${VAULT_TOKEN}' } },
+        'failed to start /no/[redacted]: ',
+      ],
+      [
+        'once',
+        { Secrets: [], Templates: [{ ...envFile, Once: true }], Config: { command: '/no/${A}' } },
+        'failed to start /no/[redacted]: ',
+      ],
+      ['null', { Env: { A: '${secret.s.password}\0' } }, 'environment variable "A" contains a null character'],
+      [
+        'artifact',
+        { Env: { A: '${secret.s.password}' }, Artifacts: [{ GetterSource: `${url}/v1/none/\${A}` }] },
+        'failed to download artifact',
+      ],
+      [
+        'path',
+        {
+          Secrets: [],
+          Templates: [{ EmbeddedTmpl: withPassword('secret (print "kv/" .Data.data.password)'), DestPath: 'local/0' }],
+        },
+        'vault.read(kv/[redacted])',
+      ],
+    ])('events quote no secret: %s', async (name, task, text) => {
+      const job = `redacted-${name}`;
+      await run(job, [], { ...failing, ...task });
+      await hasEvent(job, text);
+      expect(JSON.stringify((await allocOf(job)).TaskStates)).not.toMatch(new RegExp(`${PASSWORD}|hvs\\.`));
+      await stop(job);
+    });
+
     test.concurrent('templates read, list and write both versions of KV', async () => {
       await run(
         'kv',

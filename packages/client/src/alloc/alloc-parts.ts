@@ -11,6 +11,7 @@ import { NetworkHook } from './network-hook.js';
 import type { ValidationHookDeps } from '../hooks/validation-hook.js';
 import { validationHook } from '../hooks/validation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
+import { Redaction } from '../task/redaction.js';
 import type { TaskDefinition } from '../task/task-runner.js';
 import { TaskRunner } from '../task/task-runner.js';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
@@ -64,6 +65,9 @@ export class AllocParts {
   readonly starts: TaskStarts;
   readonly contexts: HookContexts;
   readonly hooks: AttachedHooks;
+  readonly redaction: Redaction = new Redaction(() => (this.#isAttached ? this.hooks.secretValues() : []));
+  /** Hooks may record events while they are being attached. */
+  #isAttached = false;
   readonly #definitions = new Map<string, TaskDefinition>();
   readonly #deps: AllocPartsDeps;
 
@@ -90,14 +94,17 @@ export class AllocParts {
       starts: this.starts,
       tasks: [...this.tasks.values()],
       tokenOf: (task, identity) => this.identity.tokens.of(task, identity),
+      redaction: this.redaction,
       storedState: record?.hooks ?? {},
     });
     this.hooks = new AttachedHooks({
       hooks: tasks.length === 0 ? [] : [...this.#coreHooks(), ...(deps.hooks ?? [])],
       allocation: (hook) => this.contexts.allocation(hook),
       tasks: this.contexts.tasks,
+      redaction: this.redaction,
       logger: deps.logger.named('alloc_runner').with({ alloc_id: allocId }),
     });
+    this.#isAttached = true;
   }
 
   /** Applies the current job. The set of tasks never changes: a job version with other tasks gets a new allocation. */
@@ -118,6 +125,7 @@ export class AllocParts {
         logger: logger.named('alloc_runner.task_runner').with({ alloc_id: assigned().allocation.id }),
         driver: drivers.get(task.driver),
         definition: () => this.#definitions.get(name) ?? first,
+        redaction: this.redaction,
         hooks: () => this.hooks.forTask(name),
         build: (added, references) => this.starts.build(name, added, references),
       },

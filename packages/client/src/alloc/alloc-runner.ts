@@ -382,7 +382,7 @@ export class AllocRunner {
       (): AllocInput => ({ kind: during === 'waiting' ? 'admitted' : 'prepared' }),
       (error: unknown): AllocInput => {
         const { event } = (isHookFailure(error) ? error : directoryFailure(error)).detail;
-        const fields = { alloc_id: this.id, error: event.displayMessage };
+        const fields = { alloc_id: this.id, error: this.#parts.redaction.text(event.displayMessage) };
         if (!abort.signal.aborted) this.#deps.logger.warn('failed to set up allocation', fields);
         return { kind: 'failed', during, event };
       },

@@ -7,6 +7,7 @@ import type { TaskStarts } from './task-starts.js';
 import { groupOf } from './task-starts.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
+import type { Redaction } from '../task/redaction.js';
 import type { TaskRunner } from '../task/task-runner.js';
 import type { CurrentAllocation, AllocHookContext, TaskHookContext } from '../hooks/allocation-hook.js';
 import type { SignIdentities } from '../hooks/identity-hook.js';
@@ -23,6 +24,7 @@ export interface HookContextsDeps {
   /** The latest token of a task's identity. */
   readonly tokenOf: (task: string, identity: string) => string | undefined;
   readonly signIdentities: SignIdentities;
+  readonly redaction: Redaction;
   /** What the hooks stored before the agent restarted, by name. */
   readonly storedState: Readonly<Record<string, unknown>>;
   /** Passes a request to the allocation's state machine. */
@@ -66,7 +68,7 @@ export class HookContexts {
 
   /** Returns the allocation as the named hook sees it. */
   allocation(hook: string): AllocHookContext {
-    const { allocId, isRestored, network, onChange, reported, request } = this.#deps;
+    const { allocId, isRestored, network, onChange, redaction, reported, request } = this.#deps;
     return {
       id: allocId,
       isRestored,
@@ -75,7 +77,9 @@ export class HookContexts {
       tasks: () => this.tasks,
       interpolate: (text) => this.#interpolation.forGroup(text),
       references: () => this.#interpolation.references(),
-      restartUnhealthy: (cause) => request({ kind: 'restart', restart: { cause, allTasks: false, isFailure: true } }),
+      // The cause is also stored in the record of the allocation.
+      restartUnhealthy: (cause) =>
+        request({ kind: 'restart', restart: { cause: redaction.event(cause), allTasks: false, isFailure: true } }),
       end: (cause) =>
         request({ kind: 'stop', stop: { cause, isFailure: false, noShutdownDelay: true, poststop: 'skip' } }),
       changed: () => void onChange(),

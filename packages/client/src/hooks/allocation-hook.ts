@@ -93,6 +93,12 @@ export interface TaskHook {
    */
   references?(): Variables;
   /**
+   * The secrets that the hook has given to the task. They are redacted from the events of the allocation, and from log
+   * lines about its failures. Called for each of those, at any time, also after `release`. If it throws, the whole text
+   * is withheld.
+   */
+  secretValues?(): Iterable<string>;
+  /**
    * Called before each start. Rejects with {@link hookFailure}, or with any error to end the task without another
    * attempt. Must settle soon after `start.signal` is aborted.
    * @returns variables for the task, which replace those of the job

@@ -1,6 +1,7 @@
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import type { Redaction } from '../task/redaction.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from './allocation-hook.js';
 import { hookFailure, isHookFailure } from './hook-failure.js';
@@ -13,6 +14,7 @@ export interface AttachedHooksDeps {
   /** The allocation as the named hook sees it. */
   readonly allocation: (hook: string) => AllocHookContext;
   readonly tasks: readonly TaskHookContext[];
+  readonly redaction: Redaction;
   readonly logger: Logger;
 }
 
@@ -105,7 +107,15 @@ export class AttachedHooks {
   }
 
   checks(): readonly CheckResult[] {
-    return this.#slots.flatMap(({ hook }) => hook?.checks?.() ?? []);
+    return this.#slots
+      .flatMap(({ hook }) => hook?.checks?.() ?? [])
+      .map((check) =>
+        check.status === 'failure' ? { ...check, output: this.#deps.redaction.text(check.output) } : check,
+      );
+  }
+
+  *secretValues(): Iterable<string> {
+    for (const hooks of this.#tasks.values()) yield* hooks.secretValues();
   }
 
   #attach(slot: Slot): void {
@@ -161,7 +171,8 @@ export class AttachedHooks {
   }
 
   #warn({ contribution }: Slot, error: unknown): void {
-    this.#deps.logger.warn('allocation hook failed', { hook: contribution.name, error: errorMessage(error) });
+    const { logger, redaction } = this.#deps;
+    logger.warn('allocation hook failed', { hook: contribution.name, error: redaction.text(errorMessage(error)) });
   }
 }
 

@@ -1,4 +1,5 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage, identitiesOf } from '@steppe/domain';
+import { tokenVariable } from '../identity/token-destinations.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
 import { asHookFailure } from './hook-failure.js';
@@ -54,6 +55,13 @@ export class TaskHooks {
 
   references(): Variables {
     return Object.fromEntries(this.#slots.flatMap(({ hook }) => Object.entries(hook?.references?.() ?? {})));
+  }
+
+  /** The secrets that the hooks declare, and the identity tokens in the environment. */
+  *secretValues(): Iterable<string> {
+    for (const { hook } of this.#slots) yield* hook?.secretValues?.() ?? [];
+    const env = this.#task.environment();
+    for (const identity of identitiesOf(this.#task.task())) if (identity.env) yield env[tokenVariable(identity)] ?? '';
   }
 
   /** Prepares a start. Rejects with CLIENT_HOOK_FAILED. @returns variables for the task */

@@ -6,6 +6,7 @@ import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
 import type { TaskHooks } from '../hooks/task-hooks.js';
+import type { Redaction } from './redaction.js';
 import type { TaskInput } from './task-phase.js';
 
 export interface TaskLauncherDeps {
@@ -14,6 +15,7 @@ export interface TaskLauncherDeps {
   readonly hooks: () => TaskHooks;
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
   readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
+  readonly redaction: Redaction;
   readonly logger: Logger;
 }
 
@@ -71,7 +73,7 @@ export class TaskLauncher {
     { handle, before = {} }: TaskRecord,
     given: Pick<TaskStart, 'afterReboot' | 'report'> & { readonly signal: AbortSignal },
   ): Promise<RecoveredTask | undefined> {
-    const { build, driver, logger } = this.#deps;
+    const { build, driver, logger, redaction } = this.#deps;
     const { signal } = given;
     const options = { ...given, before, onUnreadableRecord: this.#unreadableRecordLog() };
     try {
@@ -85,7 +87,7 @@ export class TaskLauncher {
       if (handle === undefined) await this.#resume(signal).catch(() => undefined);
       return { task, isRecorded: false };
     } catch (error) {
-      logger.warn('failed to recover task', { task: this.#name, error: errorMessage(error) });
+      logger.warn('failed to recover task', { task: this.#name, error: redaction.text(errorMessage(error)) });
       return undefined;
     }
   }

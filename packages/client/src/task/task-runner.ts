@@ -101,7 +101,7 @@ export class TaskRunner {
   }
 
   dispatch(input: TaskInput): void {
-    this.#machine.dispatch(input);
+    this.#machine.dispatch(this.#deps.redaction.input(input));
   }
 
   /** Records and logs a task event. */
@@ -189,6 +189,11 @@ export class TaskRunner {
     this.#deps.logger.info('Task event', { task: this.name, type, msg, failed: details['fails_task'] === 'true' });
   }
 
+  #warn(message: string, error: unknown): void {
+    const { logger, redaction } = this.#deps;
+    logger.warn(message, { task: this.name, error: redaction.text(errorMessage(error)) });
+  }
+
   #newAttempt(): AbortSignal {
     this.#attempt = new AbortController();
     return this.#attempt.signal;
@@ -250,8 +255,7 @@ export class TaskRunner {
     try {
       await task?.stop({ signal: this.task.killSignal, timeoutMs });
     } catch (error) {
-      const fields = { task: this.name, error: errorMessage(error) };
-      this.#deps.logger.warn('failed to stop task with its kill signal', fields);
+      this.#warn('failed to stop task with its kill signal', error);
       // Retries with the driver's default signal.
       await task?.stop({ signal: '', timeoutMs }).catch(() => undefined);
     }
@@ -261,7 +265,7 @@ export class TaskRunner {
     try {
       await this.#process?.detach();
     } catch (error) {
-      this.#deps.logger.warn('failed to detach from task', { task: this.name, error: errorMessage(error) });
+      this.#warn('failed to detach from task', error);
     }
   }
 }

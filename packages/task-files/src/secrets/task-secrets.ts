@@ -39,6 +39,7 @@ export class TaskSecrets implements TaskHook {
   readonly #secrets = new Map<string, { readonly values: Variables; readonly untilMs: number }>();
   /** For a task that an earlier agent started, until its next start. */
   #restored: Variables = {};
+  #restoredVariables: Variables = {};
 
   constructor(deps: TaskSecretsDeps) {
     this.#deps = deps;
@@ -70,6 +71,11 @@ export class TaskSecrets implements TaskHook {
     return { ...this.#restored, ...Object.fromEntries(read) };
   }
 
+  *secretValues(): Iterable<string> {
+    for (const { values } of this.#secrets.values()) yield* Object.values(values);
+    for (const values of [this.#restored, this.#restoredVariables]) yield* Object.values(values);
+  }
+
   /** Saves what the task uses, so that a restarted agent knows it without waiting for providers. */
   async prepare({ env }: TaskStartContext): Promise<undefined> {
     const { task } = this.#deps;
@@ -84,6 +90,7 @@ export class TaskSecrets implements TaskHook {
       if (this.#isOfVault(block)) vault.renew(block.name, this.#requestOf(block));
     const saved = await loadSecrets(task.folders().root);
     this.#restored = saved?.references ?? {};
+    this.#restoredVariables = saved?.variables ?? {};
     return saved?.variables;
   }
 

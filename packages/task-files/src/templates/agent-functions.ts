@@ -14,7 +14,7 @@ export interface CallResult {
   readonly ttlMs: number | undefined;
 }
 
-const SECRET_FROM = 'secretFrom';
+export const SECRET_FROM = 'secretFrom';
 const NAME = /^[A-Za-z]\w{0,63}$/;
 
 /** The template functions that run in the agent, not in the renderer: `secretFrom`, and those of extensions. */

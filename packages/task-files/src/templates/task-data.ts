@@ -85,6 +85,11 @@ export class TaskData<Reader> {
     return { data: dataByKey(used), otherData: dataByKey(others) };
   }
 
+  /** The data that may hold secret values. */
+  secrets(): ReadonlyMap<string, EncodedData> {
+    return dataByKey([...this.#followed.values()].filter(({ kind }) => kind === 'secret' || kind === 'call'));
+  }
+
   /** Adds a reader to requested data that has already arrived for others. @returns whether there is any */
   join(reader: Reader, requests: readonly Dependency[]): boolean {
     const arrived = requests

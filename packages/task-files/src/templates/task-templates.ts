@@ -28,6 +28,7 @@ import type { AllocationShare } from './shares/template-shares.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer } from './task-renderer.js';
 import { TemplateFile, TemplatePathError } from './template-file.js';
+import { TemplateSecrets } from './template-secrets.js';
 import { VaultSource } from './vault-source.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 
@@ -68,6 +69,7 @@ export class TaskTemplates implements TaskHook {
   readonly #home: VariablePlace;
   readonly #changes: CollectedChanges<TemplateFile>;
   readonly #notices: ChangeNotices;
+  readonly #secrets = new TemplateSecrets(() => this.#data.secrets());
   #files: readonly TemplateFile[] = [];
   /** Values of the `env` function, as of the latest start. */
   #env: Variables = {};
@@ -147,6 +149,7 @@ export class TaskTemplates implements TaskHook {
       const either = AbortSignal.any([signal, this.#generation.signal]);
       await this.#renderAll(either);
       await this.#writeAll(this.#files, either);
+      this.#secrets.keep('render');
       // The data of earlier templates and of those with `once` is no longer needed.
       this.#data.retain(this.#watched());
       this.#isRendered = true;
@@ -155,6 +158,7 @@ export class TaskTemplates implements TaskHook {
       this.#dirty.clear();
     }
     await this.#notices.drop();
+    this.#secrets.keep('start');
     return this.#variables();
   }
 
@@ -169,6 +173,7 @@ export class TaskTemplates implements TaskHook {
     this.#needsRecovery = true;
     this.#isResumed = true;
     const variables = this.#variables();
+    if (this.#task.task().vault !== undefined) this.#secrets.restore(Object.values(variables));
     // Data may have changed while the agent was down. Data that has not arrived yet counts as a change when it does.
     void tokenOf(this.#task, { clock: this.#deps.clock, signal: this.#end.signal }).then(
       () => this.#update(this.#watched(), this.#notices.recall(this.#files)),
@@ -187,6 +192,10 @@ export class TaskTemplates implements TaskHook {
     const first = this.#files.filter(({ block }) => block.changeScript?.runOnFirstRender === true);
     // The task must not wait for its scripts, which may wait for the task.
     void Promise.all(first.map((file) => runChangeScript(file, { ...this.#deps, task: this.#task })));
+  }
+
+  secretValues(): Iterable<string> {
+    return this.#secrets.values();
   }
 
   release(): void {

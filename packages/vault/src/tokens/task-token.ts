@@ -34,6 +34,8 @@ export class TaskToken implements TaskHook, VaultSession {
   #token: HeldToken | undefined;
   /** The token that the current run knows of; empty if it is not known which. */
   #announced: string | undefined;
+  /** The token in the environment of the latest run. */
+  #startedWith = '';
   /** Whether `setUp` waits for a token. */
   #isSettingUp = false;
   #writes: Promise<unknown> = Promise.resolve();
@@ -85,8 +87,13 @@ export class TaskToken implements TaskHook, VaultSession {
     return { VAULT_TOKEN: this.#token.value, ...(namespace !== '' && { VAULT_NAMESPACE: namespace }) };
   }
 
+  secretValues(): readonly string[] {
+    return [this.#token?.value ?? '', this.#startedWith];
+  }
+
   async prepare(): Promise<Variables> {
     const variables = this.references();
+    this.#startedWith = this.#token?.value ?? '';
     this.#announced = this.#token?.value;
     await this.#save();
     await this.#deliver();
@@ -95,6 +102,7 @@ export class TaskToken implements TaskHook, VaultSession {
 
   async resume(): Promise<Variables> {
     const isChangePending = await this.#load();
+    this.#startedWith = this.#token?.value ?? '';
     this.#announced = isChangePending ? '' : (this.#token?.value ?? '');
     // The agent may have stopped between the record and the files.
     if (isChangePending) await this.#deliverToRunning();
