@@ -86,9 +86,11 @@ describe('the secret blocks of a task', () => {
     const first = hookWith(() => ({ values: { password: 'first', directory: '/srv', unused: 'x' } }));
     await first.setUp(end);
     await first.prepare({ env: { PASSWORD: 'first', PLAIN: 'text' }, signal: end.signal });
+    expect([...first.secretValues()]).toEqual(['first', '/srv', 'x']);
     const second = hookWith(() => undefined);
     expect(await second.resume()).toEqual({ PASSWORD: 'first' });
     expect(second.references()).toEqual({ 'secret.db.directory': '/srv' });
+    expect([...second.secretValues()]).toEqual(['/srv', 'first']);
     const forged = { variables: {}, references: { 'secret.db.directory': '/' } };
     writeFileSync(join(root, 'secrets/.secret-env.json'), JSON.stringify(forged));
     await expect(hookWith(() => undefined).resume()).rejects.toThrow('was changed or removed');

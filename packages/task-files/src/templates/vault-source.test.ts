@@ -61,6 +61,17 @@ test.each([
   expect(error).not.toMatch(/hunter2|987654|a-value/);
 });
 
+test('the secret in a variable stays known when it is no longer watched, and after a restart of the agent', async () => {
+  opened = [];
+  const template = { EmbeddedTmpl: 'A={{ (secret "a").Data.name }}', DestPath: 'local/a', Envvars: true, Once: true };
+  task = new TemplatedTask([template], { Vault: {} }).withStore({ open });
+  await task.prepare();
+  expect(task.secretValues()).toContain('a-value');
+  task.restartAgent();
+  await task.resume();
+  expect(task.secretValues()).toEqual(['a-value']);
+});
+
 test('a node without Vault says so', async () => {
   task = new TemplatedTask([{ EmbeddedTmpl: '{{ pkiCert "a" }}', DestPath: 'local/a' }]);
   await expect(task.prepare()).rejects.toThrow('needs Vault, which this node has not configured');

@@ -100,6 +100,10 @@ export class TemplatedTask {
     return this.#hook.resume({ env: {}, signal: this.#end.signal });
   }
 
+  secretValues(): readonly string[] {
+    return [...this.#hook.secretValues()];
+  }
+
   /** Tells the hook that the task runs, or has run, as the agent does after it has recovered it. */
   started(): Promise<void> {
     return this.#hook.started();
