@@ -238,6 +238,38 @@ skipUnless(
     });
 
     test.concurrent.each([
+      ['watched', {}],
+      ['noop', { ChangeMode: 'noop' }],
+      ['once', { Once: true }],
+    ])('a restart after a revocation has a new lease in the %s template', async (kind, template) => {
+      const id = `revoked-${kind}`;
+      const EmbeddedTmpl = 'VALUE={{ (secret "long/creds/login").LeaseID }}';
+      const Wait = { Min: 600e9, Max: 600e9 };
+      await run(id, [], { Templates: [{ EmbeddedTmpl, DestPath: 'local/env', Envvars: true, Wait, ...template }] });
+      const first = await fileOf(id, 'starts');
+      await write('auth/token/revoke', { token: await fileOf(id, '../secrets/vault_token') });
+      await restart(id);
+      // An overloaded Vault may confirm the revocation only after the restart, which then causes another.
+      await eventually(WITHIN_MS, async () => {
+        const lease_id = (await fileOf(id, 'starts', first)).trim().split('\n').at(-1);
+        await write('sys/leases/lookup', { lease_id });
+      });
+      expect(await eventsOf(id)).not.toContain('re-rendered');
+      await stop(id);
+    });
+
+    test.concurrent('a denied read finds a revoked token, and the task restarts once with new secrets', async () => {
+      const EmbeddedTmpl = 'VALUE={{ (secret "long/creds/login").LeaseID }}{{ (secret "secret/app").LeaseID }}';
+      const Wait = { Min: 600e9, Max: 600e9 };
+      await run('found', [], { Templates: [{ EmbeddedTmpl, DestPath: 'local/env', Envvars: true, Wait }] });
+      const first = await fileOf('found', 'starts');
+      await write('auth/token/revoke', { token: await fileOf('found', '../secrets/vault_token') });
+      await write('sys/leases/lookup', { lease_id: (await fileOf('found', 'starts', first)).split('\n')[1] });
+      await isRunning('found', 1);
+      await stop('found');
+    });
+
+    test.concurrent.each([
       ['absent', ['{{ secret "secret/absent" }}'], {}, 'vault.read(secret/absent): no secret exists at secret/absent'],
       ['absent-block', [], { Secrets: [block('s', 'kv/none')] }, 'vault.read(kv/none): no secret exists at kv/none'],
       ['denied', ['{{ secret "secret/denied" }}'], {}, 'vault.read(secret/denied): vault.read(secret/denied): Error'],

@@ -9,6 +9,8 @@ export { resolveModule } from '../loading/resolve-module.js';
 export { SecretStore } from '../secrets/secret-store.js';
 export type {
   SecretRecord,
+  CatchUp,
+  Staleness,
   StoredSecret,
   StoreFailure,
   StoreListener,

@@ -39,16 +39,35 @@ export interface StoreTask {
   readonly inTurn: <T>(send: () => Promise<T>, signal: AbortSignal) => Promise<T>;
 }
 
+/**
+ * Why a response should not be used for a start. `ended`: it has expired, or its lease has gone with its token.
+ * `outdated`: it still works, but was read with an earlier token.
+ */
+export type Staleness = 'ended' | 'outdated';
+
+/** Resolves when the files of a task have the secrets of its current token. May reject when the signal is aborted. */
+export type CatchUp = (signal: AbortSignal) => Promise<void>;
+
 export interface StoreListener {
   /** Called after each success, with the JSON of the response or of the names in a list. May throw to reject it. */
   readonly answered: (json: string) => void;
   readonly failed: (failure: StoreFailure) => void;
+  /** Called after an answer that replaces one which is stale, or will be because it is no longer renewed. */
+  readonly superseded?: (staleness: Staleness) => void;
+  /** While this is false, the secret is only renewed, and never read. Default: true. */
+  readonly isWatched?: () => boolean;
+  /** Called before the task gets the signal for a new token. */
+  readonly catchUp?: CatchUp;
 }
 
 /** One secret of one task. Only one of its methods may run at a time. */
 export interface StoredSecret {
   /** Reads, renews and replaces the secret until the signal is aborted. Never rejects. */
   follow(listener: StoreListener, signal: AbortSignal): Promise<void>;
+  /** Of the latest answer of `follow`, which may be one of an earlier agent; `undefined` if it is good or there is none. */
+  staleness?(): Staleness | undefined;
+  /** Tells `follow` that `isWatched` may have become true. */
+  wake?(): void;
   /**
    * Returns the keys and values of the secret, which is read only if there is none or its lease is ending. Retries until
    * the signal is aborted or `failed` throws.

@@ -1,5 +1,6 @@
 import type { TaskHookContext } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
+import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
 import type { DataAnswer, DataReplies, VariablePlace } from '@steppe/template';
@@ -39,6 +40,9 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly sandbox: 'on' | 'off';
   /** Called when data has arrived or changed. @param readers - who uses it */
   readonly onChange: (readers: ReadonlySet<Reader>) => void;
+  /** Called when a Vault secret has been replaced, and a start must not use what the reader made of the old one. */
+  readonly onSuperseded: (reader: Reader) => void;
+  readonly catchUp: CatchUp;
   /** Called after each attempt that has failed. */
   readonly onFailure: (failure: DataFailure) => void;
 }
@@ -52,6 +56,8 @@ interface Followed<Reader> {
   data: EncodedData | undefined;
   /** Whether the first attempt to read it is still under way. */
   isLoading: boolean;
+  /** Only for data of Vault. */
+  secret?: StoredSecret | undefined;
 }
 
 /** How often a file is read again, milliseconds. */
@@ -70,6 +76,8 @@ export class TaskData<Reader> {
   readonly #used = new Map<Reader, Set<Followed<Reader>>>();
   readonly #failures = new Map<Followed<Reader>, DataFailure>();
   readonly #calls = new Set<Followed<Reader>>();
+  /** Readers whose secrets are renewed, but not watched. */
+  readonly #frozen = new Set<Reader>();
   #changed = new Deferred<void>();
 
   constructor(deps: TaskDataDeps<Reader>) {
@@ -155,10 +163,43 @@ export class TaskData<Reader> {
       if (retained.has(reader)) continue;
       for (const followed of used) this.#leave(followed, reader);
       this.#used.delete(reader);
+      this.#frozen.delete(reader);
     }
   }
 
+  /**
+   * Stops watching the data of a reader, but goes on renewing its Vault secrets.
+   * @returns the keys of their requests
+   */
+  freeze(reader: Reader): readonly string[] {
+    const used = this.#used.get(reader) ?? new Set();
+    for (const followed of used) if (!isOfVault(followed)) this.#leave(followed, reader);
+    if (used.size > 0) this.#frozen.add(reader);
+    return Array.from(used, ({ key }) => key);
+  }
+
+  /** Whether a reader uses a Vault secret that a start must not use. */
+  isStale(reader: Reader): boolean {
+    return [...(this.#used.get(reader) ?? [])].some(({ secret }) => this.#matters(secret?.staleness?.(), reader));
+  }
+
+  /** Makes stale Vault secrets count as missing until they have been read again. */
+  dropStale(): void {
+    for (const followed of this.#followed.values()) {
+      if (followed.secret?.staleness?.() === undefined) continue;
+      followed.data = undefined;
+      const failure = this.#failures.get(followed);
+      // The refusals may have been those of an earlier token.
+      if (failure !== undefined) this.#failures.set(followed, { ...failure, verdict: undefined });
+    }
+  }
+
+  #matters(staleness: Staleness | undefined, reader: Reader): boolean {
+    return staleness === 'ended' || (staleness === 'outdated' && !this.#frozen.has(reader));
+  }
+
   #use(followed: Followed<Reader>, reader: Reader): void {
+    if (!followed.readers.has(reader)) followed.secret?.wake?.();
     followed.readers.add(reader);
     this.#used.set(reader, (this.#used.get(reader) ?? new Set()).add(followed));
   }
@@ -198,8 +239,13 @@ export class TaskData<Reader> {
       const listener = {
         answered: (json: string) => this.#take(followed, json),
         failed: (failure: DataFailure) => this.#report(followed, failure),
+        superseded: (staleness: Staleness) => {
+          for (const reader of followed.readers) if (this.#matters(staleness, reader)) this.#deps.onSuperseded(reader);
+        },
+        isWatched: () => [...followed.readers].some((reader) => !this.#frozen.has(reader)),
+        catchUp: this.#deps.catchUp,
       };
-      void this.#deps.vault?.follow(request, listener, followed.end.signal);
+      followed.secret = this.#deps.vault?.follow(request, listener, followed.end.signal);
       return followed;
     }
     const { consul, namespace } = this.#deps;

@@ -3,7 +3,7 @@ import type { Interfaces, TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
 import { bytesFromText } from '@steppe/template';
 import { secretVariables } from '../secrets/secret-variables.js';
-import type { Dependency, RenderReply, RenderRequest } from './render/render-messages.js';
+import type { Dependency, RenderRequest } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import type { TaskData } from './task-data.js';
 import type { TemplateFile } from './template-file.js';
@@ -14,6 +14,7 @@ export interface TaskRendererDeps {
   readonly share: AllocationShare;
   readonly settings: TemplateSettings;
   readonly hasConsul: boolean;
+  readonly hasLostConsul: () => boolean;
   readonly hasVault: boolean;
   readonly agentFunctions: readonly string[];
   readonly interfaces: Interfaces;
@@ -100,6 +101,7 @@ export class TaskRenderer {
       env: env(),
       secretValues: [...Object.values(secretVariables(task.task(), env())), env()['VAULT_TOKEN'] ?? ''],
       hasConsul,
+      hasLostConsul: this.#deps.hasLostConsul(),
       hasVault,
       agentFunctions,
       nowMs: clock.now(),
@@ -116,7 +118,7 @@ const isStatic = ({ block }: TemplateFile): boolean =>
   block.source === '' && block.data.length <= MAX_STATIC_LENGTH && !block.data.includes(block.leftDelimiter || '{{');
 
 /** Lets a task stop without waiting for a rendering that has begun. */
-function untilAborted(reply: Promise<RenderReply>, signal: AbortSignal): Promise<RenderReply> {
+export function untilAborted<T>(reply: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason as Error);
     signal.addEventListener('abort', abort, { once: true });

@@ -24,9 +24,10 @@ import { CollectedChanges, waitOf } from './collected-changes.js';
 import { consulAccess } from './consul-source.js';
 import type { DataFailure } from './data-failure.js';
 import type { Dependency } from './render/render-messages.js';
+import { isUnconfigured } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
-import { TaskRenderer } from './task-renderer.js';
+import { TaskRenderer, untilAborted } from './task-renderer.js';
 import { TemplateFile, TemplatePathError } from './template-file.js';
 import { VaultSource } from './vault-source.js';
 import type { WatchedSourceDeps } from './watched-source.js';
@@ -62,6 +63,7 @@ export class TaskTemplates implements TaskHook {
   readonly #task: TaskHookContext;
   readonly #deps: TaskTemplatesDeps;
   readonly #data: TaskData<TemplateFile>;
+  readonly #vault: VaultSource | undefined;
   readonly #sandbox: 'on' | 'off';
   readonly #renderer: TaskRenderer;
   readonly #isRestored: boolean;
@@ -82,6 +84,11 @@ export class TaskTemplates implements TaskHook {
   #isResumed = false;
   /** Files that wait for the next update. */
   readonly #outdated = new Set<TemplateFile>();
+  /** Files that contain a Vault secret that has been replaced since. */
+  readonly #superseded = new Set<TemplateFile>();
+  /** Whether the files were rendered with a Consul that the node no longer has. */
+  #hasLostConsul = false;
+  #isUnconfiguredReported = false;
   #lastUpdate: Promise<unknown> = Promise.resolve();
   /** Aborted when the files are replaced or released, which ends their updates. */
   #generation = new AbortController();
@@ -103,10 +110,11 @@ export class TaskTemplates implements TaskHook {
     this.#isRestored = allocation.isRestored;
     const { clock, consul, functions, share, store } = deps;
     const caller = new TaskCaller({ job, group: group.name, allocationId: allocation.id }, { task, clock });
+    this.#vault = store && new VaultSource({ store, allocationId: allocation.id, task, share });
     this.#data = new TaskData({
       ...deps,
       consul: consul && consulAccess(consul, deps.settings),
-      vault: store && new VaultSource({ store, allocationId: allocation.id, task, share }),
+      vault: this.#vault,
       isRestored: allocation.isRestored,
       retries: deps.settings.nomadRetry.attempts,
       task,
@@ -117,6 +125,8 @@ export class TaskTemplates implements TaskHook {
       waitMs: deps.settings.blockQueryWaitTimeMs,
       token: () => task.token(),
       onChange: (readers) => this.#recordChange(readers),
+      onSuperseded: (file) => this.#superseded.add(file),
+      catchUp: (signal) => this.#catchUp(signal),
       onFailure: (failure) => this.#recordFailure(failure),
     });
     this.#renderer = new TaskRenderer({
@@ -124,6 +134,7 @@ export class TaskTemplates implements TaskHook {
       task,
       data: this.#data,
       hasConsul: consul !== undefined,
+      hasLostConsul: () => this.#hasLostConsul,
       hasVault: store !== undefined,
       agentFunctions: functions.names,
       env: () => this.#env,
@@ -139,21 +150,18 @@ export class TaskTemplates implements TaskHook {
     if (this.#end.signal.aborted) this.#end = new AbortController();
     const { restartPolicy } = this.#task.task();
     if (!this.#isRendered || restartPolicy?.renderTemplates === true) {
+      // Templates with `once` must not get the data that they had before.
+      if (this.#files.length > 0) this.#data.retain(this.#watched());
       this.#dropFiles();
       // An update that is writing must not overwrite the new files.
       await this.#lastUpdate;
       if (this.#isRestored) await tokenOf(this.#task, { clock: this.#deps.clock, signal });
       await this.#open();
-      const either = AbortSignal.any([signal, this.#generation.signal]);
-      await this.#renderAll(either);
-      await this.#writeAll(this.#files, either);
-      // The data of earlier templates and of those with `once` is no longer needed.
-      this.#data.retain(this.#watched());
-      this.#isRendered = true;
-      // Data may have changed since the files were rendered.
-      this.#recordChange(this.#files.filter((file) => this.#dirty.has(file)));
-      this.#dirty.clear();
+      this.#hasLostConsul = false;
+      await this.#writeForStart(this.#files, AbortSignal.any([signal, this.#generation.signal]));
+      await this.#rememberConsul();
     }
+    await this.#replaceStale(AbortSignal.any([signal, this.#generation.signal]));
     await this.#notices.drop();
     return this.#variables();
   }
@@ -164,6 +172,11 @@ export class TaskTemplates implements TaskHook {
     for (const file of this.#files.filter(({ block }) => block.env)) {
       await this.#attributeFailure(file, async () => this.#renderer.hold(file, await file.written()));
     }
+    for (const file of this.#files.filter(({ block }) => block.once)) {
+      this.#data.follow(file, (await this.#vault?.loadUsed(file.block.destination)) ?? [], true);
+      this.#data.freeze(file);
+    }
+    this.#hasLostConsul = this.#deps.consul === undefined && this.#memory()[this.#consulKey()] === true;
     this.#isRendered = true;
     this.#hasStarted = true;
     this.#needsRecovery = true;
@@ -197,6 +210,75 @@ export class TaskTemplates implements TaskHook {
     this.#needsRecovery = false;
   }
 
+  /** Renders and writes files while the task waits. Rejects with CLIENT_HOOK_FAILED, or when the signal is aborted. */
+  async #writeForStart(files: readonly TemplateFile[], signal: AbortSignal): Promise<void> {
+    this.#isRendered = false;
+    this.#data.dropStale();
+    await this.#renderAll(files, signal);
+    await this.#writeAll(files, signal);
+    // The data of earlier templates and of those with `once` is no longer needed.
+    this.#data.retain(this.#files);
+    for (const file of files.filter(({ block }) => block.once)) {
+      const keys = this.#data.freeze(file);
+      await this.#vault?.saveUsed(file.block.destination, keys);
+    }
+    signal.throwIfAborted();
+    this.#isRendered = true;
+    // Data may have changed since the files were rendered.
+    this.#recordChange(this.#files.filter((file) => this.#dirty.has(file)));
+    this.#dirty.clear();
+  }
+
+  /** Writes the files again whose Vault secrets a start must not use. Rejects as `#writeForStart`. */
+  async #replaceStale(signal: AbortSignal): Promise<void> {
+    if (this.#vault === undefined) return;
+    // Takes its turn among the updates, which would otherwise write the same files.
+    const replaced = this.#lastUpdate.then(async () => {
+      // A secret may end while the task waits for another one.
+      for (let stale = this.#stale(this.#files); stale.length > 0; stale = this.#stale(this.#files)) {
+        signal.throwIfAborted();
+        this.#data.retain(this.#files.filter((file) => !file.block.once || !stale.includes(file)));
+        await this.#writeForStart(stale, signal);
+      }
+    });
+    this.#lastUpdate = replaced.catch(() => undefined);
+    await untilAborted(replaced, signal);
+  }
+
+  #stale(files: readonly TemplateFile[]): readonly TemplateFile[] {
+    return files.filter((file) => this.#superseded.has(file) || this.#data.isStale(file));
+  }
+
+  /** Writes the secrets of a new token as they arrive, without the `wait` of their templates. */
+  async #catchUp(late: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([late, this.#generation.signal]);
+    while (this.#isRendered && !signal.aborted) {
+      const ready = this.#stale(this.#watched()).filter((file) => !this.#data.isStale(file));
+      if (ready.length > 0) void this.#update(ready);
+      const update = this.#lastUpdate;
+      await update;
+      if (update !== this.#lastUpdate) continue;
+      if (this.#stale(this.#watched()).length === 0) return;
+      await this.#nextChange(MISSING_AFTER_MS, signal);
+    }
+  }
+
+  /** Without Consul, `keyOrDefault` has a result too, which must not replace a value from Consul. */
+  async #rememberConsul(): Promise<void> {
+    const hasConsul = this.#deps.consul !== undefined;
+    if (hasConsul === (this.#memory()[this.#consulKey()] === true)) return;
+    await this.#allocation.remember({ ...this.#memory(), [this.#consulKey()]: hasConsul });
+  }
+
+  /** No task has a slash in its name, which is the key of its notices. */
+  #consulKey(): string {
+    return `${this.#task.name}/consul`;
+  }
+
+  #memory(): Readonly<Record<string, unknown>> {
+    return { ...Object(this.#allocation.recall()) };
+  }
+
   /** A reboot empties `secrets`. */
   async #hasLostFiles(): Promise<boolean> {
     for (const file of this.#files) if ((await file.written()) === undefined) return true;
@@ -213,6 +295,7 @@ export class TaskTemplates implements TaskHook {
     this.#changes.clear();
     this.#dirty.clear();
     this.#outdated.clear();
+    this.#superseded.clear();
     this.#renderer.clear();
     this.#files = [];
     this.#isRendered = false;
@@ -242,16 +325,16 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Renders until no data is missing. Rejects with CLIENT_HOOK_FAILED, or when the signal is aborted. */
-  async #renderAll(signal: AbortSignal): Promise<void> {
+  async #renderAll(all: readonly TemplateFile[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const missing = new Map<TemplateFile, readonly Dependency[]>();
-    let files = this.#files;
+    let files = all;
     let told = '';
     let tellMs = clock.monotonic() + MISSING_AFTER_MS;
     for (;;) {
       signal.throwIfAborted();
       for (const file of files) {
-        const requests = await this.#render(file, signal);
+        const requests = await this.#attributeFailure(file, () => this.#render(file, signal), signal);
         if (requests.length === 0) missing.delete(file);
         else missing.set(file, requests);
       }
@@ -267,7 +350,7 @@ export class TaskTemplates implements TaskHook {
       }
       await this.#nextChange(tellMs - clock.monotonic(), signal);
       // Templates from before a restart may still have data of their own.
-      files = this.#files.filter((file) => this.#dirty.has(file) && !this.#data.isLoading(file));
+      files = all.filter((file) => this.#dirty.has(file) && !this.#data.isLoading(file));
     }
   }
 
@@ -281,12 +364,28 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Renders a template with the available data. @returns the data that is missing */
-  #render(file: TemplateFile, signal: AbortSignal): Promise<readonly Dependency[]> {
-    return this.#attributeFailure(
-      file,
-      () => this.#renderer.render(file, signal, () => this.#dirty.delete(file)),
-      signal,
-    );
+  async #render(file: TemplateFile, signal: AbortSignal): Promise<readonly Dependency[]> {
+    let wasStale = false;
+    const missing = await this.#renderer.render(file, signal, () => {
+      this.#dirty.delete(file);
+      wasStale ||= this.#stale([file]).length > 0;
+      this.#superseded.delete(file);
+    });
+    if (wasStale && missing.length > 0) this.#superseded.add(file);
+    return missing;
+  }
+
+  /** Renders for a running task, which outlives a node that loses Vault or Consul. @returns whether it is complete */
+  async #renderAgain(file: TemplateFile, signal: AbortSignal): Promise<boolean> {
+    try {
+      return (await this.#render(file, signal)).length === 0;
+    } catch (error) {
+      const reason = errorMessage(error);
+      if (!isUnconfigured(reason)) throw error;
+      if (!this.#isUnconfiguredReported) this.#noteUnreadable(`${file.name}: ${reason}`);
+      this.#isUnconfiguredReported = true;
+      return false;
+    }
   }
 
   /** Turns an error into a failure of the task that names the template, unless the signal has been aborted. */
@@ -328,6 +427,10 @@ export class TaskTemplates implements TaskHook {
     if (this.#isOutageReported && attempts === 1 && !this.#data.keepsFailing) this.#isOutageReported = false;
     if (!this.#hasStarted || this.#isOutageReported || !isLasting) return;
     this.#isOutageReported = true;
+    this.#noteUnreadable(reason);
+  }
+
+  #noteUnreadable(reason: string): void {
     this.#task.note(TASK_EVENTS.template(`Template data cannot be read, keeping the rendered files: ${reason}`));
   }
 
@@ -355,7 +458,9 @@ export class TaskTemplates implements TaskHook {
     this.#outdated.clear();
     const complete: TemplateFile[] = [];
     // The old file stays as long as data is missing.
-    for (const file of files) if ((await this.#render(file, signal)).length === 0) complete.push(file);
+    for (const file of files) {
+      if (await this.#attributeFailure(file, () => this.#renderAgain(file, signal), signal)) complete.push(file);
+    }
     return this.#writeAll(complete, signal);
   }
 

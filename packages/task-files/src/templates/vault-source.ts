@@ -1,5 +1,5 @@
 import type { TaskHookContext } from '@steppe/client';
-import type { SecretStore, StoreFailure, StoreRequest } from '@steppe/extension/internal';
+import type { SecretStore, StoredSecret, StoreFailure, StoreListener, StoreRequest } from '@steppe/extension/internal';
 import type { DataRequest } from '@steppe/template';
 import { requestName } from '@steppe/template';
 import { SecretRecords } from '../secrets/secret-records.js';
@@ -17,7 +17,7 @@ export interface VaultSourceDeps {
   readonly share: Pick<AllocationShare, 'vaultQuery' | 'chargeBytes'>;
 }
 
-interface Listener {
+interface Listener extends Pick<StoreListener, 'superseded' | 'isWatched' | 'catchUp'> {
   /** @throws an `Error` that names the exceeded limit */
   readonly answered: (json: string) => void;
   readonly failed: (failure: DataFailure) => void;
@@ -36,8 +36,8 @@ export class VaultSource {
     this.#records = new SecretRecords(deps.task, 'template');
   }
 
-  /** Runs until the signal is aborted. Never rejects. */
-  follow(request: VaultDependency, { answered, failed }: Listener, signal: AbortSignal): Promise<void> {
+  /** Follows the secret in the background, until the signal is aborted. */
+  follow(request: VaultDependency, { answered, failed, ...rest }: Listener, signal: AbortSignal): StoredSecret {
     const { allocationId, share, store, task } = this.#deps;
     const secret = store.open(storeRequest(request), {
       allocationId,
@@ -47,6 +47,7 @@ export class VaultSource {
     });
     const name = requestName(request, { namespace: '', region: '' });
     const listener = {
+      ...rest,
       answered: (json: string): void => {
         share.chargeBytes(json.length);
         answered(json);
@@ -60,13 +61,40 @@ export class VaultSource {
           isLasting: failure.isFinal || failure.attempts >= LASTING_ATTEMPTS,
         }),
     };
-    return secret.follow(listener, signal);
+    void secret.follow(listener, signal);
+    return secret;
+  }
+
+  /**
+   * Records which secrets a file contains, for a restarted agent that does not render it. Never rejects.
+   * @param keys - of their requests
+   */
+  saveUsed(destination: string, keys: readonly string[]): Promise<void> {
+    return this.#records.of(`file ${destination}`).save(keys.length === 0 ? undefined : `[${keys.join(',')}]`);
+  }
+
+  /** Never rejects. */
+  async loadUsed(destination: string): Promise<readonly VaultDependency[]> {
+    const text = await this.#records.of(`file ${destination}`).load();
+    try {
+      const requests: unknown = JSON.parse(text ?? '[]');
+      return Array.isArray(requests) ? requests.filter(isVaultDependency) : [];
+    } catch {
+      return [];
+    }
   }
 
   /** Removes the record of a secret that no template uses any longer. @param key - of its request */
   forget(key: string): void {
     void this.#records.of(key).save(undefined);
   }
+}
+
+function isVaultDependency(value: unknown): value is VaultDependency {
+  const { kind, path, values }: Readonly<Record<string, unknown>> = { ...Object(value) };
+  if (typeof path !== 'string') return false;
+  if (kind !== 'secret' || typeof values !== 'object' || values === null) return kind === 'secrets';
+  return Object.values(values).every((each) => typeof each === 'string');
 }
 
 function storeRequest(request: VaultDependency): StoreRequest {

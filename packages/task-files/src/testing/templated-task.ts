@@ -21,7 +21,7 @@ import { ExampleApi } from './example-api.js';
 export class TemplatedTask {
   readonly clock = new SimClock();
   readonly api = new ExampleApi();
-  readonly #consul: ExampleApi | undefined;
+  #consul: ExampleApi | undefined;
   /** The token of the task; `undefined` until the servers have sent it. */
   token: string | undefined = 'token of the task';
   /** Texts of all events, and what else happens to the task. */
@@ -78,6 +78,12 @@ export class TemplatedTask {
     this.#store = store;
     this.#hook = this.#create();
     return this;
+  }
+
+  /** The next agent has neither Vault nor Consul. */
+  unconfigure(): void {
+    this.#store = undefined;
+    this.#consul = undefined;
   }
 
   /** The agent starts again. */

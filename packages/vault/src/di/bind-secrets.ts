@@ -3,6 +3,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { SecretStore } from '@steppe/extension/internal';
 import { Clock, provide, Random, Startable, token } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
+import { maxOutagePauseMs } from '../secrets/outage-pause.js';
 import { StoreLoader } from './store-loader.js';
 import { VaultApi, VaultSessions } from './tokens.js';
 
@@ -17,7 +18,13 @@ export function bindSecrets(bind: Bind): void {
     ({ config, api, sessions, ...deps }) =>
       api &&
       sessions &&
-      new StoreLoader({ ...deps, api, sessions, templates: templateSettings(config.client.template) }),
+      new StoreLoader({
+        ...deps,
+        api,
+        sessions,
+        templates: templateSettings(config.client.template),
+        maxOutagePauseMs: maxOutagePauseMs(config.client.template),
+      }),
   );
   provide(bind(SecretStore), { store: Loader }, ({ store }) => store);
   provide(

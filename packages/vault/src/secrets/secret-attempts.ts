@@ -58,6 +58,10 @@ export class SecretAttempts {
     return this.#sleep.wait(Math.min(Math.ceil(ms), MAX_SLEEP_MS));
   }
 
+  wake(): void {
+    this.#sleep.wake();
+  }
+
   close(): void {
     this.#end.abort();
   }

@@ -21,15 +21,17 @@ let answers: string[];
 let failures: StoreFailure[];
 let record: string | undefined;
 let token: string;
+let doubts: number;
 let onReplaced: () => void;
 
 beforeEach(() => {
   [clock, end, record, token] = [new SimClock(), new AbortController(), undefined, 'first'];
   [sent, answers, failures] = [[], [], []];
+  doubts = 0;
 });
 afterEach(() => end.abort());
 
-function open(path: string, operation: StoreRequest['operation'] = 'read'): VaultSecret {
+function open(path: string, operation: StoreRequest['operation'] = 'read', maxBackoffMs = 4_000): VaultSecret {
   const send = async (request: VaultRequest): Promise<JsonObject> => {
     const [, mount] = /^sys\/internal\/ui\/mounts\/(\w+)/.exec(request.path) ?? [];
     if (mount !== undefined) return { data: MOUNTS[mount] ?? { path: `${mount}/`, type: 'database' } };
@@ -40,8 +42,15 @@ function open(path: string, operation: StoreRequest['operation'] = 'read'): Vaul
     { operation, path, values: {} },
     {
       api: { send },
-      session: { token: async () => token, onReplaced: (listener) => void (onReplaced = listener) },
-      retry: { attempts: 3, backoffMs: 1_000, maxBackoffMs: 4_000 },
+      session: {
+        token: async () => token,
+        onReplaced: (listener) => void (onReplaced = listener),
+        current: () => token,
+        doubt: () => void (doubts += 1),
+        beforeSignal: () => undefined,
+      },
+      retry: { attempts: 3, backoffMs: 1_000, maxBackoffMs },
+      maxOutagePauseMs: 15_000,
       defaultTermMs: 300_000,
       record: { load: async () => record, save: async (text) => void (record = text) },
       inTurn: (work) => work(),
@@ -131,6 +140,42 @@ describe('a secret of a template', () => {
     expect(answers.splice(0)).toHaveLength(1);
     await follow('db/creds', 10_000);
     expect(answers).toEqual([]);
+  });
+
+  test('has the token checked when Vault denies its renewal or a read', async () => {
+    const issue = leases();
+    respond = (request) => (request.method === 'GET' ? issue(request) : refuse(403)());
+    await follow('db/creds', 0);
+    expect(doubts).toBe(1);
+    respond = refuse(404);
+    await follow('kv/app', 20_000);
+    expect(doubts).toBe(1);
+    respond = refuse(403);
+    await follow('kv/app', 0);
+    expect(doubts).toBe(2);
+  });
+
+  test('that is not watched is renewed until it ends, and is never replaced', async () => {
+    respond = leases();
+    const secret = open('db/creds');
+    const listener = { answered: (json: string) => void answers.push(json), failed: () => undefined };
+    void secret.follow({ ...listener, isWatched: () => answers.length === 0 }, end.signal);
+    await clock.advance(48_000);
+    expect(secret.staleness()).toBeUndefined();
+    await clock.advance(DAY_MS);
+    expect([secret.staleness(), reads()]).toEqual(['ended', [0]]);
+  });
+
+  test('that has expired is retried every 15 seconds in an outage', async () => {
+    respond = leases();
+    void open('db/creds', 'read', 60_000).follow({ answered: () => undefined, failed: () => undefined }, end.signal);
+    await clock.advance(1_000);
+    respond = refuse(503);
+    await clock.advance(600_000);
+    const gaps = reads()
+      .slice(2)
+      .map((second, n) => second - (reads()[n + 1] ?? 0));
+    expect(Math.max(...gaps)).toBe(15);
   });
 
   test('of KV is read again by a restarted agent', async () => {

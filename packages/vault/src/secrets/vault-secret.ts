@@ -1,5 +1,12 @@
 import { errorMessage } from '@steppe/domain';
-import type { StoredSecret, StoreFailure, StoreListener, StoreRequest, StoreTask } from '@steppe/extension/internal';
+import type {
+  Staleness,
+  StoredSecret,
+  StoreFailure,
+  StoreListener,
+  StoreRequest,
+  StoreTask,
+} from '@steppe/extension/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
 import type { VaultApi } from '../connection/vault-api.js';
@@ -18,6 +25,8 @@ export interface VaultSecretDeps extends SecretAttemptsDeps, Pick<StoreTask, 're
   readonly api: VaultApi;
   /** How often a secret without a lease is read. */
   readonly defaultTermMs: number;
+  /** The longest pause during an outage while the task has no usable secret. */
+  readonly maxOutagePauseMs: number;
 }
 
 type Token = string | undefined;
@@ -25,7 +34,14 @@ type Token = string | undefined;
 /** One round of a loop. @returns the result of the loop, or how long to wait for the next round */
 type Round<T> = (token: Token) => Promise<{ readonly result: T } | { readonly waitMs: number }>;
 
+interface Waiter {
+  readonly failed: (failure: StoreFailure) => void;
+  /** Whether the task has no usable secret. */
+  readonly isNeeded: () => boolean;
+}
+
 const AT_ONCE = { waitMs: 0 } as const;
+const UNTIL_WOKEN = { waitMs: Number.POSITIVE_INFINITY } as const;
 
 /** One secret of one task. It is recorded before the task gets it, so that a restarted agent continues with it. */
 export class VaultSecret implements StoredSecret {
@@ -35,6 +51,11 @@ export class VaultSecret implements StoredSecret {
   readonly #originMs: number;
   readonly #loaded: Promise<void>;
   #held: HeldSecret | undefined;
+  /** What the listener of `follow` has, which lags behind `#held` while that is being recorded. */
+  #given: HeldSecret | undefined;
+  /** Of the loop that runs. */
+  #attempts: SecretAttempts | undefined;
+  #isIdle = false;
 
   constructor(request: StoreRequest, deps: VaultSecretDeps) {
     this.#request = request;
@@ -43,18 +64,26 @@ export class VaultSecret implements StoredSecret {
     this.#loaded = this.#load();
   }
 
-  async follow({ answered, failed }: StoreListener, signal: AbortSignal): Promise<void> {
+  async follow(listener: StoreListener, signal: AbortSignal): Promise<void> {
+    const { answered, catchUp, failed, isWatched = () => true, superseded } = listener;
+    if (catchUp !== undefined) this.#deps.session.beforeSignal(catchUp, signal);
     await this.#loaded;
+    this.#given = this.#held;
     // A stored value may have changed since it was recorded, and reading it again has no side effect.
     if (this.#held !== undefined && isStoredValue(this.#request, this.#held)) {
       this.#held = { ...this.#held, schedule: { ...this.#held.schedule, dueMs: 0 } };
     }
     let isDelivered = false;
-    const deliver = async ({ json }: HeldSecret): Promise<void> => {
+    const deliver = async (held: HeldSecret): Promise<void> => {
       try {
         signal.throwIfAborted();
-        answered(json);
+        answered(held.json);
+        const before = this.#given;
+        this.#given = held;
         isDelivered = true;
+        if (before === undefined || before.json === held.json) return;
+        if (before.schedule.expiresMs !== undefined) superseded?.('ended');
+        else if (before.owner !== held.owner) superseded?.('outdated');
       } catch (error) {
         signal.throwIfAborted();
         await this.#hold(undefined, signal);
@@ -64,6 +93,12 @@ export class VaultSecret implements StoredSecret {
     const round: Round<never> = async (token) => {
       const held = this.#held?.owner === ownerOf(token) ? this.#held : undefined;
       const { action, waitMs } = nextStep(held?.schedule, this.#now());
+      this.#isIdle = action === 'replace' && !isWatched();
+      if (this.#isIdle) {
+        // The last renewal has moved its end.
+        if (held !== undefined && held.json === this.#given?.json) this.#given = held;
+        return UNTIL_WOKEN;
+      }
       if (held !== undefined && waitMs > 0) {
         await deliver(held);
         return { waitMs };
@@ -79,7 +114,20 @@ export class VaultSecret implements StoredSecret {
         throw error;
       }
     };
-    await this.#repeat(round, failed, signal).catch(() => undefined);
+    const isNeeded = (): boolean => !isDelivered || this.staleness() !== undefined;
+    await this.#repeat(round, { failed, isNeeded }, signal).catch(() => undefined);
+  }
+
+  staleness(): Staleness | undefined {
+    const given = this.#given;
+    if (given === undefined) return undefined;
+    if (hasExpired(given.schedule, this.#now())) return 'ended';
+    if (given.owner === ownerOf(this.#deps.session.current())) return undefined;
+    return leaseOf(given) === undefined ? 'outdated' : 'ended';
+  }
+
+  wake(): void {
+    if (this.#isIdle) this.#attempts?.wake();
   }
 
   values(
@@ -90,7 +138,7 @@ export class VaultSecret implements StoredSecret {
       const held = this.#held === undefined || this.#isEnding(this.#held, token) ? undefined : this.#held;
       return { result: blockValues(held ?? (await this.#read(token, signal)), engine) };
     };
-    return this.#repeat(round, failed, signal);
+    return this.#repeat(round, { failed, isNeeded: () => true }, signal);
   }
 
   renew(signal: AbortSignal): Promise<boolean> {
@@ -102,13 +150,14 @@ export class VaultSecret implements StoredSecret {
       if (waitMs === 0 && held.schedule.action === 'renew') await this.#renew(held, token, signal);
       return { waitMs };
     };
-    return this.#repeat(round, () => undefined, signal).catch(() => false);
+    return this.#repeat(round, { failed: () => undefined, isNeeded: () => false }, signal).catch(() => false);
   }
 
   /** Rejects when the signal is aborted, or `failed` throws. */
-  async #repeat<T>(round: Round<T>, failed: (failure: StoreFailure) => void, signal: AbortSignal): Promise<T> {
+  async #repeat<T>(round: Round<T>, { failed, isNeeded }: Waiter, signal: AbortSignal): Promise<T> {
     await this.#loaded;
     const attempts = new SecretAttempts(this.#deps, signal);
+    this.#attempts = attempts;
     try {
       for (;;) {
         signal.throwIfAborted();
@@ -120,8 +169,10 @@ export class VaultSecret implements StoredSecret {
         } catch (error) {
           signal.throwIfAborted();
           const { failure, backoffMs } = attempts.fail(error);
+          this.#doubtToken(error);
           failed(failure);
-          await attempts.wait(retryPause(backoffMs, this.#held?.schedule, this.#now()));
+          const limitMs = failure.kind === 'outage' && isNeeded() ? this.#deps.maxOutagePauseMs : backoffMs;
+          await attempts.wait(retryPause(Math.min(backoffMs, limitMs), this.#held?.schedule, this.#now()));
         }
       }
     } finally {
@@ -158,11 +209,17 @@ export class VaultSecret implements StoredSecret {
       lease &&
       (await inTurn(() => renewLease(api, lease, { token, signal }), signal).catch((error: unknown) => {
         if (isOutage(error)) throw error;
+        this.#doubtToken(error);
         return undefined;
       }));
     const moment = this.#moment();
     const schedule = granted ? afterRenewal(held.schedule, granted, moment) : afterRefusal(held.schedule, moment);
     await this.#hold({ ...held, schedule }, signal);
+  }
+
+  /** Older versions of Vault refuse a revoked token in the same words as a request that its policies deny. */
+  #doubtToken(error: unknown): void {
+    if (error instanceof VaultRefusal && error.status === 403) this.#deps.session.doubt();
   }
 
   async #load(): Promise<void> {

@@ -4,16 +4,16 @@ import type { VaultSessions } from '../tokens/vault-sessions.js';
 import type { VaultSecretDeps } from './vault-secret.js';
 import { VaultSecret } from './vault-secret.js';
 
-export interface VaultStoreDeps extends Pick<VaultSecretDeps, 'api' | 'clock' | 'random'> {
+export interface VaultStoreDeps extends Pick<VaultSecretDeps, 'api' | 'clock' | 'random' | 'maxOutagePauseMs'> {
   readonly sessions: VaultSessions;
   readonly templates: Pick<TemplateSettings, 'vaultRetry' | 'vaultDefaultLeaseDurationMs'>;
 }
 
 /** Gives tasks their secrets from Vault, each with its own token. */
-export const vaultStore = ({ api, sessions, templates, clock, random }: VaultStoreDeps): SecretStore => ({
+export const vaultStore = ({ sessions, templates, ...deps }: VaultStoreDeps): SecretStore => ({
   open(request, { allocationId, name, record, inTurn }) {
     const session = sessions.of(allocationId, name);
     const { vaultRetry: retry, vaultDefaultLeaseDurationMs: defaultTermMs } = templates;
-    return new VaultSecret(request, { api, session, retry, defaultTermMs, record, inTurn, clock, random });
+    return new VaultSecret(request, { ...deps, session, retry, defaultTermMs, record, inTurn });
   },
 });

@@ -12,7 +12,13 @@ export interface NodeSessionsDeps extends Pick<TaskTokenDeps, 'clock' | 'random'
   readonly settings: VaultSettings;
 }
 
-const WITHOUT_TOKEN: VaultSession = { token: async () => undefined, onReplaced: () => undefined };
+const WITHOUT_TOKEN: VaultSession = {
+  token: async () => undefined,
+  onReplaced: () => undefined,
+  current: () => undefined,
+  doubt: () => undefined,
+  beforeSignal: () => undefined,
+};
 
 /** Holds the tokens of all tasks on a node. */
 export class NodeSessions implements VaultSessions {

@@ -205,6 +205,61 @@ test.each([
   expect(scene.file).toBe('t2');
 });
 
+test.each([
+  ['permission denied', true],
+  ['permission denied * invalid token', false],
+])('a restart finds a token that is refused with "%s"; renewable: %s', async (text, renewable) => {
+  const scene = new Scene();
+  scene.renewable = renewable;
+  await scene.start();
+  await scene.clock.advance(3_000);
+  scene.fault = (request) => (request.token === 't1' ? refusal(403, text)() : undefined);
+  const started = scene.start();
+  await scene.clock.advance(1_000);
+  expect([await started, scene.messages]).toEqual([expect.objectContaining({ VAULT_TOKEN: 't2' }), []]);
+});
+
+test('a restart waits only briefly for a Vault that does not respond', async () => {
+  const scene = new Scene();
+  await scene.start();
+  await scene.clock.advance(1_000);
+  scene.fault = () => new Promise(() => undefined);
+  const started = scene.start();
+  await scene.clock.advance(2_000);
+  expect([await started, scene.messages]).toEqual([expect.objectContaining({ VAULT_TOKEN: 't1' }), []]);
+});
+
+test('denied requests have the token checked at a limited rate, and replaced only if it is revoked', async () => {
+  const scene = new Scene();
+  await scene.start();
+  await scene.clock.advance(1_000);
+  scene.requests.length = 0;
+  for (let n = 0; n < 120; n += 1) {
+    scene.hook.doubt();
+    await scene.clock.advance(100);
+  }
+  expect(scene.requests.map(({ token }) => token)).toEqual(['t1', 't1', 't1']);
+  scene.deny('t1');
+  await scene.clock.advance(4_000);
+  expect(scene.file).toBe('t2');
+});
+
+test.each([
+  ['follows the files of templates', 5_000, 5_000],
+  ['waits only a limited time for templates', MINUTE, 15_000],
+])('the signal for a new token %s', async (_, filesMs, signalMs) => {
+  const scene = new Scene({ changeMode: 'signal' });
+  await scene.start();
+  await scene.clock.advance(3_000);
+  scene.hook.beforeSignal(() => new Promise((resolve) => void scene.clock.setTimer(filesMs, resolve)), signal);
+  scene.deny('t1');
+  scene.hook.doubt();
+  await scene.clock.advance(signalMs);
+  expect([scene.file, scene.messages]).toEqual(['t2', []]);
+  await scene.clock.advance(1_000);
+  expect(scene.messages).toEqual([NEW_TOKEN]);
+});
+
 test('a running task outlives even a refused login', async () => {
   const scene = new Scene();
   await scene.start();

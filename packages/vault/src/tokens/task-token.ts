@@ -1,6 +1,7 @@
 import type { TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
+import type { CatchUp } from '@steppe/extension/internal';
 import { EventEmitter, once } from 'node:events';
 import { causeOf } from '../connection/vault-api.js';
 import { applyChangeMode } from './change-mode.js';
@@ -12,7 +13,7 @@ import { LoginRefused } from './token-requests.js';
 import type { VaultSession } from './vault-sessions.js';
 import { WaitingEvents } from './waiting-events.js';
 
-export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure'> {
+export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure' | 'onChecked'> {
   readonly task: Pick<TaskHookContext, 'task' | 'state' | 'running' | 'restart' | 'note'>;
   readonly files: TokenFiles;
   /** `vault.namespace` of the agent. */
@@ -21,6 +22,10 @@ export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFail
 
 /** How long a task waits for a slow Vault before an event says so. */
 const PATIENCE_MS = 3_000;
+/** How long a start waits for Vault to confirm a token that the task already has. */
+const CHECK_WAIT_MS = 2_000;
+/** How long `change_signal` waits for the files of templates. */
+const SIGNAL_WAIT_MS = 15_000;
 
 /** Gives one task a Vault token before it starts, and keeps it supplied. Nothing here ends a running task. */
 export class TaskToken implements TaskHook, VaultSession {
@@ -28,6 +33,7 @@ export class TaskToken implements TaskHook, VaultSession {
   readonly #waiting: WaitingEvents;
   /** `result` has the error of a request that failed. */
   readonly #events = new EventEmitter<{ result: [error?: unknown]; replaced: [] }>().setMaxListeners(0);
+  readonly #catchUps = new Map<AbortSignal, CatchUp>();
   /** `undefined` while the task neither runs nor is about to. */
   #keeper: TokenKeeper | undefined;
   /** The latest token, also without a keeper. */
@@ -56,6 +62,20 @@ export class TaskToken implements TaskHook, VaultSession {
     signal.addEventListener('abort', () => this.#events.off('replaced', listener), { once: true });
   }
 
+  current(): string | undefined {
+    return this.#token?.plan === 'invalid' ? undefined : this.#token?.value;
+  }
+
+  doubt(): void {
+    this.#keeper?.doubt();
+  }
+
+  beforeSignal(catchUp: CatchUp, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#catchUps.set(signal, catchUp);
+    signal.addEventListener('abort', () => this.#catchUps.delete(signal), { once: true });
+  }
+
   async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
     this.#announced = undefined;
     if (this.#token === undefined) await this.#load();
@@ -67,6 +87,11 @@ export class TaskToken implements TaskHook, VaultSession {
     this.#waiting.reset();
     this.#isSettingUp = true;
     try {
+      if (keeper.isLive) {
+        keeper.check();
+        await this.#atMost(CHECK_WAIT_MS, (late) => this.#nextResult(AbortSignal.any([signal, late])));
+        signal.throwIfAborted();
+      }
       while (!keeper.isLive) {
         const error = await this.#nextResult(signal);
         if (!(error instanceof LoginRefused)) continue;
@@ -127,6 +152,7 @@ export class TaskToken implements TaskHook, VaultSession {
         ...this.#deps,
         onToken: (token, earlier) => this.#take(token, earlier),
         onFailure: (error) => this.#reportFailure(error),
+        onChecked: () => this.#events.emit('result'),
       },
     );
     this.#keeper.attend(kind);
@@ -156,12 +182,24 @@ export class TaskToken implements TaskHook, VaultSession {
   async #announce(): Promise<void> {
     const { task } = this.#deps;
     const token = this.#token;
-    // A signal must not arrive before the file.
+    // A signal must not arrive before the files.
+    if (task.task().vault?.changeMode === 'signal' && token?.value !== this.#announced) {
+      const catchUps = [...new Set(this.#catchUps.values())];
+      await this.#atMost(SIGNAL_WAIT_MS, (late) => Promise.all(catchUps.map((catchUp) => catchUp(late))));
+    }
     await this.#writes;
-    if (token === undefined || token.plan === 'invalid' || token.value === this.#announced) return;
+    if (token === undefined || token.value !== this.current() || token.value === this.#announced) return;
     if (task.running() === undefined) return;
     this.#announced = token.value;
     await Promise.all([applyChangeMode(task), this.#save()]);
+  }
+
+  /** Waits until the work has settled, or the time is over. Never rejects. */
+  async #atMost(ms: number, work: (late: AbortSignal) => Promise<unknown>): Promise<void> {
+    const late = new AbortController();
+    const timer = this.#deps.clock.setTimer(ms, () => late.abort());
+    await Promise.race([work(late.signal), once(late.signal, 'abort')]).catch(() => undefined);
+    timer.cancel();
   }
 
   async #nextResult(signal: AbortSignal): Promise<unknown> {

@@ -7,10 +7,12 @@ import { isLive, newTokenLife, tokenTransition, toRenew } from './token-life.js'
 import type { TokenRequests } from './token-requests.js';
 
 export interface TokenKeeperDeps {
-  readonly requests: Pick<TokenRequests, 'login' | 'renew'>;
+  readonly requests: Pick<TokenRequests, 'login' | 'renew' | 'lookUp'>;
   /** Called when Vault has issued, extended or rejected the token. The next request waits for it. Never rejects. */
   readonly onToken: (token: HeldToken, earlier: HeldToken | undefined) => Promise<void>;
   readonly onFailure: (error: unknown) => void;
+  /** Called when a check has not changed what is known about the token. */
+  readonly onChecked: () => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: Metrics;
@@ -21,6 +23,9 @@ export interface TokenKeeperDeps {
 const MAX_SLEEP_MS = 24 * 3_600_000;
 /** A renewal gets half of the token's remaining time within these limits, so that one lost request does not end it. */
 const RENEWAL_TIMEOUT_MS = { min: 5_000, max: 60_000 };
+/** Minimum time between the checks that denied requests cause. */
+const DOUBT_GAP_MS = 5_000;
+const NEVER = Number.POSITIVE_INFINITY;
 
 /** Sends the requests that the life of a task's token calls for, and feeds their results back. */
 export class TokenKeeper {
@@ -30,6 +35,10 @@ export class TokenKeeper {
   readonly #stopped = new AbortController();
   #life: TokenLife;
   #lastCause = '';
+  /** When the token is checked ahead of its schedule. */
+  #checkMs = NEVER;
+  /** When the latest check for a denied request was due. */
+  #doubtMs = -NEVER;
 
   constructor(options: { readonly token: HeldToken | undefined; readonly mayExpire: boolean }, deps: TokenKeeperDeps) {
     this.#mayExpire = options.mayExpire;
@@ -53,6 +62,18 @@ export class TokenKeeper {
     this.#sleep.wake();
   }
 
+  /** Asks Vault at once whether it still accepts the token. A request that is under way counts. */
+  check(): void {
+    this.#checkAt(this.#deps.clock.monotonic());
+  }
+
+  /** Like `check`, at a limited rate. A token that may expire is not replaced for a running task. */
+  doubt(): void {
+    if (this.#checkMs !== NEVER || this.token?.plan === 'keep') return;
+    this.#doubtMs = Math.max(this.#deps.clock.monotonic(), this.#doubtMs + DOUBT_GAP_MS);
+    this.#checkAt(this.#doubtMs);
+  }
+
   stop(): void {
     this.#stopped.abort();
     this.#sleep.wake();
@@ -60,9 +81,33 @@ export class TokenKeeper {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const waitMs = Math.ceil(this.#life.dueMs - this.#deps.clock.monotonic());
-      await (waitMs > 0 ? this.#sleep.wait(Math.min(waitMs, MAX_SLEEP_MS)) : this.#ask(signal));
+      const nowMs = this.#deps.clock.monotonic();
+      const waitMs = Math.ceil(Math.min(this.#life.dueMs, this.#checkMs) - nowMs);
+      if (waitMs > 0) await this.#sleep.wait(Math.min(waitMs, MAX_SLEEP_MS));
+      else if (this.#life.dueMs <= nowMs || toRenew(this.#life) !== undefined) await this.#ask(signal);
+      else await this.#lookUp(signal);
     }
+  }
+
+  #checkAt(dueMs: number): void {
+    this.#checkMs = dueMs;
+    this.#sleep.wake();
+  }
+
+  /** Checks a token that is not renewed. Never rejects. */
+  async #lookUp(signal: AbortSignal): Promise<void> {
+    const { onChecked, onToken, requests } = this.#deps;
+    const earlier = this.token;
+    // A plain denial proves nothing here: the token may lack the permission to look itself up.
+    const isRevoked =
+      earlier !== undefined &&
+      this.isLive &&
+      (await requests.lookUp(earlier, signal).then(() => false, isInvalidToken));
+    this.#checkMs = NEVER;
+    if (signal.aborted) return;
+    if (!isRevoked) return onChecked();
+    this.#dispatch({ kind: 'invalid' });
+    await onToken({ ...earlier, plan: 'invalid' }, earlier);
   }
 
   /** Never rejects. */
@@ -82,6 +127,8 @@ export class TokenKeeper {
       this.#recordFailure(renewing === undefined ? 'login' : 'renewal', error);
       onFailure(error);
       return;
+    } finally {
+      this.#checkMs = NEVER;
     }
     this.#lastCause = '';
     if (this.token !== undefined && !signal.aborted) await onToken(this.token, earlier);
@@ -98,7 +145,7 @@ export class TokenKeeper {
       if (!(error instanceof VaultRefusal) || (error.status !== 400 && error.status !== 403)) throw error;
       this.#recordFailure('renewal', error);
       metrics.incrCounter(VAULT_METRICS.renewalRefused, 1);
-      if (error.summary.includes('invalid token')) return { kind: 'invalid' };
+      if (isInvalidToken(error)) return { kind: 'invalid' };
       return { kind: error.status === 403 ? 'denied' : 'unrenewable' };
     }
   }
@@ -118,3 +165,6 @@ export class TokenKeeper {
     this.#life = tokenTransition(this.#life, input, context);
   }
 }
+
+const isInvalidToken = (error: unknown): boolean =>
+  error instanceof VaultRefusal && error.summary.includes('invalid token');

@@ -15,6 +15,8 @@ export interface TokenRequestsDeps {
 
 const IDENTITY = 'vault_default';
 const LOGIN_TIMEOUT_MS = 60_000;
+/** Short, because a login may have to wait for it. */
+const LOOKUP_TIMEOUT_MS = 2_000;
 /** It has to fit into a header and into the environment. */
 export const VALID_TOKEN = /^[!-~]{1,16384}$/;
 /** Vault responds with 400 if it cannot fetch the region's public keys. */
@@ -61,6 +63,12 @@ export class TokenRequests {
     const body = { increment: Math.ceil(lifetimeMs / 1_000) };
     const request = { path: 'auth/token/renew-self', token: value, body, isUrgent: true, ...options };
     return grantOf(authOf(await this.#deps.api.send({ method: 'PUT', ...request })));
+  }
+
+  /** Resolves if Vault accepts the token. */
+  async lookUp({ value }: HeldToken, signal: AbortSignal): Promise<void> {
+    const options = { signal, isUrgent: true, timeoutMs: LOOKUP_TIMEOUT_MS };
+    await this.#deps.api.send({ method: 'GET', path: 'auth/token/lookup-self', token: value, ...options });
   }
 
   /** Agents do not store identities, so a restarted one may have to ask the servers. */

@@ -1,3 +1,5 @@
+import type { CatchUp } from '@steppe/extension/internal';
+
 /** The Vault token of one task. */
 export interface VaultSession {
   /**
@@ -7,6 +9,12 @@ export interface VaultSession {
   token(signal: AbortSignal): Promise<string | undefined>;
   /** Calls the listener whenever a login replaces the token, whose leases Vault revokes, until the signal is aborted. */
   onReplaced(listener: () => void, signal: AbortSignal): void;
+  /** The token now; `undefined` if there is none, or Vault has rejected it. */
+  current(): string | undefined;
+  /** Vault has denied a request, so the token may have been revoked. Has it checked soon, at a limited rate. */
+  doubt(): void;
+  /** Makes the `change_signal` of a new token wait a limited time for `catchUp`, until the signal is aborted. */
+  beforeSignal(catchUp: CatchUp, signal: AbortSignal): void;
 }
 
 /** The sessions of a node's tasks. */

@@ -137,7 +137,8 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'vault_retry.attempts':
         'Number of retries after which a starting task fails if Vault denies or lacks a secret; 0 means never. Outages do not count.',
       'vault_retry.backoff': 'Delay before the first retry.',
-      'vault_retry.max_backoff': 'Longest delay between retries.',
+      'vault_retry.max_backoff':
+        'Longest delay between retries. Unless it is set, a missing or expired secret is retried every 15 seconds in an outage.',
       vault_default_lease_duration:
         'A Vault secret without a lease or a TTL is read again shortly before this has passed.',
       'consul_retry.attempts': 'Like `nomad_retry.attempts`, for queries of Consul.',

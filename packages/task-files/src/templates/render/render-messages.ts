@@ -27,6 +27,8 @@ export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   /** Values in `env` that errors must not quote; default: none. */
   readonly secretValues?: readonly string[];
   readonly hasConsul: boolean;
+  /** Whether the files were rendered with a Consul that the node no longer has; default: false. */
+  readonly hasLostConsul?: boolean;
   /** Default: false. */
   readonly hasVault?: boolean;
   readonly nowMs: number;
@@ -50,6 +52,10 @@ export interface Renderer {
   /** Rejects only when the signal is aborted. */
   render(request: RenderRequest, signal: AbortSignal): Promise<RenderReply>;
 }
+
+/** Whether the error of a rendering says that the node lacks Vault or Consul. */
+export const isUnconfigured = (error: string): boolean =>
+  /needs (Vault|Consul), which this node has not configured$/.test(error);
 
 /** The same for equal requests. */
 export const requestKey = (request: Dependency): string => JSON.stringify(request);

@@ -133,6 +133,7 @@ class ReceivedData implements TemplateData {
     }
     const problem = request.kind === 'catalog' ? undefined : problemOf(request, { hasConsul });
     if (problem !== undefined) throw new Error(problem);
+    if (request.kind === 'key' && this.#request.hasLostConsul === true) throw new Error(withoutConsul(request.key));
     if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined };
     const encoded = data.get(key);
     return encoded === undefined ? { state: 'pending' } : { state: 'known', value: decoded(encoded) };
