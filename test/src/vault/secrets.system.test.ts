@@ -47,7 +47,7 @@ async function startServer(): Promise<void> {
   launched.push(server);
 }
 
-async function startWorker(): Promise<void> {
+async function startWorker({ enabled = true } = {}): Promise<void> {
   const settings = `log_level = "TRACE"
     client {
       cpu_total_compute = 4000
@@ -59,7 +59,7 @@ async function startWorker(): Promise<void> {
       }
     }
     plugin "raw_exec" { config { enabled = true } }
-    vault { enabled = true address = "${proxyAddress}" }`;
+    vault { enabled = ${enabled} address = "${proxyAddress}" }`;
   worker = await agents.worker('worker', hosts.worker, [hosts.server], settings);
   launched.push(worker);
 }
@@ -269,6 +269,20 @@ skipUnless(
       await stop('found');
     });
 
+    test.concurrent('the signal for a new token follows the new files', async () => {
+      const EmbeddedTmpl = '{{ (secret "long/creds/login").LeaseID }}{{ (secret "secret/app").LeaseID }}';
+      const script = 'trap "cat local/0 > local/seen" WINCH; echo > local/ready; while :; do sleep 0.2; done';
+      await run('signal', [], {
+        Config: { command: '/bin/sh', args: ['-c', script] },
+        Vault: { ChangeMode: 'signal', ChangeSignal: 'SIGWINCH' },
+        Templates: [{ EmbeddedTmpl, DestPath: 'local/0', ChangeMode: 'noop', Wait: { Min: 600e9, Max: 600e9 } }],
+      });
+      await fileOf('signal', 'ready');
+      await write('auth/token/revoke', { token: await fileOf('signal', '../secrets/vault_token') });
+      await write('sys/leases/lookup', { lease_id: await fileOf('signal', 'seen') });
+      await stop('signal');
+    });
+
     test.concurrent.each([
       ['absent', ['{{ secret "secret/absent" }}'], {}, 'vault.read(secret/absent): no secret exists at secret/absent'],
       ['absent-block', [], { Secrets: [block('s', 'kv/none')] }, 'vault.read(kv/none): no secret exists at kv/none'],
@@ -378,6 +392,15 @@ skipUnless(
     await Promise.all(['late', 'late-block'].map((job) => hasEvent(job, text)));
     await vault.unseal();
     expect([await fileOf('late', 0), await fileOf('late-block', 'starts')]).toEqual(['unsealed', 'unsealed\n']);
+  });
+
+  test('a running task keeps its files when the agent restarts without Vault', async () => {
+    await isRunning('late', 0);
+    await agents.end(worker, 'SIGTERM');
+    await startWorker({ enabled: false });
+    await hasEvent('late', 'needs Vault, which this node has not configured');
+    await isRunning('late', 0);
+    expect(await fileOf('late', 0)).toBe('unsealed');
   });
 
   test('no secret has reached a log', () => {

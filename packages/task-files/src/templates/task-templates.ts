@@ -21,6 +21,7 @@ import type { AgentFunctions } from './agent-functions.js';
 import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
+import { hadConsul, rememberConsul } from './consul-memory.js';
 import { consulAccess } from './consul-source.js';
 import type { DataFailure } from './data-failure.js';
 import type { Dependency } from './render/render-messages.js';
@@ -159,7 +160,7 @@ export class TaskTemplates implements TaskHook {
       await this.#open();
       this.#hasLostConsul = false;
       await this.#writeForStart(this.#files, AbortSignal.any([signal, this.#generation.signal]));
-      await this.#rememberConsul();
+      await rememberConsul(this.#allocation, this.#task.name, this.#deps.consul !== undefined);
     }
     await this.#replaceStale(AbortSignal.any([signal, this.#generation.signal]));
     await this.#notices.drop();
@@ -176,7 +177,7 @@ export class TaskTemplates implements TaskHook {
       this.#data.follow(file, (await this.#vault?.loadUsed(file.block.destination)) ?? [], true);
       this.#data.freeze(file);
     }
-    this.#hasLostConsul = this.#deps.consul === undefined && this.#memory()[this.#consulKey()] === true;
+    this.#hasLostConsul = this.#deps.consul === undefined && hadConsul(this.#allocation, this.#task.name);
     this.#isRendered = true;
     this.#hasStarted = true;
     this.#needsRecovery = true;
@@ -232,15 +233,16 @@ export class TaskTemplates implements TaskHook {
   /** Writes the files again whose Vault secrets a start must not use. Rejects as `#writeForStart`. */
   async #replaceStale(signal: AbortSignal): Promise<void> {
     if (this.#vault === undefined) return;
-    // Takes its turn among the updates, which would otherwise write the same files.
-    const replaced = this.#lastUpdate.then(async () => {
+    const replace = async (): Promise<void> => {
       // A secret may end while the task waits for another one.
       for (let stale = this.#stale(this.#files); stale.length > 0; stale = this.#stale(this.#files)) {
         signal.throwIfAborted();
         this.#data.retain(this.#files.filter((file) => !file.block.once || !stale.includes(file)));
         await this.#writeForStart(stale, signal);
       }
-    });
+    };
+    // Takes its turn among the updates, which would otherwise write the same files.
+    const replaced = this.#lastUpdate.then(replace);
     this.#lastUpdate = replaced.catch(() => undefined);
     await untilAborted(replaced, signal);
   }
@@ -261,22 +263,6 @@ export class TaskTemplates implements TaskHook {
       if (this.#stale(this.#watched()).length === 0) return;
       await this.#nextChange(MISSING_AFTER_MS, signal);
     }
-  }
-
-  /** Without Consul, `keyOrDefault` has a result too, which must not replace a value from Consul. */
-  async #rememberConsul(): Promise<void> {
-    const hasConsul = this.#deps.consul !== undefined;
-    if (hasConsul === (this.#memory()[this.#consulKey()] === true)) return;
-    await this.#allocation.remember({ ...this.#memory(), [this.#consulKey()]: hasConsul });
-  }
-
-  /** No task has a slash in its name, which is the key of its notices. */
-  #consulKey(): string {
-    return `${this.#task.name}/consul`;
-  }
-
-  #memory(): Readonly<Record<string, unknown>> {
-    return { ...Object(this.#allocation.recall()) };
   }
 
   /** A reboot empties `secrets`. */
