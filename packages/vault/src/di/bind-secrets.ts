@@ -4,6 +4,7 @@ import { SecretStore } from '@steppe/extension/internal';
 import { Clock, provide, Random, Startable, token } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { maxOutagePauseMs } from '../secrets/outage-pause.js';
+import { TokensLoader } from './bind-tokens.js';
 import { StoreLoader } from './store-loader.js';
 import { VaultApi, VaultSessions } from './tokens.js';
 
@@ -29,12 +30,16 @@ export function bindSecrets(bind: Bind): void {
   provide(bind(SecretStore), { store: Loader }, ({ store }) => store);
   provide(
     bind(Startable),
-    { store: Loader },
-    ({ store }): Startable => ({
+    { store: Loader, tokens: TokensLoader },
+    ({ store, tokens }): Startable => ({
       name: 'vault-secrets',
       // Before the client node, which uses it at once.
       phase: 'membership',
-      start: async () => store?.load(),
+      async start() {
+        // One after the other: they share modules, which not every module loader can link concurrently.
+        await tokens?.load();
+        await store?.load();
+      },
       stop: async () => undefined,
     }),
   );

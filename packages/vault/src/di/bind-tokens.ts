@@ -8,12 +8,12 @@ import { VaultApi, VaultSessions } from './tokens.js';
 import { VaultLoader } from './vault-loader.js';
 
 /** `undefined` if Vault is not enabled. */
-const Loader = token<VaultLoader | undefined>('@steppe/vault/Loader');
+export const TokensLoader = token<VaultLoader | undefined>('@steppe/vault/Loader');
 
 /** Binds the connection to Vault, its fingerprint, and the tokens of tasks. */
 export function bindTokens(bind: Bind): void {
   provide(
-    bind(Loader),
+    bind(TokensLoader),
     { config: AgentConfig, clock: Clock, random: Random, metrics: Metrics, logger: namedLogger('vault') },
     ({ config, ...deps }) => {
       const settings = vaultSettings(config);
@@ -22,7 +22,7 @@ export function bindTokens(bind: Bind): void {
   );
   provide(
     bind(Startable),
-    { vault: Loader },
+    { vault: TokensLoader },
     ({ vault }): Startable => ({
       name: 'vault',
       // Before the client node, which uses it at once.
@@ -33,22 +33,22 @@ export function bindTokens(bind: Bind): void {
   );
   provide(
     bind(VaultApi),
-    { vault: Loader },
+    { vault: TokensLoader },
     ({ vault }): VaultApi => vault && { send: async (request) => vault.parts.api.send(request) },
   );
   provide(
     bind(VaultSessions),
-    { vault: Loader },
+    { vault: TokensLoader },
     ({ vault }): VaultSessions => vault && { of: (allocationId, task) => vault.parts.sessions.of(allocationId, task) },
   );
   provide(
     bind(AllocationHook),
-    { vault: Loader },
+    { vault: TokensLoader },
     ({ vault }) => new VaultHook(vault && { attach: (allocation) => vault.parts.sessions.attach(allocation) }),
   );
   provide(
     bind(Fingerprinter),
-    { vault: Loader },
+    { vault: TokensLoader },
     ({ vault }): Fingerprinter => ({
       name: 'vault',
       fingerprint: async () => vault?.parts.fingerprinter.fingerprint() ?? { attributes: {} },

@@ -4,6 +4,7 @@ import type { VaultParts, VaultPartsDeps } from './vault-parts.js';
 export class VaultLoader {
   readonly #deps: VaultPartsDeps;
   #parts: VaultParts | undefined;
+  #loaded: Promise<void> | undefined;
 
   constructor(deps: VaultPartsDeps) {
     this.#deps = deps;
@@ -15,8 +16,13 @@ export class VaultLoader {
     return this.#parts;
   }
 
-  async load(): Promise<void> {
+  load(): Promise<void> {
+    this.#loaded ??= this.#import();
+    return this.#loaded;
+  }
+
+  async #import(): Promise<void> {
     const { createVaultParts } = await import('./vault-parts.js');
-    this.#parts ??= createVaultParts(this.#deps);
+    this.#parts = createVaultParts(this.#deps);
   }
 }
