@@ -3,6 +3,8 @@ import { AgentConfig } from '@steppe/config/di';
 import { SecretStore } from '@steppe/extension/internal';
 import { Clock, provide, Random, Startable, token } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
+import { maxOutagePauseMs } from '../secrets/outage-pause.js';
+import { TokensLoader } from './bind-tokens.js';
 import { StoreLoader } from './store-loader.js';
 import { VaultApi, VaultSessions } from './tokens.js';
 
@@ -17,17 +19,27 @@ export function bindSecrets(bind: Bind): void {
     ({ config, api, sessions, ...deps }) =>
       api &&
       sessions &&
-      new StoreLoader({ ...deps, api, sessions, templates: templateSettings(config.client.template) }),
+      new StoreLoader({
+        ...deps,
+        api,
+        sessions,
+        templates: templateSettings(config.client.template),
+        maxOutagePauseMs: maxOutagePauseMs(config.client.template),
+      }),
   );
   provide(bind(SecretStore), { store: Loader }, ({ store }) => store);
   provide(
     bind(Startable),
-    { store: Loader },
-    ({ store }): Startable => ({
+    { store: Loader, tokens: TokensLoader },
+    ({ store, tokens }): Startable => ({
       name: 'vault-secrets',
-      // Before the client node, which uses it at once. Not beside `vault`: Jest cannot load shared modules in parallel.
-      phase: 'storage',
-      start: async () => store?.load(),
+      // Before the client node, which uses it at once.
+      phase: 'membership',
+      async start() {
+        // One after the other: they share modules, which not every module loader can link concurrently.
+        await tokens?.load();
+        await store?.load();
+      },
       stop: async () => undefined,
     }),
   );
