@@ -67,7 +67,8 @@ test('the secret in a variable stays known when it is no longer watched, and aft
   task = new TemplatedTask([template], { Vault: {} }).withStore({ open });
   await task.prepare();
   expect(task.secretValues()).toContain('a-value');
-  task.restartAgent();
+  // Vault is down, so that the value can only come from the variable.
+  task.withStore({ open: (request) => ({ ...open(request), follow: async () => undefined }) }).restartAgent();
   await task.resume();
   expect(task.secretValues()).toEqual(['a-value']);
 });
