@@ -89,7 +89,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
         .getByText(/^tick 0/)
         .last()
         .waitFor();
-      await press(page, 'Pause');
+      // A running deployment has a button of the same name.
+      await press(page.getByRole('region').filter({ has: log }), 'Pause');
       const last = await log
         .getByText(/^tick 0/)
         .last()

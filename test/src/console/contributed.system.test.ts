@@ -81,7 +81,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('contributed pages of the co
           syntax: 'Unexpected',
           empty: 'Its default export is not a function',
           throws: 'no luck',
-          rejects: 'job not found',
+          rejects: 'This job does not exist',
           markup: 'TrustedHTML',
           later: 'too late',
         };
