@@ -46,7 +46,8 @@ export function prepareRule(change: BindingRuleChange, reader: StateReader, nowN
   };
 }
 
-function merged({ unknownKeys: _, ...change }: BindingRuleChange, stored: BindingRule | undefined): BindingRule {
+function merged(request: BindingRuleChange, stored: BindingRule | undefined): BindingRule {
+  const { unknownKeys: _, ...change } = request;
   const bindType = change.bindType || (stored?.bindType ?? '');
   return {
     ...change,
