@@ -1,7 +1,7 @@
 import type { ConfigOf } from './field.js';
 import { duration, free, int, noEffect, nullableBool, secret, string, strings } from './field.js';
 
-/** What a `consul` block may contain. Services have no identities in Consul. */
+/** The keys of a `consul` block. Services have no identities in Consul. */
 export const CONSUL_SETTINGS = {
   name: string('default'),
   enabled: nullableBool(true, { wire: false }),

@@ -39,17 +39,17 @@ const UPGRADE_POLL_MS = 30_000;
 export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): RpcEndpoint =>
   rpcStreamEndpoint(AclShareAuthMethods, async function* ({ secretId, after }, { signal }) {
     const token = secretId === '' ? undefined : new Secret(secretId);
-    const demandManagement = async (): Promise<void> => {
+    const requireManagement = async (): Promise<void> => {
       const { acl } = await resolver.resolve(token);
       if (!acl.isManagement()) throw apiError('PERMISSION_DENIED');
     };
-    await demandManagement();
+    await requireManagement();
     // A follower that lags would bring back rules that were deleted.
     await state.catchUp();
     const options = { token, stale: false, signal, index: after, waitMs: WAIT_MS };
     const { index, value } = await reads.readRows([{ table: AUTH_METHODS }, { table: BINDING_RULES }], options);
     // The token may have been deleted in the meantime.
-    await demandManagement();
+    await requireManagement();
     yield* sharedAuthItems(value, index);
   });
 

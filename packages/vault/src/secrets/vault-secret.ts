@@ -53,7 +53,7 @@ export class VaultSecret implements StoredSecret {
   #held: HeldSecret | undefined;
   /** What the listener of `follow` has, which lags behind `#held` while that is being recorded. */
   #given: HeldSecret | undefined;
-  /** Of the loop that runs. */
+  /** The retry state of the running loop. */
   #attempts: SecretAttempts | undefined;
   #isIdle = false;
 

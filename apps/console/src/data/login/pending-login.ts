@@ -40,7 +40,7 @@ export const NOT_STARTED_HERE: LoginFailure = {
   remedy: 'Start it again here.',
 };
 
-/** What is wrong with the query with which a tab returns from the provider; `undefined` if it has a code to exchange. */
+/** The error in the query of the provider's redirect; `undefined` if it has a code to exchange. */
 export function failureIn(query: URLSearchParams, { state }: PendingLogin): LoginFailure | undefined {
   // Anybody can link to this address, so none of its text is shown before this check.
   if (query.get('state') !== state) return NOT_STARTED_HERE;
@@ -56,7 +56,7 @@ export function failureIn(query: URLSearchParams, { state }: PendingLogin): Logi
   };
 }
 
-/** What to do about an error of the login routes. */
+/** The remedy for an error of the login routes. */
 export function remedyFor(error: string, method: string, redirectUri: string): string | undefined {
   const remedies: readonly (readonly [RegExp, string])[] = [
     [

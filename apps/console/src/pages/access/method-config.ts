@@ -92,7 +92,7 @@ export const CONFIG_FIELDS: Readonly<Record<'OIDC' | 'JWT', readonly (readonly C
   ],
 };
 
-/** What the user has typed. Values that they have not touched are sent back exactly as they were read. */
+/** The user's edits. Untouched values are sent back exactly as they were read. */
 export interface ConfigEdits {
   readonly texts: Readonly<Record<string, string>>;
   /** The settings without a field, as JSON. */

@@ -15,7 +15,7 @@ export interface KeySource {
   readonly caPem: string;
 }
 
-/** What the flags leave open comes from the connection to the cluster. */
+/** Settings without a flag come from the connection to the cluster. */
 export async function keySource(
   given: { readonly url: string | undefined; readonly caFile: string | undefined },
   { address, caCert }: Pick<ConnectionOptions, 'address' | 'caCert'>,

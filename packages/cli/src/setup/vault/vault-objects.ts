@@ -4,7 +4,7 @@ import type { VaultConnection } from './vault-connection.js';
 
 /** The default of `vault.jwt_auth_backend_path`. */
 export const MOUNT = 'jwt-nomad';
-/** Of the role and of its policy. */
+/** The name of the role and of its policy. */
 export const NAME = 'nomad-workloads';
 export const AUDIENCE = 'vault.io';
 
