@@ -152,6 +152,21 @@ test('a misspelt Selector is refused, and other likely mistakes get warnings', a
   ]);
 });
 
+test.each([
+  ['BoundAudience', 'BoundAudiences'],
+  ['bound_audiences', 'BoundAudiences'],
+  ['BoundAdiences', 'BoundAudiences'],
+  ['Audience', 'BoundAudiences'],
+  ['BoundIssuers', 'BoundIssuer'],
+  ['issuer', 'BoundIssuer'],
+])('a JWT method with %s is refused unless it has %s', async (key, field) => {
+  const Config = { JWKSURL: 'https://idp.test/keys', [key]: ['x'] };
+  await expect(putMethod({ Type: 'JWT', Config })).rejects.toThrow(`unknown key "${key}" and no ${field}`);
+  expect(logins.method('sso')?.type).toBe('OIDC');
+  const { warnings } = await putMethod({ Type: 'JWT', Config: { ...Config, [field]: ['x'] } });
+  expect(warnings).toContain(`the key "${key}" of Config is unknown and ignored`);
+});
+
 test('a token has a name even if its user lacks the claim for it', async () => {
   await putMethod({ TokenNameFormat: '${value.team}' });
   await putRule({ BindName: 'read' });

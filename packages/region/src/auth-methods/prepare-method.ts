@@ -1,6 +1,6 @@
 import type { TokenLimits } from '@steppe/acl';
 import { hashOf, OBJECT_NAME, problemList, requestInvalid } from '@steppe/acl/internal';
-import { encodeJson, formatGoDuration } from '@steppe/domain';
+import { encodeJson, formatGoDuration, goQuote } from '@steppe/domain';
 import type { AuthMethod, AuthMethodChange, AuthMethodConfig, AuthMethodSecrets } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_CONFIG_WIRE,
@@ -44,6 +44,7 @@ export function prepareMethod(
   const config = draft.config && withAssertionDefaults(withKeptSecrets(draft.config, stored?.config, storedSecrets));
   const problems = methodProblems({ ...draft, config }, limits);
   if (config === undefined || problems.length > 0) throw invalid(problems);
+  if (draft.type === 'JWT') refuseMisspeltBounds(config, change.unknownKeys);
   const rival = reader.rows(AUTH_METHODS).find(({ name, isDefault }) => isDefault && name !== draft.name);
   if (draft.isDefault && rival !== undefined) throw requestInvalid(`default method already exists: ${rival.name}`);
   if (stored === undefined && reader.count(AUTH_METHODS) >= MAX_METHODS) {
@@ -76,6 +77,20 @@ const contentOf = (method: AuthMethod): string =>
 
 const invalid = (problems: readonly string[]): Error =>
   requestInvalid(`auth method 0 invalid: ${problemList(problems)}`);
+
+/** Callers of the API may never see a warning, and ignoring such a key would admit more JWTs than intended. */
+function refuseMisspeltBounds(config: AuthMethodConfig, unknownKeys: readonly string[]): void {
+  const bounds = [
+    ['BoundAudiences', /^bound.?a|audien/i, config.boundAudiences, 'audience'],
+    ['BoundIssuer', /^bound.?i|issuer/i, config.boundIssuer, 'issuer'],
+  ] as const;
+  for (const [field, spelling, values, claim] of bounds) {
+    const key = values.length === 0 ? unknownKeys.find((each) => spelling.test(each)) : undefined;
+    if (key === undefined) continue;
+    const cause = `it has the unknown key ${goQuote(key.slice(0, 64))} and no ${field}`;
+    throw invalid([`invalid config: ${cause}, so it would accept any ${claim}`]);
+  }
+}
 
 /** Replaces `redacted` with the stored secret, which only the provider and client that it was given for may use. */
 function withKeptSecrets(
