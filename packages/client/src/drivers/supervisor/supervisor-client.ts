@@ -34,6 +34,9 @@ const RETRY_MS = 1_000;
 /** Enough memory for the output of thousands of tasks, but little when idle. */
 const SUPERVISOR_FLAGS = ['--max-old-space-size=256', '--max-semi-space-size=1'];
 
+/** Pending launches by directory. All drivers share them, because supervisors that start together can both listen. */
+const pendingLaunches = new Map<string, Promise<string>>();
+
 /** The supervisors that an agent uses: one per allocation directory. */
 export class Supervisors {
   readonly #deps: SupervisorDeps;
@@ -134,7 +137,7 @@ export class SupervisorClient {
       const socket = await connected(this.#sockets.pathOf(SOCKET_NAME));
       if (socket !== undefined) return this.#use(socket);
       if (launches === MAX_LAUNCHES) throw new Error(`failed to start the task supervisor: ${problem}`);
-      problem = await this.#launch();
+      problem = await this.#launchOnce();
     }
   }
 
@@ -152,6 +155,13 @@ export class SupervisorClient {
       for (const { request } of this.#pending.values()) void this.#send(request);
     });
     return socket;
+  }
+
+  #launchOnce(): Promise<string> {
+    const directory = this.#directory;
+    const launch = pendingLaunches.get(directory) ?? this.#launch().finally(() => pendingLaunches.delete(directory));
+    pendingLaunches.set(directory, launch);
+    return launch;
   }
 
   /**

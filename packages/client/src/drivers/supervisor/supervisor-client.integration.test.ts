@@ -1,0 +1,26 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { SystemClock } from '@steppe/runtime';
+import { removeDirectory } from '@steppe/testing';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { SupervisorClient } from './supervisor-client.js';
+
+jest.setTimeout(60_000);
+
+const PROGRAM = fileURLToPath(new URL('../../../dist/drivers/supervisor/task-supervisor.js', import.meta.url));
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'steppe-supervisor-'));
+});
+afterEach(() => removeDirectory(directory));
+
+test('drivers that need the supervisor at the same time start only one', async () => {
+  const program = jest.fn(() => PROGRAM);
+  const clients = [1, 2, 3].map(() => new SupervisorClient(directory, { clock: new SystemClock(), program }));
+  const exits = await Promise.all(clients.map((client) => client.exit(join(directory, 'task'), 'unknown')));
+  expect(exits).toMatchObject(clients.map(() => ({ exitCode: -1 })));
+  expect(program).toHaveBeenCalledTimes(1);
+});
