@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { startBuiltAgent } from './built-agent.js';
 
-/** One function call that takes minutes. */
-const ENDLESS = '{{ regexMatch "(a|b)*a(a|b){900}[^ab]" (sprig_repeat 30000000 "ab") }}';
+/** One function call that takes minutes, because each match scans the rest of the text. */
+const ENDLESS = '{{ regexReplaceAll "a*b|a" "" (sprig_repeat 300000 "a") }}';
 
 test('an agent runs a job with a template while that of another job never ends', async () => {
   const { program, url } = await startBuiltAgent();

@@ -5,8 +5,8 @@ import { exampleRenderRequest } from '../../testing/example-render-request.js';
 import { RenderPool } from './render-pool.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../dist/templates/render/template-renderer.js', import.meta.url));
-/** One call that takes minutes. */
-const ENDLESS = '{{ regexMatch "(a|b)*a(a|b){900}[^ab]" (sprig_repeat 30000000 "ab") }}';
+/** One call that takes minutes, because each match scans the rest of the text. */
+const ENDLESS = '{{ regexReplaceAll "a*b|a" "" (sprig_repeat 300000 "a") }}';
 const QUICK = '{{ sprig_repeat 2 (env "NAME") }}';
 
 let clock: SimClock;
