@@ -2,7 +2,7 @@ import type { ConfigOf } from './field.js';
 import { duration, free, noEffect, nullableBool, secret, string } from './field.js';
 import { VAULT_IDENTITY_SETTINGS } from './vault-identity-settings.js';
 
-/** What a `vault` block may contain. */
+/** The keys of a `vault` block. */
 export const VAULT_SETTINGS = {
   name: string('default'),
   enabled: nullableBool(false, { nullByDefault: true }),

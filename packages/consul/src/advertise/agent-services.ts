@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import type { PortTag, Role } from '../agent-names.js';
 import { hostAndPort, idPrefix, REGION_KEY } from '../agent-names.js';
 
-/** What only a started agent knows about itself. */
+/** Facts that only a started agent knows. */
 interface StartedAgent {
   readonly hasHttpListener: boolean;
   /** `undefined` without the client role. */

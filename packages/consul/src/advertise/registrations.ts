@@ -32,7 +32,7 @@ const KNOWN_CHECKS = v.record(v.string(), v.object({}));
 /** The services of this agent in its Consul agent. Those of tasks and of other running agents are never touched. */
 export class Registrations {
   readonly #deps: RegistrationsDeps;
-  /** What this process has registered, by id. Consul does not list all settings of checks, so they are compared here. */
+  /** The registrations of this process, by id. Consul does not list all settings of checks, so they are compared here. */
   readonly #written = new Map<string, AgentService>();
   /** The ids that Consul may have: a write whose response was lost may have had its effect. */
   readonly #attempted = new Set<string>();

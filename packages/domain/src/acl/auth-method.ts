@@ -105,7 +105,7 @@ export interface AuthMethodChange extends Omit<Decoded, 'isDefault'> {
 /** Only asymmetric ones: with `none` or HMAC, whoever knows a public key could sign. */
 export const isSigningAlgorithm = (name: string): boolean => /^(?:[RPE]S(?:256|384|512)|EdDSA|Ed25519)$/.test(name);
 
-/** What the API shows in place of a secret. */
+/** The API's placeholder for a secret. */
 export const REDACTED_SECRET = 'redacted';
 
 /** The secrets of a method; empty strings for those that it does not have. */

@@ -1,6 +1,6 @@
 import { token } from '@steppe/runtime/di';
 
-/** What a job asks of the store. Jobs are untrusted, and so are these values. */
+/** A job's request to the store. Jobs are untrusted, and so are these values. */
 export interface StoreRequest {
   /** `issue` is a write that must return a certificate. */
   readonly operation: 'read' | 'write' | 'list' | 'issue';
