@@ -17,6 +17,8 @@ const STEP_MS = 20_000;
 jest.setTimeout(3 * STEP_MS);
 /** Between requests that keep an agent from being idle. */
 const PAUSE_MS = 10;
+/** A blocking query answers 404 when its object is deleted, which can happen before the page has left it. */
+const WATCHED_OBJECT_DELETED = /status of 404 .*[?&]index=\d/;
 
 export interface ConsoleOptions {
   /** Flags of the agent. */
@@ -151,6 +153,7 @@ function faultsOf(page: Page, hosts: readonly (string | undefined)[], expected: 
   page.on('pageerror', (error) => void faults.push(String(error.stack ?? error)));
   page.on('console', (message) => {
     const text = `${message.text()} (${message.location().url})`;
+    if (WATCHED_OBJECT_DELETED.test(text)) return;
     if (['error', 'warning'].includes(message.type()) && expected?.test(text) !== true) faults.push(text);
   });
   page.on('request', (request) => {
