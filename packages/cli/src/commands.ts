@@ -7,6 +7,7 @@ import { DOCTOR_GROUP } from './doctor/commands.js';
 import { EVAL_GROUP } from './eval/commands.js';
 import { FMT_GROUP } from './fmt/commands.js';
 import { GOSSIP_GROUP } from './gossip/commands.js';
+import { IMPORT_GROUP } from './import/commands.js';
 import { JOB_GROUP } from './job/commands.js';
 import { JOIN_TOKEN_GROUP } from './join-token/commands.js';
 import { LOGIN_GROUP } from './login/commands.js';
@@ -44,6 +45,7 @@ const GROUPS: readonly CommandGroup[] = [
   DOCTOR_GROUP,
   FMT_GROUP,
   GOSSIP_GROUP,
+  IMPORT_GROUP,
   JOIN_TOKEN_GROUP,
   LOGIN_GROUP,
   MONITOR_GROUP,

@@ -4,6 +4,7 @@ import { authMethodsModule } from './auth-methods/module.js';
 import { deploymentsModule } from './deployments/module.js';
 import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
+import { importModule } from './import/module.js';
 import { jobsModule } from './jobs/module.js';
 import { joinModule } from './join/module.js';
 import { loginModule } from './login/module.js';
@@ -32,6 +33,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   deploymentsModule,
   evaluationsModule,
   eventsModule,
+  importModule,
   jobsModule,
   joinModule,
   loginModule,

@@ -23,6 +23,7 @@ export const REGION_ERRORS = {
     `job ${goQuote(id)} kept changing while the admission rules checked it: try again`,
   JOB_ADMISSION_FAILED: (reason: string) => reason,
   JOB_ADMISSION_REFUSED: (reasons: string) => reasons,
+  JOB_HELD: (id: string) => `job ${goQuote(id)} is held since its import: run "steppe import release" first`,
   JOB_INDEX_ENFORCED: (index: number, conflict: string) => `Enforcing job modify index ${index}: ${conflict}`,
   JOB_INVALID: (reason: string) => reason,
   JOB_NOT_FOUND: 'job not found',

@@ -1419,6 +1419,17 @@ export interface GossipState {
   }[];
 }
 
+export interface HeldJob {
+  ID: string;
+  Namespace: string;
+  ParameterizedJob: boolean;
+  /** Its import was interrupted, so it cannot be released. */
+  Partial: boolean;
+  Periodic: boolean;
+  Type: string;
+  Version: number;
+}
+
 export interface HostCPUStats {
   CPU: string;
   Idle: number;
@@ -1547,6 +1558,34 @@ export interface HostVolumeStub {
   RequestedCapacityMaxBytes: number;
   RequestedCapacityMinBytes: number;
   State: 'pending' | 'ready' | 'unavailable';
+}
+
+export interface ImportRequest {
+  Kind:
+    | 'node-pools'
+    | 'namespaces'
+    | 'scheduler-configuration'
+    | 'acl-policies'
+    | 'acl-roles'
+    | 'acl-tokens'
+    | 'auth-methods'
+    | 'binding-rules'
+    | 'variables'
+    | 'host-volumes'
+    | 'jobs'
+    | 'volume-claims';
+  /** As Nomad's API returns them. A job is an object with its `Versions`, the newest with the job's `Status`, and their `Submissions`. */
+  Objects: readonly unknown[];
+  /** Resolve conflicts in favour of these objects, except for jobs that run. */
+  Overwrite?: boolean;
+}
+
+export interface ImportResult {
+  /** Identifies the object among those of its kind. */ Key: string;
+  Omissions: readonly string[];
+  Outcome: 'created' | 'updated' | 'unchanged' | 'conflict' | 'refused';
+  /** Of a conflict or a refusal. */
+  Reason: string;
 }
 
 export interface JSONWebKey {
@@ -2597,6 +2636,20 @@ export interface RaftServer {
   Node: string;
   RaftProtocol: string;
   Voter: boolean;
+}
+
+export interface ReleaseRequest {
+  Jobs: readonly { ID: string; Namespace: string }[];
+}
+
+export interface ReleaseResult {
+  EvalID: string;
+  ID: string;
+  Namespace: string;
+  Outcome: 'released' | 'unchanged' | 'refused';
+  /** Of a refusal. */
+  Reason: string;
+  Warnings: readonly string[];
 }
 
 export interface RequestedDevice {
@@ -6133,6 +6186,67 @@ export interface Paths {
         stale?: boolean;
       };
       reply: OperatorHealthReply;
+    };
+  };
+  '/v1/operator/import': {
+    /** Import objects of one kind from Nomad, with their IDs, secrets and history. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ImportRequest;
+      reply: readonly ImportResult[];
+    };
+    /** List the keys of the imported objects of one kind that still exist; of jobs, those that are held. */
+    get: {
+      parameters: {
+        /** The kind of objects. */
+        kind?:
+          | 'node-pools'
+          | 'namespaces'
+          | 'scheduler-configuration'
+          | 'acl-policies'
+          | 'acl-roles'
+          | 'acl-tokens'
+          | 'auth-methods'
+          | 'binding-rules'
+          | 'variables'
+          | 'host-volumes'
+          | 'jobs'
+          | 'volume-claims';
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: readonly string[];
+    };
+  };
+  '/v1/operator/import/held': {
+    /** List the imported jobs that wait for their release. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly HeldJob[];
+    };
+  };
+  '/v1/operator/import/release': {
+    /** Let held jobs run. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ReleaseRequest;
+      reply: readonly ReleaseResult[];
     };
   };
   '/v1/operator/keyring/key/{id}': {

@@ -11,7 +11,7 @@ export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { drainDeadlineMs } from '../node/node.js';
 export type { HeldIdentity, NodeIntroduction, RegionStamp } from '../node/node-messages.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
-export { supportWarnings } from '../job/support-warnings.js';
+export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
 export { jsonSyntaxProblem } from '../specification/json-syntax.js';
 export { jobSizeProblem } from '../job/document/job-size.js';
@@ -76,3 +76,4 @@ export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.
 export type { ClaimVariables } from '../job/claim-variables.js';
 export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
 export { IDENTITY_WIRE } from '../job/identity.js';
+export { decodeNomadJob } from '../job/nomad-job.js';

@@ -3,7 +3,7 @@ import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';
 import type { Job } from './job.js';
-import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
+import { csiWarnings, essentialParts, leftOutParts, unsupportedParts } from './unsupported-parts.js';
 
 /**
  * Warnings for everything in a job that Steppe does not act on. They do not depend on the cluster.
@@ -21,3 +21,21 @@ export function supportWarnings(given: Job, canonical: Job): readonly string[] {
     ...(unsupported === '' ? [] : [unsupported]),
   ];
 }
+
+/** The findings of {@link supportWarnings}, sorted by whether the job runs in spite of them. */
+export const supportFindings = (
+  given: Job,
+  canonical: Job,
+): { readonly failures: readonly string[]; readonly ignored: readonly string[] } => ({
+  failures: [
+    ...essentialParts(canonical).map((part) => `${part} is not supported, the group cannot be placed`),
+    ...csiWarnings(canonical),
+    ...failingUses(canonical),
+    ...driverSettingWarnings(canonical),
+  ],
+  ignored: [
+    ...ignoredKeys(given),
+    ...ignoredServiceKeys(given),
+    ...leftOutParts(canonical).map((part) => `tasks start without ${part}`),
+  ],
+});

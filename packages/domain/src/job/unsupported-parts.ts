@@ -59,16 +59,25 @@ export function unplaceableReason(job: Job, group: TaskGroup): string | undefine
   return volume && `missing CSI volume(s) ${volume.source}`;
 }
 
+const partsOf = <T extends { readonly name: string }>(job: Job, parts: readonly Part<T>[], owner: T, kind: string) =>
+  parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
+
+/** The parts of a job that its tasks start without. */
+export const leftOutParts = (job: Job): readonly string[] =>
+  job.taskGroups
+    .filter((group) => unplaceableReason(job, group) === undefined)
+    .flatMap((group) => [
+      ...partsOf(job, LEFT_OUT_OF_GROUPS, group, 'group'),
+      ...group.tasks.flatMap((task) => partsOf(job, LEFT_OUT_OF_TASKS, task, 'task')),
+    ]);
+
+/** The parts of a job that keep its groups from being placed, besides CSI. */
+export const essentialParts = (job: Job): readonly string[] =>
+  job.taskGroups.flatMap((group) => partsOf(job, ESSENTIAL, group, 'group'));
+
 /** Describes the parts of a job that Steppe stores but does not support yet, and the consequences; empty if there are none. */
 export function unsupportedParts(job: Job): string {
-  const partsOf = <T extends { readonly name: string }>(parts: readonly Part<T>[], owner: T, kind: string) =>
-    parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
-  const placed = job.taskGroups.filter((group) => unplaceableReason(job, group) === undefined);
-  const leftOut = placed.flatMap((group) => [
-    ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
-    ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
-  ]);
-  const essential = job.taskGroups.flatMap((group) => partsOf(ESSENTIAL, group, 'group'));
+  const [leftOut, essential] = [leftOutParts(job), essentialParts(job)];
   const effects = [
     ...(leftOut.length === 0 ? [] : [`Tasks start without: ${leftOut.join(', ')}.`]),
     ...(essential.length === 0 ? [] : [`Groups cannot be placed with: ${essential.join(', ')}.`]),

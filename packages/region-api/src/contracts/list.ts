@@ -5,6 +5,7 @@ import { AUTH_METHODS_API } from '../auth-methods/contract.js';
 import { DEPLOYMENTS_API } from '../deployments/contract.js';
 import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
+import { IMPORT_API } from '../import/contract.js';
 import { JOBS_API } from '../jobs/contract.js';
 import { JOIN_API } from '../join/contract.js';
 import { LOGIN_API } from '../login/contract.js';
@@ -31,6 +32,7 @@ export const RESOURCE_CONTRACTS = [
   DEPLOYMENTS_API,
   EVALUATIONS_API,
   EVENTS_API,
+  IMPORT_API,
   JOBS_API,
   JOIN_API,
   LOGIN_API,

@@ -43,3 +43,5 @@ export { fuzzySearchSteps } from '../search/fuzzy-search.js';
 export { prefixSearchSteps } from '../search/prefix-search.js';
 export { chooseInstanceSteps } from '../services/choose-instances.js';
 export { RegionUsage } from '../usage/region-usage.js';
+export { loadRegionImports } from '../import/load-region-imports.js';
+export type { ImportKind, RegionImports } from '../import/region-imports.js';

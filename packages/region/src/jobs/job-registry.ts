@@ -22,6 +22,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { holdWarnings, requireReleased } from '../import/job-holds.js';
 import { inBatches } from '../scheduling/in-batches.js';
 import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
@@ -141,7 +142,7 @@ export class JobRegistry {
       return {
         jobModifyIndex,
         evaluation: evaluationOf({ ...job, priority, jobModifyIndex }, stamp.of('job-register')),
-        warnings: [...warnings, ...ofRules, ...(options.warnings ?? []), ...sourceWarnings],
+        warnings: [...warnings, ...ofRules, ...(options.warnings ?? []), ...sourceWarnings, ...holdWarnings(tx, job)],
       };
     });
   }
@@ -182,13 +183,14 @@ export class JobRegistry {
   /**
    * Creates a new evaluation for a job.
    * @param forceReschedule - replaces failed allocations now, regardless of the reschedule policy
-   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, JOB_HELD, and what a transaction throws
    */
   async evaluate(key: JobKey, { forceReschedule }: { readonly forceReschedule: boolean }): Promise<JobWrite> {
     const existing = requireJob(this.#deps.state.snapshot(), key);
     if (isLaunchedOnly(existing)) {
       throw regionError('JOB_ONLY_LAUNCHED', existing.periodic === undefined ? 'parameterized' : 'periodic');
     }
+    requireReleased(this.#deps.state.snapshot(), key);
     if (forceReschedule) {
       await this.#setDesiredTransition(key, { forceReschedule: true }, ({ clientStatus }) => clientStatus === 'failed');
     }
@@ -234,7 +236,7 @@ export class JobRegistry {
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-scaling'));
       const admittedCount = job.taskGroups.find((group) => group.name === name)?.count ?? 0;
       putScalingEvent(tx, existing, name, { ...event, count: admittedCount, evalId: evaluation?.id });
-      return { jobModifyIndex, evaluation, warnings };
+      return { jobModifyIndex, evaluation, warnings: [...warnings, ...holdWarnings(tx, job)] };
     });
   }
 
@@ -261,7 +263,7 @@ export class JobRegistry {
       const source = sourceOf(tx, earlier);
       const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register'));
-      return { jobModifyIndex, evaluation, warnings };
+      return { jobModifyIndex, evaluation, warnings: [...warnings, ...holdWarnings(tx, job)] };
     });
   }
 

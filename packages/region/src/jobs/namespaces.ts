@@ -22,6 +22,13 @@ export function jobThatUses(reader: StateReader, namespace: string): string | un
   return undefined;
 }
 
+/** @throws NAMESPACE_REFUSED */
+export function checkNamespace({ name, description }: Namespace): void {
+  if (!NAMESPACE_NAME.test(name))
+    throw refused(`invalid name ${goQuote(name)}. Must match regex ${NAMESPACE_NAME.source}`);
+  if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
+}
+
 /** Writes namespaces. */
 export class Namespaces {
   readonly #options: { readonly region: string };
@@ -37,10 +44,7 @@ export class Namespaces {
    * @throws NAMESPACE_REFUSED, and what a transaction throws
    */
   upsert(namespace: Namespace): Promise<Indexed<void>> {
-    const { name, description } = namespace;
-    if (!NAMESPACE_NAME.test(name))
-      throw refused(`invalid name ${goQuote(name)}. Must match regex ${NAMESPACE_NAME.source}`);
-    if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
+    checkNamespace(namespace);
     return this.#state.transact((tx) => tx.put(NAMESPACES, namespace));
   }
 

@@ -34,6 +34,21 @@ export function usersOfPool(reader: StateReader, name: string): 'nodes' | 'non-t
   return undefined;
 }
 
+/** @throws NODE_POOL_REFUSED */
+export function checkNodePool(pool: NodePool): void {
+  const { name, description, schedulerConfiguration } = pool;
+  if (!NODE_POOL_NAME.test(name)) {
+    throw poolRefused(`invalid name ${goQuote(name)}, must match regex ${NODE_POOL_NAME.source}`);
+  }
+  if (description.length > MAX_DESCRIPTION) throw poolRefused(`description longer than ${MAX_DESCRIPTION}`);
+  if (BUILT_IN_NODE_POOLS.includes(name)) throw poolRefused(`modifying node pool ${goQuote(name)} is not allowed`);
+  if (pool.nodeIdentityTtlMs < 0) throw poolRefused('node identity TTL must not be negative');
+  const algorithm = schedulerConfiguration?.algorithm ?? '';
+  if (algorithm !== '' && !SCHEDULER_ALGORITHMS.includes(algorithm)) {
+    throw poolRefused(`invalid scheduler algorithm: ${algorithm}`);
+  }
+}
+
 /** Writes node pools. */
 export class NodePools {
   readonly #options: { readonly region: string };
@@ -49,17 +64,7 @@ export class NodePools {
    * @throws NODE_POOL_REFUSED, and what a transaction throws
    */
   upsert(pool: NodePool): Promise<Indexed<void>> {
-    const { name, description, schedulerConfiguration } = pool;
-    if (!NODE_POOL_NAME.test(name)) {
-      throw poolRefused(`invalid name ${goQuote(name)}, must match regex ${NODE_POOL_NAME.source}`);
-    }
-    if (description.length > MAX_DESCRIPTION) throw poolRefused(`description longer than ${MAX_DESCRIPTION}`);
-    if (BUILT_IN_NODE_POOLS.includes(name)) throw poolRefused(`modifying node pool ${goQuote(name)} is not allowed`);
-    if (pool.nodeIdentityTtlMs < 0) throw poolRefused('node identity TTL must not be negative');
-    const algorithm = schedulerConfiguration?.algorithm ?? '';
-    if (algorithm !== '' && !SCHEDULER_ALGORITHMS.includes(algorithm)) {
-      throw poolRefused(`invalid scheduler algorithm: ${algorithm}`);
-    }
+    checkNodePool(pool);
     return this.#state.transact((tx) => tx.put(NODE_POOLS, pool));
   }
 

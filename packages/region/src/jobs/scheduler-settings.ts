@@ -45,15 +45,20 @@ export class SchedulerSettings implements Startable {
    * @throws SCHEDULER_ALGORITHM_INVALID, and what a transaction throws
    */
   set(given: SchedulerConfiguration, cas: number | undefined): Promise<Indexed<boolean>> {
-    const algorithm = given.algorithm || DEFAULT_SCHEDULER_CONFIGURATION.algorithm;
-    if (!SCHEDULER_ALGORITHMS.includes(algorithm)) throw regionError('SCHEDULER_ALGORITHM_INVALID', algorithm);
-    const preemption = given.preemption ?? NO_PREEMPTION;
+    const configuration = checkedConfiguration(given);
     return this.#state.transact((tx) => {
       if (cas !== undefined && schedulerConfiguration(tx).modifyIndex !== cas) return false;
-      tx.put(SCHEDULER_CONFIGURATION, { ...given, algorithm, preemption });
+      tx.put(SCHEDULER_CONFIGURATION, configuration);
       return true;
     });
   }
+}
+
+/** Fills in the defaults. @throws SCHEDULER_ALGORITHM_INVALID */
+export function checkedConfiguration(given: SchedulerConfiguration): SchedulerConfiguration {
+  const algorithm = given.algorithm || DEFAULT_SCHEDULER_CONFIGURATION.algorithm;
+  if (!SCHEDULER_ALGORITHMS.includes(algorithm)) throw regionError('SCHEDULER_ALGORITHM_INVALID', algorithm);
+  return { ...given, algorithm, preemption: given.preemption ?? NO_PREEMPTION };
 }
 
 const NO_PREEMPTION = { system: false, sysbatch: false, batch: false, service: false };

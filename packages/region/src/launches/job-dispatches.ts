@@ -3,6 +3,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { JobRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { dispatchKey, JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { requireReleased } from '../import/job-holds.js';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { withReview } from '../jobs/admission/job-admissions.js';
 import type { Review } from '../jobs/admission/verdict.js';
@@ -43,7 +44,7 @@ export class JobDispatches {
    * Registers a copy of a parameterized job. A request that repeats an idempotency token launches nothing, and returns
    * the job of the first request as long as that exists.
    * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_ADMISSION_*,
-   * and what a transaction throws
+   * JOB_HELD, and what a transaction throws
    */
   async dispatch(key: JobKey, request: DispatchRequest, author: JobAuthor): Promise<DispatchWrite> {
     const { state, clock, random } = this.#deps;
@@ -56,6 +57,7 @@ export class JobDispatches {
       if (job === undefined) throw regionError('PARAMETERIZED_JOB_NOT_FOUND');
       const problem = dispatchProblem(job, request, this.#settings);
       if (problem !== undefined) throw regionError('JOB_REQUEST_INVALID', problem);
+      requireReleased(tx, job);
       const earlier = earlierDispatch(tx, job, request.idempotencyToken);
       // The other request may be committed together with this one.
       if (earlier !== undefined) {

@@ -31,11 +31,12 @@ export function encodeNextLaunch(job: Job, afterMs: number): string | null {
 /** Caches due times as long as their rows exist: every new version of a job replaces the row. */
 const dueTimes = new WeakMap<PeriodicLaunchRow, { readonly dueMs: number | undefined }>();
 
-/** When a periodic job is due, Unix milliseconds; `undefined` if it is stopped or has no further launch. */
+/** When a periodic job is due, Unix milliseconds; `undefined` if it is stopped or held, or has no further launch. */
 export function dueTime(reader: StateReader, row: PeriodicLaunchRow): number | undefined {
   const cached = dueTimes.get(row);
   if (cached !== undefined) return cached.dueMs;
   const current = reader.get(JOBS, jobKey(row));
+  if (current?.imported !== undefined) return undefined;
   const job = current && reader.get(JOB_VERSIONS, jobVersionKey(row, current.version));
   const isTracked = job?.periodic !== undefined && !job.stop && isScheduled(job);
   const dueMs = isTracked ? nextLaunch(job.periodic, row.launchMs) : undefined;

@@ -4,6 +4,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { requireReleased } from '../import/job-holds.js';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { withReview } from '../jobs/admission/job-admissions.js';
 import type { Review } from '../jobs/admission/verdict.js';
@@ -56,7 +57,7 @@ export class PeriodicJobs {
 
   /**
    * Launches a job now, even if an earlier launch still runs.
-   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what
+   * @throws JOB_NOT_FOUND, JOB_HELD, JOB_REQUEST_INVALID, JOB_INVALID, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what
    * a transaction throws
    */
   async force(key: JobKey, author: JobAuthor = SERVER_AUTHOR): Promise<LaunchWrite> {
@@ -130,6 +131,7 @@ function assertLaunchable(reader: StateReader, key: JobKey): Job {
   const job = readJob(reader, key);
   if (job === undefined) throw regionError('JOB_NOT_FOUND');
   if (job.periodic === undefined) throw regionError('JOB_REQUEST_INVALID', "can't force launch non-periodic job");
+  requireReleased(reader, key);
   if (!job.stop && job.periodic.enabled && isScheduled(job)) return job;
   const name = goQuote(job.id);
   throw regionError(

@@ -35,8 +35,8 @@ export function systemEvaluationsOfNode(reader: StateReader, node: Node, context
 function withSystemJobs(reader: StateReader, node: Node, jobs: Map<string, JobKey>): Map<string, JobKey> {
   for (const job of reader.find(JOB_VERSIONS, 'system', 'true')) {
     const key = jobKey(job);
-    const isCurrent = reader.get(JOBS, key)?.version === job.version;
-    if (isCurrent && isNodeOf(node, job)) jobs.set(key, job);
+    const row = reader.get(JOBS, key);
+    if (row?.version === job.version && row.imported === undefined && isNodeOf(node, job)) jobs.set(key, job);
   }
   return jobs;
 }

@@ -11,6 +11,8 @@ import {
   JOBS,
   jobVersionKey,
 } from '@steppe/state';
+import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+import { IMPORT_DESCRIPTIONS, importedStatus, isHold } from '../import/job-holds.js';
 import { countChild } from '../launches/job-children.js';
 import { deleteDerivedRows, putDerivedRows } from '../launches/derived-rows.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
@@ -38,9 +40,10 @@ export function jobOfRow(reader: StateReader, row: JobRow): Job {
   if (known !== undefined) return known;
   const version = reader.get(JOB_VERSIONS, jobVersionKey(row, row.version));
   if (version === undefined) throw new Error(`job ${jobKey(row)} has no version ${row.version}`);
-  const { status, createIndex, modifyIndex } = row;
+  const { status, createIndex, modifyIndex, imported } = row;
   const indexes = { createIndex, modifyIndex, jobModifyIndex: version.modifyIndex };
-  const job = Object.freeze({ ...withMarks(version, row), status, ...indexes });
+  const described = imported === undefined ? {} : { statusDescription: IMPORT_DESCRIPTIONS[imported] };
+  const job = Object.freeze({ ...withMarks(version, row), status, ...described, ...indexes });
   composed.set(row, job);
   return job;
 }
@@ -113,8 +116,10 @@ export function putJobVersion(
   const { namespace, id } = job;
   const dropped = dropVersions(tx, job, keep);
   const row = { namespace, id, version, ...keptMarks(before, tx.find(JOB_VERSIONS, 'job', jobKey(job))) };
-  const status = statusOf(tx, job, before ?? job);
-  tx.put(JOBS, { ...row, status, ...(dropped.length > 0 ? { dropped } : {}) });
+  // Only a release ends a hold: the job may still run on Nomad.
+  const hold = isHold(before?.imported) ? ({ imported: 'held' } as const) : undefined;
+  const status = hold === undefined ? statusOf(tx, job, before ?? job) : importedStatus('held', job);
+  tx.put(JOBS, { ...row, status, ...hold, ...(dropped.length > 0 ? { dropped } : {}) });
   putDerivedRows(tx, job, { before: before?.status, after: status });
   if (isStable) markVersion(tx, job, version, { stable: true });
 }
@@ -125,7 +130,7 @@ const statusOf = (reader: StateReader, job: Job, row: JobRow): string =>
 /** Updates a job's status after its deployments, evaluations or allocations have changed. */
 export function refreshJobStatus(tx: StateTransaction, key: JobKey): void {
   const row = tx.get(JOBS, jobKey(key));
-  if (row === undefined) return;
+  if (row === undefined || row.imported !== undefined) return;
   const job = jobOfRow(tx, row);
   const status = statusOf(tx, job, row);
   if (status === row.status) return;
@@ -142,6 +147,7 @@ export function deleteJob(tx: StateTransaction, key: JobKey): void {
   if (job !== undefined) countChild(tx, job, { before: job.status, after: 'dead' });
   deleteAllocations(tx, [...allocationsOfJob(tx, key)]);
   tx.delete(JOBS, jobKey(key));
+  tx.delete(IMPORT_RECORDS, importKey({ kind: 'jobs', key: jobKey(key) }));
   deleteDerivedRows(tx, key);
   for (const { id } of deploymentsOfJob(tx, key)) tx.delete(DEPLOYMENTS, id);
   deleteScalingEvents(tx, key);

@@ -17,7 +17,7 @@ import {
 } from '@steppe/state';
 import { claimsOfJob } from '../volumes/volume-claims.js';
 import { coreLookup } from './core-lookup.js';
-import { allocationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
+import { allocationsOfJob, jobOfRow, jobVersion } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
 const PLACEMENT_TABLES = [NODES, ALLOCATIONS, HOST_VOLUMES, VOLUME_CLAIMS] as const;
@@ -50,8 +50,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
         .flatMap(({ volumeId }) => this.#reader.get(HOST_VOLUMES, volumeId)?.nodeId ?? []),
   };
 
+  /** An imported job that must not run is shown as stopped, so that no scheduler or plan places it. */
   job(namespace: string, id: string): Job | undefined {
-    return readJob(this.#reader, { namespace, id });
+    const row = this.#reader.get(JOBS, jobKey({ namespace, id }));
+    const job = row && jobOfRow(this.#reader, row);
+    return job !== undefined && row?.imported !== undefined ? { ...job, stop: true } : job;
   }
 
   jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined {

@@ -78,7 +78,7 @@ export const readVariable = (reader: StateReader, row: VariableRow): Variable =>
 });
 
 /** @throws VARIABLE_REFUSED */
-function requireNamespace(reader: StateReader, { namespace, path }: VariableKey): void {
+export function requireNamespace(reader: StateReader, { namespace, path }: VariableKey): void {
   if (namespace === '*') throw refused('can not target wildcard ("*")namespace');
   if (namespace === DEFAULT_NAMESPACE || reader.get(NAMESPACES, namespace) !== undefined) return;
   throw refused(`variable ${goQuote(path)} is in nonexistent namespace ${goQuote(namespace)}`);

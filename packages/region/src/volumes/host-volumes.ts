@@ -183,7 +183,8 @@ export const usersOf = (reader: StateReader, volume: DynamicVolume): readonly Al
     );
   });
 
-function requireUpdate(reader: StateReader, before: StoredVolume, after: DynamicVolume): void {
+/** @throws VOLUME_REFUSED */
+export function requireUpdate(reader: StateReader, before: StoredVolume, after: DynamicVolume): void {
   const problem = updateProblem(before, after);
   if (problem !== undefined) throw refused(problem);
   const users = usersOf(reader, before).map(({ id }) => id);

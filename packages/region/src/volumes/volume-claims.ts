@@ -21,7 +21,7 @@ export function claimVolumes(tx: StateTransaction, allocations: readonly Allocat
 }
 
 /** Deterministic for a group and a volume, so that a retried write cannot create a second claim. */
-function claimId(claim: Pick<VolumeClaim, 'namespace' | 'jobId' | 'taskGroup' | 'volumeId'>): string {
+export function claimId(claim: Pick<VolumeClaim, 'namespace' | 'jobId' | 'taskGroup' | 'volumeId'>): string {
   const { namespace, jobId, taskGroup, volumeId } = claim;
   const digest = createHash('sha256')
     .update(JSON.stringify([namespace, jobId, taskGroup, volumeId]))

@@ -14,3 +14,5 @@ export { parseFilter } from '../query/filter-parser.js';
 export type { FilterNode } from '../query/filter-parser.js';
 export type { AuthMethodRow } from '../tables/auth-methods.js';
 export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';
+export type { ImportRecord } from '../tables/imports.js';
+export { IMPORT_RECORDS, importKey } from '../tables/imports.js';

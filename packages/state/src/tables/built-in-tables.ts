@@ -6,6 +6,7 @@ import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
 import { FORMER_NODES } from './former-nodes.js';
+import { IMPORT_RECORDS } from './imports.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { JOIN_TOKENS } from './join-tokens.js';
@@ -52,4 +53,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   JOIN_TOKENS,
   AUTH_METHODS,
   BINDING_RULES,
+  IMPORT_RECORDS,
 ];

@@ -32,6 +32,11 @@ export interface JobRow extends JobKey {
   readonly marks?: Readonly<Record<string, VersionMarks>>;
   /** Old versions that are kept only because allocations use them. */
   readonly dropped?: readonly number[];
+  /**
+   * Set for an imported job that must not run. A `held` job waits for its release, a `partial` one for the rest of its
+   * versions, and one that had `ended` before the import for a new version.
+   */
+  readonly imported?: 'partial' | 'held' | 'ended';
   readonly createIndex: number;
   readonly modifyIndex: number;
 }
@@ -44,6 +49,7 @@ const JOB_ROW = wireSchema({
   status: text(''),
   marks: optional(map('', wireSchema({ stable: optional(flag('')), versionTag: object('', TAG) }))),
   dropped: optional(numberList()),
+  imported: optional(text('')),
 });
 
 /** By {@link jobKey}. */
@@ -52,7 +58,10 @@ export const JOBS = defineTable<JobRow>({
   isBuiltIn: true,
   key: jobKey,
   codec: checkedJsonCodec(JOB_ROW, ['version', 'status']),
-  indexes: { modified: { values: ({ modifyIndex }) => orderedNumber(modifyIndex) } },
+  indexes: {
+    modified: { values: ({ modifyIndex }) => orderedNumber(modifyIndex) },
+    held: { values: ({ imported }) => (imported === 'held' || imported === 'partial' ? 'true' : undefined) },
+  },
 });
 
 /** Key of a job version. The keys of one job sort by version. */

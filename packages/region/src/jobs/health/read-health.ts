@@ -4,6 +4,7 @@ import type { Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
 import type { JobRow, StateReader } from '@steppe/state';
 import { NODES } from '@steppe/state';
+import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
 import { childrenOf } from '../../launches/job-children.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
@@ -23,6 +24,11 @@ const MAX_COMPARED_CHILDREN = 100;
 /** Derives the health of a job from the state. */
 export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment> {
   const { reader, nowMs, didReadNodes } = reading;
+  const imported = importState(reader, job);
+  if (imported !== undefined && !job.stop) {
+    const status = imported === 'ended' ? 'complete' : 'stopped';
+    return { health: { status, reason: IMPORT_DESCRIPTIONS[imported] }, untilMs: Infinity };
+  }
   if (isLaunchedOnly(job)) {
     const children: ChildHealth[] = [];
     let untilMs = Infinity;

@@ -7,6 +7,7 @@ import { desiredUpdates } from '@steppe/scheduler';
 import { missingNodes } from '@steppe/scheduler/internal';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import { holdWarnings } from '../../import/job-holds.js';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
 import type { WithAdmissions } from '../admission/job-admissions.js';
@@ -98,7 +99,7 @@ export class JobPlans {
       diff: diff ? annotatedDiff(await diffInTurns(before, after, { turns, signal }), updates) : undefined,
       jobModifyIndex: existing?.jobModifyIndex ?? 0,
       index: snapshot.index,
-      warnings: [...warnings, ...ofRules, ...nodeWarnings(view, planned)],
+      warnings: [...warnings, ...ofRules, ...nodeWarnings(view, planned), ...holdWarnings(snapshot, planned)],
       nextLaunch: encodeNextLaunch(planned, clock.now()),
     };
   }

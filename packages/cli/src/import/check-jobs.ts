@@ -1,0 +1,53 @@
+import { formatColumns } from '../format/columns.js';
+import { inOneLine } from './import-report.js';
+import { jobSupport } from './job-support.js';
+import type { NomadReader } from './nomad-reader.js';
+import { readAhead } from './read-ahead.js';
+import { listJobs } from './source-kinds.js';
+
+/** One job in the output of `-check -json`. */
+export interface JobCheck {
+  readonly Namespace: string;
+  readonly ID: string;
+  readonly Type: string;
+  /** On Nomad. */
+  readonly Status: string;
+  readonly Runs: boolean;
+  readonly Failures: readonly string[];
+  readonly Ignored: readonly string[];
+  readonly Needs: readonly string[];
+}
+
+/** Checks every job that the token can read. A launched job is a copy of its parent, and is left out. */
+export async function checkJobs(nomad: NomadReader): Promise<readonly JobCheck[]> {
+  const checks: JobCheck[] = [];
+  const jobs = readAhead(listJobs(nomad), async ({ Namespace: namespace, ID: id, ParentID }) =>
+    ParentID === '' ? nomad.find((api, options) => api.get('/v1/job/{id}', { namespace, id }, options)) : undefined,
+  );
+  for await (const job of jobs) {
+    if (job === undefined) continue;
+    const { Namespace, ID, Type, Status } = job;
+    const { failures, ignored, needs } = jobSupport(job);
+    const findings = { Failures: failures, Ignored: ignored, Needs: needs };
+    checks.push({ Namespace, ID, Type, Status, Runs: failures.length === 0, ...findings });
+  }
+  return checks;
+}
+
+/** A table of all jobs, the findings of each, and the totals. */
+export function checkReport(checks: readonly JobCheck[]): string {
+  if (checks.length === 0) return 'Nomad has no jobs that the token can read.\n';
+  const rows = checks.map((check) => [check.Namespace, check.ID, check.Type, check.Status, verdictOf(check)]);
+  const details = checks.flatMap(({ Namespace, ID, Failures, Ignored, Needs }) => {
+    const lines = Object.entries({ 'fails:  ': Failures, 'ignored:': Ignored, 'needs:  ': Needs }).flatMap(
+      ([label, texts]) => texts.map((text) => `  ${label} ${inOneLine(text)}\n`),
+    );
+    return lines.length === 0 ? [] : [`\n${inOneLine(`${Namespace}/${ID}`)}\n`, ...lines];
+  });
+  const running = checks.filter(({ Runs }) => Runs).length;
+  const table = formatColumns([['Namespace', 'ID', 'Type', 'Status', 'On Steppe'], ...rows]);
+  return `${table}\n${details.join('')}\nJobs that run on Steppe: ${running} of ${checks.length}\n`;
+}
+
+const verdictOf = ({ Runs, Ignored }: JobCheck): string =>
+  Runs ? (Ignored.length === 0 ? 'runs' : 'runs, with ignored settings') : 'does not run';

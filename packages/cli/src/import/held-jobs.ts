@@ -1,0 +1,104 @@
+import type { ApiClient, HeldJob } from '@steppe/api';
+import { DEFAULT_NAMESPACE, goQuote } from '@steppe/domain';
+import { formatColumns } from '../format/columns.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { steppeOnly } from '../shared/steppe-only.js';
+import { inOneLine, section } from './import-report.js';
+
+type JobName = Pick<HeldJob, 'Namespace' | 'ID'>;
+
+const BATCH = 200;
+
+const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
+  withErrorPrefix(`Error ${action}: `, () => steppeOnly('imports', request));
+
+const heldJobs = (client: ApiClient, namespace: string): Promise<readonly HeldJob[]> =>
+  send('listing held jobs', () => client.get('/v1/operator/import/held', { namespace }));
+
+/** Such a job may have finished on Nomad since its import. */
+const runsOnce = ({ Type, Periodic, ParameterizedJob }: HeldJob): boolean =>
+  (Type === 'batch' || Type === 'sysbatch') && !Periodic && !ParameterizedJob;
+
+const nameOf = ({ Namespace, ID }: JobName): string => `${Namespace}/${ID}`;
+
+export const importStatus = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Lists the imported jobs that are held, in all namespaces unless one is given.',
+  run: async ({ flags, io }) => {
+    const jobs = await heldJobs(clientOf({ flags, io }), connectionOf({ flags, io }).namespace || '*');
+    const rows = jobs.map((job) => [
+      job.Namespace,
+      job.ID,
+      `${job.Type}${job.Periodic ? '/periodic' : ''}${job.ParameterizedJob ? '/parameterized' : ''}`,
+      `${job.Version}`,
+      job.Partial ? 'incomplete; repeat the import' : runsOnce(job) ? 'held; unfinished on Nomad' : 'held',
+    ]);
+    const table = formatColumns([['Namespace', 'ID', 'Type', 'Version', 'State'], ...rows]);
+    io.writeOut(formatted(flags, jobs) ?? `${jobs.length === 0 ? 'No held jobs' : table}\n`);
+    return 0;
+  },
+});
+
+export const importRelease = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    all: { kind: 'bool', usage: 'release the held jobs of the namespace, or of all with -namespace=*' },
+  },
+  takes: '[<job>...]',
+  help: 'Starts imported jobs, and the schedules of periodic ones. A batch job that was unfinished on Nomad starts from the beginning, so -all leaves it held.',
+  run: async ({ flags, args, io }) => {
+    const isAll = flags.all === true;
+    if (isAll === args.length > 0) throw new UsageError('This command takes either job IDs or -all');
+    const client = clientOf({ flags, io });
+    const namespace = connectionOf({ flags, io }).namespace || DEFAULT_NAMESPACE;
+    if (!isAll) {
+      if (namespace === '*') throw new UsageError('-namespace=* needs -all');
+      return release(
+        client,
+        args.map((ID) => ({ Namespace: namespace, ID })),
+        io,
+      );
+    }
+    const held = await heldJobs(client, namespace);
+    if (held.length === 0) {
+      if (namespace !== '*') await send('reading namespace', () => requireNamespace(client, namespace));
+      io.writeOut(`No held jobs in ${namespace === '*' ? 'any namespace' : `namespace ${goQuote(namespace)}`}\n`);
+    }
+    const code = await release(
+      client,
+      held.filter((job) => !runsOnce(job)),
+      io,
+    );
+    const title = 'Still held, because they may have finished on Nomad. Repeat the import, or release them by ID:';
+    io.writeOut(section(title, held.filter(runsOnce).map(nameOf)));
+    return code;
+  },
+});
+
+async function requireNamespace(client: ApiClient, name: string): Promise<void> {
+  const found = await client.get('/v1/namespaces', { prefix: name });
+  if (!found.some(({ Name }) => Name === name)) throw new Error(`namespace ${goQuote(name)} does not exist`);
+}
+
+/** @returns the exit code */
+async function release(client: ApiClient, jobs: readonly JobName[], io: CliIo): Promise<number> {
+  let code = 0;
+  for (let at = 0; at < jobs.length; at += BATCH) {
+    const Jobs = jobs.slice(at, at + BATCH).map(({ Namespace, ID }) => ({ Namespace, ID }));
+    for (const result of await send('releasing jobs', () => client.put('/v1/operator/import/release', {}, { Jobs }))) {
+      const { Outcome, EvalID, Reason, Warnings } = result;
+      const name = inOneLine(nameOf(result));
+      if (Outcome === 'refused') {
+        io.writeError(`Error releasing ${name}: ${inOneLine(Reason)}\n`);
+        code = 1;
+      } else if (Outcome === 'unchanged') io.writeOut(`${name} is not held\n`);
+      else io.writeOut(`Released ${name}${EvalID === '' ? '' : `, evaluation ${EvalID.slice(0, 8)}`}\n`);
+      for (const warning of Warnings) io.writeOut(`  warning: ${inOneLine(warning)}\n`);
+    }
+  }
+  return code;
+}

@@ -1,0 +1,62 @@
+import type { FlagTable, FlagValues } from '@steppe/values';
+import type { CliIo } from '../shared/cli-io.js';
+import { defineCommand, UsageError } from '../shared/command.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { checkJobs, checkReport } from './check-jobs.js';
+import { NOMAD_FLAGS, nomadConnection, STEPPE_FLAGS, steppeConnection } from './connections.js';
+import { copyRegion } from './copy-region.js';
+import { NomadReader } from './nomad-reader.js';
+
+const COPY_FLAGS = {
+  ...STEPPE_FLAGS,
+  overwrite: { kind: 'bool', usage: 'replace objects that differ on Steppe, except for jobs that it runs' },
+} as const satisfies FlagTable;
+
+const FLAGS = {
+  ...COPY_FLAGS,
+  ...NOMAD_FLAGS,
+  check: { kind: 'bool', usage: 'only report whether each job runs on Steppe; needs no Steppe cluster' },
+  ...OUTPUT_FLAGS,
+} as const satisfies FlagTable;
+
+type Flags = FlagValues<typeof FLAGS>;
+
+/** The exit code if the command worked, but found something to attend to. */
+const FINDINGS = 2;
+
+export const importNomad = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if a job would not run.',
+  run: async ({ flags, io }) => {
+    rejectIdleFlags(flags);
+    const nomad = new NomadReader(nomadConnection(flags, io.environment));
+    if (flags.check === true) return (await check(nomad, flags, io)) ? 0 : FINDINGS;
+    const steppe = steppeConnection(flags, io.environment);
+    return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, io })) ? 0 : FINDINGS;
+  },
+});
+
+/** @throws UsageError for a flag that would have no effect */
+function rejectIdleFlags(flags: Flags): void {
+  const firstOf = (table: FlagTable): string | undefined =>
+    Object.entries(flags).find(
+      ([name, value]) => Object.hasOwn(table, name) && !name.endsWith('-color') && value !== false,
+    )?.[0];
+  const idle = firstOf(flags.check === true ? COPY_FLAGS : OUTPUT_FLAGS);
+  if (idle === undefined) return;
+  if (flags.check !== true) throw new UsageError(`-${idle} needs -check`);
+  throw new UsageError(
+    `-${idle} is about Steppe, but -check reads only Nomad: use the -nomad-… flags or the NOMAD_… variables`,
+  );
+}
+
+/** @returns whether all jobs run on Steppe */
+async function check(nomad: NomadReader, flags: Flags, io: CliIo): Promise<boolean> {
+  if ((await nomad.access()) === 'limited') {
+    io.writeError('The token is not a management token, so the report has only the jobs that it can list.\n');
+  }
+  const checks = await checkJobs(nomad);
+  io.writeOut(formatted(flags, checks) ?? checkReport(checks));
+  return checks.every(({ Runs }) => Runs);
+}

@@ -1,0 +1,32 @@
+import { oneLine } from '../format/control-characters.js';
+import type { KindReport } from './copy-kind.js';
+
+const TITLE_WIDTH = 20;
+
+/** One line with the number of objects by outcome. */
+export function countsLine({ source, counts }: KindReport): string {
+  const { conflict, refused, ...copied } = counts;
+  const parts = Object.entries({ ...copied, 'not copied': conflict + refused })
+    .filter(([, count]) => count > 0)
+    .map(([outcome, count]) => `${count} ${outcome}`);
+  return `${source.title.padEnd(TITLE_WIDTH)}${parts.join(', ') || 'none'}`;
+}
+
+/** Errors with several causes have several lines. */
+export const inOneLine = (text: string): string => oneLine(text.trim().replaceAll(/\s*\n\s*/g, ' '));
+
+/** One line for each object, or part of one, that was not copied. */
+export const missingLines = (reports: readonly KindReport[]): readonly string[] =>
+  reports.flatMap(({ source: { noun }, findings }) =>
+    findings.flatMap(({ name, Reason, Omissions }) => [
+      ...(Reason === '' ? [] : [`${noun} ${name}: ${Reason}`]),
+      ...Omissions.map((part) => `${noun} ${name} lacks ${part}`),
+    ]),
+  );
+
+export const orphanLines = (reports: readonly KindReport[]): readonly string[] =>
+  reports.flatMap(({ source: { noun }, orphans }) => orphans.map((key) => `${noun} ${key}`));
+
+/** Empty without lines. */
+export const section = (title: string, lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `\n${title}\n${lines.map((line) => `  ${inOneLine(line)}\n`).join('')}`;

@@ -1,0 +1,97 @@
+import type { Job, Task } from '@steppe/domain';
+import { canonicalReadJob, goQuote, jobProblems } from '@steppe/domain';
+import {
+  decodeNomadJob,
+  deliveryProblems,
+  DRIVER_SETTINGS,
+  supportFindings,
+  unknownFieldWarnings,
+} from '@steppe/domain/internal';
+import { isTaskFunction, Template } from '@steppe/template';
+import { errorMessage } from '@steppe/values';
+
+/** How a job of Nomad would fare on Steppe. */
+export interface JobSupport {
+  /** Why it would not run; empty if it would. */
+  readonly failures: readonly string[];
+  /** Settings that it would run without. */
+  readonly ignored: readonly string[];
+  /** What the cluster must provide. */
+  readonly needs: readonly string[];
+}
+
+/** Keys of `config` that a driver knows, and refuses or ignores. */
+const REFUSED_SETTINGS: readonly string[] = ['docker.isolation'];
+const IGNORED_SETTINGS: readonly string[] = [
+  'docker.cpuset_cpus',
+  'raw_exec.cgroup_v1_override',
+  'raw_exec.cgroup_v2_override',
+];
+const DISABLED_FUNCTIONS: ReadonlySet<string> = new Set(['plugin', 'writeToFile']);
+const CONSUL_FUNCTIONS = /^(?:key(?:Exists|OrDefault)?|(?:safeL|l)s|(?:safeT|t)ree|nodes?|datacenters)$/;
+
+/** Decides without a cluster, for one that has Steppe's built-in drivers. @param json - a job as Nomad returns it */
+export function jobSupport(json: unknown): JobSupport {
+  let given: Job;
+  try {
+    given = decodeNomadJob(json);
+  } catch (error) {
+    return { failures: [errorMessage(error)], ignored: [], needs: [] };
+  }
+  const job = canonicalReadJob(given, { priority: given.priority, region: given.region });
+  const found = supportFindings(given, job);
+  const tasks = job.taskGroups.flatMap((group) => group.tasks).map(taskSupport);
+  const all = (field: keyof JobSupport, own: readonly string[]): readonly string[] => [
+    ...new Set([...own, ...tasks.flatMap((task) => task[field])]),
+  ];
+  const problems = jobProblems(job, { maxPriority: Math.max(100, job.priority), hasVault: true });
+  return {
+    failures: all('failures', [...problems, ...deliveryProblems(job), ...found.failures]),
+    ignored: all('ignored', [...found.ignored, ...unknownFieldWarnings(json)]),
+    needs: all('needs', jobNeeds(job, JSON.stringify(json))),
+  };
+}
+
+const jobNeeds = ({ taskGroups, priority }: Job, text: string): readonly string[] => [
+  ...taskGroups
+    .flatMap(({ volumes }) => Object.values(volumes))
+    .filter(({ type }) => type === 'host')
+    .map(({ source }) => `host volume ${goQuote(source)}`),
+  ...(text.includes('.service.consul') ? ['DNS for .service.consul, from Consul or the agents’ dns block'] : []),
+  ...(priority > 100 ? [`a job_max_priority of at least ${priority}`] : []),
+];
+
+function taskSupport(task: Task): JobSupport {
+  const { driver, config, vault, templates } = task;
+  const name = `task ${goQuote(task.name)}`;
+  const settings = (listed: readonly string[]): readonly string[] =>
+    Object.keys(config).filter((key) => listed.includes(`${driver}.${key}`));
+  const functions = [...new Set(templates.flatMap(functionsOf))];
+  const missing = functions.filter((each) => !isTaskFunction(each) || DISABLED_FUNCTIONS.has(each));
+  return {
+    failures: [
+      ...(Object.hasOwn(DRIVER_SETTINGS, driver)
+        ? []
+        : [`${name} uses the driver ${goQuote(driver)}, which is not built in`]),
+      ...settings(REFUSED_SETTINGS).map((key) => `${name} has ${key} in its config, which is refused`),
+      ...missing.map((each) => `a template of ${name} calls the function ${goQuote(each)}, which is not available`),
+    ],
+    ignored: settings(IGNORED_SETTINGS).map((key) => `${name} has ${key} in its config, which is ignored`),
+    needs: [
+      ...(vault === undefined ? [] : ['Vault, set up for Steppe’s workload identities']),
+      ...(functions.some((each) => CONSUL_FUNCTIONS.test(each)) ? ['Consul, for templates'] : []),
+    ],
+  };
+}
+
+/** The functions that an embedded template calls, besides Go's own. */
+function functionsOf({ data, leftDelimiter, rightDelimiter }: Task['templates'][number]): readonly string[] {
+  const names = new Set<string>();
+  const hasFunction = (name: string): boolean => names.add(name).has(name);
+  try {
+    void new Template(data, { delimiters: { left: leftDelimiter, right: rightDelimiter }, hasFunction });
+  } catch {
+    // A syntax error fails the task on Nomad, too.
+  }
+  return [...names];
+}

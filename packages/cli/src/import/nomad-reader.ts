@@ -1,0 +1,81 @@
+import type { ApiClient, Page } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { errorMessage } from '@steppe/values';
+import type { Connection } from './connections.js';
+
+interface Options {
+  readonly signal: AbortSignal;
+}
+
+interface PageQuery {
+  readonly per_page: number;
+  readonly next_token?: string;
+}
+
+const PAGE_SIZE = 500;
+const TIMEOUT_MS = 60_000;
+
+/** An error of one object. Others may still be readable. */
+export class UnreadableObject extends Error {}
+
+/** Sends GET requests to Nomad, each with a timeout. Errors name Nomad, because the command has two peers. */
+export class NomadReader {
+  readonly address: string;
+  readonly #client: ApiClient;
+
+  constructor({ address, client }: Connection) {
+    this.address = address;
+    this.#client = client;
+  }
+
+  /** @returns `undefined` for the status 404. @throws UnreadableObject for an internal error of Nomad */
+  async find<T>(request: (client: ApiClient, options: Options) => Promise<T>): Promise<T | undefined> {
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    try {
+      return await request(this.#client, { signal });
+    } catch (error) {
+      const status = error instanceof UnexpectedResponse ? error.status : 0;
+      if (status === 404) return undefined;
+      const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
+      const message = `Error reading from Nomad at ${this.address}: ${reason}`;
+      const isOfObject = status === 500 && !/No cluster leader|ACL token|Permission denied/.test(reason);
+      throw isOfObject ? new UnreadableObject(message, { cause: error }) : new Error(message, { cause: error });
+    }
+  }
+
+  /** Yields the items of a list, page by page; none if this version of Nomad lacks the route. */
+  async *each<T>(
+    request: (client: ApiClient, query: PageQuery, options: Options) => Promise<Page<readonly T[] | null>>,
+  ): AsyncGenerator<T, undefined> {
+    for (let query: PageQuery = { per_page: PAGE_SIZE }; ; ) {
+      const asked = query;
+      const page = await this.find((client, options) => request(client, asked, options));
+      const items = page?.value ?? [];
+      if (!Array.isArray(items)) throw new Error(`${this.address} does not answer like Nomad: a list was expected`);
+      yield* page?.value ?? [];
+      if (page?.nextToken === undefined) return;
+      if (page.nextToken === query.next_token) throw new Error(`Nomad at ${this.address} repeats a page of a list`);
+      query = { per_page: PAGE_SIZE, next_token: page.nextToken };
+    }
+  }
+
+  /**
+   * Whether the token sees everything. Nomad filters lists by the token's permissions without saying so.
+   * @throws if the address is not that of a Nomad agent
+   */
+  async access(): Promise<'management' | 'limited' | 'no ACLs'> {
+    const access = await this.find(async (client, options) => {
+      try {
+        await client.get('/v1/acl/tokens', { per_page: 1 }, options);
+        return 'management';
+      } catch (error) {
+        if (!(error instanceof UnexpectedResponse)) throw error;
+        if (error.body.includes('ACL support disabled')) return 'no ACLs';
+        if (error.status === 403) return 'limited';
+        throw error;
+      }
+    });
+    if (access !== undefined) return access;
+    throw new Error(`${this.address} is not a Nomad agent. Check -nomad-address or NOMAD_ADDR.`);
+  }
+}

@@ -1,0 +1,60 @@
+import type { Job, JobSubmission } from '@steppe/domain';
+import { goQuote, integer, JOB_SUBMISSION_WIRE, wireSchema } from '@steppe/domain';
+import { decodeNomadJob } from '@steppe/domain/internal';
+import { jobKey } from '@steppe/state';
+import { hash } from 'node:crypto';
+import { regionError } from '../errors.js';
+
+/** A job of the source with its history. */
+export interface SourceJob {
+  readonly key: string;
+  readonly current: Job;
+  /** The oldest first. */
+  readonly earlier: readonly Job[];
+  readonly sources: ReadonlyMap<number, JobSubmission>;
+  /** Whether it is stopped, or has finished its work. */
+  readonly hasEnded: boolean;
+  /** Changes with everything that an import copies. */
+  readonly revision: string;
+}
+
+const VERSION_WIRE = wireSchema({ version: integer('Version') });
+
+function listIn(json: unknown, name: string): readonly unknown[] {
+  const value: unknown = Reflect.get(Object(json), name) ?? [];
+  if (Array.isArray(value)) return value;
+  throw regionError('JOB_INVALID', `${name} must be a list`);
+}
+
+/**
+ * @param json - `Versions` as Nomad returns them, with the job's `Status` in the newest, and their `Submissions`
+ * @throws FIELD_INVALID, JOB_INVALID
+ */
+export function decodeSourceJob(json: unknown): SourceJob {
+  const versions = listIn(json, 'Versions')
+    .map(decodeNomadJob)
+    .toSorted((a, b) => a.version - b.version);
+  const current = versions.at(-1);
+  if (current === undefined) throw regionError('JOB_INVALID', 'a job needs at least one version');
+  const key = jobKey(current);
+  if (versions.some((each, at) => jobKey(each) !== key || each.version <= (versions[at - 1]?.version ?? -1))) {
+    throw regionError('JOB_INVALID', `the versions of job ${goQuote(key)} must have its ID, and distinct numbers`);
+  }
+  const sources = new Map(
+    listIn(json, 'Submissions').map((each) => [
+      VERSION_WIRE.decode(each, 'Submission').version,
+      JOB_SUBMISSION_WIRE.decode(each, 'Submission'),
+    ]),
+  );
+  // A service that is dead without a stop has lost its allocations, or has a count of 0, and may run again.
+  const hasEnded = current.stop || (current.status === 'dead' && ['batch', 'sysbatch'].includes(current.type));
+  const marks = versions.map(({ version, submitTimeMs, stable, versionTag }) => [
+    version,
+    submitTimeMs,
+    stable,
+    versionTag,
+    sources.has(version),
+  ]);
+  const revision = hash('sha256', JSON.stringify([current.jobModifyIndex, hasEnded, marks]), 'base64');
+  return { key, current, earlier: versions.slice(0, -1), sources, hasEnded, revision };
+}
