@@ -43,6 +43,7 @@ export type {
   TaskCommand,
   TaskDriver,
   TaskExit,
+  TaskPrefetch,
   TaskStart,
   TaskUsage,
 } from './drivers/task-driver.js';

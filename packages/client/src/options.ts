@@ -111,6 +111,11 @@ export interface ClientRuntimeOptions {
   /** Upper limit for kill timeouts, milliseconds; default 30 000, like `client.max_kill_timeout`. */
   readonly maxKillTimeoutMs?: number;
   /**
+   * Whether an allocation keeps running until the drivers have prefetched the images of its replacement on this node;
+   * default true, like `client.prefetch_images`.
+   */
+  readonly prefetchImages?: boolean;
+  /**
    * Above this number of allocations, the oldest that have ended are removed; default 50, like `client.gc_max_allocs`.
    */
   readonly maxAllocs?: number;

@@ -5,6 +5,7 @@ import type {
   RunningTask,
   TaskDriver,
   TaskExit,
+  TaskPrefetch,
   TaskStart,
 } from '@steppe/client';
 import type { DriverInfo } from '@steppe/domain';
@@ -17,6 +18,7 @@ import { startRefused } from './errors.js';
 import type { EngineHealth } from './fingerprint/engine-health.js';
 import type { CredentialSources } from './images/credentials.js';
 import { ImageCollector } from './images/image-collector.js';
+import { ImagePrefetcher } from './images/image-prefetcher.js';
 import { Images } from './images/images.js';
 import { ContainerLogs } from './logs/container-logs.js';
 import { EngineGroupNetworks } from './networks/engine-group-networks.js';
@@ -76,6 +78,7 @@ export class ContainerDriver implements TaskDriver {
   readonly #deps: ContainerDriverDeps;
   readonly #images: Images;
   readonly #collector: ImageCollector;
+  readonly #prefetcher: ImagePrefetcher;
   readonly #starter: ContainerStarter;
   readonly #dangling: DanglingContainers;
   readonly #cores: ContainerCores;
@@ -91,6 +94,12 @@ export class ContainerDriver implements TaskDriver {
     this.#deps = deps;
     this.#images = new Images(options.plugin, deps);
     this.#collector = new ImageCollector({ enabled: gc.image, delayMs: gc.imageDelayMs }, deps);
+    this.#prefetcher = new ImagePrefetcher({
+      readSettings: options.readSettings,
+      images: this.#images,
+      collector: this.#collector,
+      clock: deps.clock,
+    });
     this.#starter = new ContainerStarter(deps);
     this.#cores = new ContainerCores(deps);
     this.#dangling = new DanglingContainers(gc.dangling, { ...deps, isKnown: (id) => this.#known.has(id) });
@@ -123,6 +132,10 @@ export class ContainerDriver implements TaskDriver {
       if (!this.#cores.noteRefusal(sharedCores, error)) throw error;
       return this.#launch(task, asked, stateFile);
     }
+  }
+
+  prefetch(task: TaskPrefetch): Promise<void> {
+    return this.#prefetcher.prefetch(task);
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
@@ -172,6 +185,7 @@ export class ContainerDriver implements TaskDriver {
       taskFolder: task.taskFolder,
       report,
       signal: task.signal,
+      isPrefetched: this.#prefetcher.take(task, asked),
     });
     // An image from an archive has no name that the job knows.
     const settings = asked.archive === '' ? asked : { ...asked, image: imageId };

@@ -8,6 +8,7 @@ import { clientError, taskUnknown } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
 import { directoryFailure } from '../hooks/directories-hook.js';
 import { isHookFailure } from '../hooks/hook-failure.js';
+import { isStopDeferred } from '../prefetch/stop-rules.js';
 import type { Boot } from './boot.js';
 import { isRebooted } from './boot.js';
 import { StateMachine } from '../concurrency/state-machine.js';
@@ -143,7 +144,8 @@ export class AllocRunner {
 
   /** Whether its tasks are being killed, or will be. */
   get isEnding(): boolean {
-    return this.#machine.state.stop !== undefined || isServerTerminal(this.#assigned.allocation);
+    const { allocation } = this.#assigned;
+    return this.#machine.state.stop !== undefined || isServerTerminal(allocation) || isStopDeferred(allocation);
   }
 
   /** Whether it waits only for its poststop tasks. */
@@ -188,7 +190,7 @@ export class AllocRunner {
     this.#capacity = capacity;
     // Without tasks, nothing else would report the end.
     if (this.#tasks.length === 0) void this.#deps.onChange(this);
-    if (this.#tasks.every(({ state }) => state.events.length === 0)) this.#note(TASK_EVENTS.received());
+    if (this.#tasks.every(({ state }) => state.events.length === 0)) this.note(TASK_EVENTS.received());
     if (this.#deps.isShuttingDown?.() === true) return void this.halt();
     this.#parts.identity.start();
     this.#followDesiredStatus();
@@ -282,6 +284,16 @@ export class AllocRunner {
     return { definition, hasOwnFiles, state: task.state(), execute: (command) => task.execute(command) };
   }
 
+  /** The driver settings of a task, as far as they are known before its hooks have run. */
+  earlyConfig(task: string): Promise<Readonly<Record<string, unknown>>> {
+    return this.#parts.starts.earlyConfig(task);
+  }
+
+  /** Records an event for the named task; default: for all tasks. */
+  note(event: UntimedEvent, name?: string): void {
+    for (const task of this.#tasks) if (name === undefined || task.name === name) task.note(event);
+  }
+
   /** Returns the named task, running or not; without a name, all running tasks. */
   #select(name: string): readonly TaskRunner[] {
     const tasks = this.#tasks.filter((task) => (name === '' ? task.running !== undefined : task.name === name));
@@ -294,10 +306,6 @@ export class AllocRunner {
       { code: 'CLIENT_ALLOC_NOT_RUNNING', allocId: this.id },
       `Allocation ${JSON.stringify(this.id)} is not running`,
     );
-  }
-
-  #note(event: UntimedEvent): void {
-    for (const task of this.#tasks) task.note(event);
   }
 
   #followDesiredStatus(): void {
@@ -372,7 +380,7 @@ export class AllocRunner {
 
   #wait(signal: AbortSignal): Promise<void> {
     const confirmed = this.#machine.until(({ isConfirmed }) => isConfirmed);
-    const note = (event: UntimedEvent): void => this.#note(event);
+    const note = (event: UntimedEvent): void => this.note(event);
     return this.#deps.handovers.receive(this, { confirmed, capacity: this.#capacity, note, signal });
   }
 

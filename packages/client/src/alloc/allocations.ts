@@ -4,6 +4,7 @@ import { AllocCollector } from '../gc/alloc-collector.js';
 import { Leftovers } from '../gc/leftovers.js';
 import { Handovers } from '../handover/handovers.js';
 import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
+import { DeferredStops } from '../prefetch/deferred-stops.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { DiskServers } from '../servers/disk-link.js';
 import { AcknowledgementWaits } from './acknowledgement-waits.js';
@@ -25,6 +26,8 @@ export interface AllocationsOptions {
   readonly maxKillTimeoutMs: number;
   /** `client.gc_max_allocs`: above this number, the oldest allocations that have ended are removed. */
   readonly maxAllocs: number;
+  /** `client.prefetch_images`; default true. */
+  readonly prefetchImages?: boolean;
 }
 
 export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
@@ -64,6 +67,8 @@ export class Allocations implements WatchedAllocations {
   readonly #waits: AcknowledgementWaits;
   readonly #disconnect: DisconnectStop;
   readonly #usage: UsageMeter;
+  /** `undefined` if images are not prefetched. */
+  readonly #deferredStops: DeferredStops | undefined;
   /** A report has the states of all tasks, so changes in the same tick share one. */
   readonly #unreported = new Set<AllocRunner>();
   #isFirstHeartbeat = true;
@@ -85,6 +90,7 @@ export class Allocations implements WatchedAllocations {
     this.#waits = new AcknowledgementWaits(deps);
     this.#usage = new UsageMeter(deps);
     this.#disconnect = new DisconnectStop({ ...deps, runners });
+    this.#deferredStops = options.prefetchImages === false ? undefined : new DeferredStops({ ...deps, table });
     this.handovers = new Handovers({
       ...deps,
       local: (id) => table.get(id),
@@ -149,7 +155,8 @@ export class Allocations implements WatchedAllocations {
   }
 
   apply(allocs: AllocIndexes, changed: readonly AssignedAllocation[]): void {
-    this.#reconciler.apply(allocs, changed);
+    this.#reconciler.apply(allocs, this.#deferredStops?.intercept(allocs, changed) ?? changed);
+    this.#deferredStops?.reconcile(allocs);
     if (this.#isSuspended) {
       this.#isSuspended = false;
       this.contact({ isHeartbeat: false, isReconnect: true });
@@ -222,6 +229,7 @@ export class Allocations implements WatchedAllocations {
   /** From now on no task starts, and allocations that are restored or received are halted. */
   beginShutdown(): void {
     this.#isShuttingDown = true;
+    this.#deferredStops?.close();
     this.#disconnect.stop();
     this.#waits.stop();
   }
@@ -250,6 +258,7 @@ export class Allocations implements WatchedAllocations {
     this.#disconnect.stop();
     this.#reporter.stop();
     this.handovers.stop();
+    this.#deferredStops?.close();
     const sweeping = this.#leftovers.stop();
     this.#isStopping = true;
     this.#waits.stop();
@@ -295,6 +304,7 @@ export class Allocations implements WatchedAllocations {
   #changed(runner: AllocRunner): Promise<void> {
     if (!this.#table.isCurrent(runner)) return Promise.resolve();
     this.#collector.changed(runner);
+    this.#deferredStops?.changed(runner);
     if (runner.isTerminal) this.handovers.ended(runner);
     if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
     this.#unreported.add(runner);

@@ -138,8 +138,17 @@ export class TaskStarts {
     };
   }
 
-  async #environmentOf(name: string, fromHooks: HookVariables): Promise<TaskEnvironment> {
-    const { assigned, host, network, node, parentCgroup, tokens } = this.#deps;
+  /** The driver settings of a task before its hooks have run. References to what they provide stay in the text. */
+  async earlyConfig(name: string): Promise<TaskEnvironment['config']> {
+    const { task } = taskOf(this.#deps.assigned(), name);
+    // A template may replace any variable of the job.
+    const replaceable = task.templates.some(({ env }) => env) ? Object.keys(task.env) : [];
+    const added = Object.fromEntries(replaceable.map((variable) => [variable, `\${${variable}}`]));
+    return (await this.#environmentOf(name, { added, references: {} }, async () => ({}))).config;
+  }
+
+  async #environmentOf(name: string, fromHooks: HookVariables, tokens = this.#deps.tokens): Promise<TaskEnvironment> {
+    const { assigned, host, network, node, parentCgroup } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
     await turnForEnvironment({ job, group, task });

@@ -43,6 +43,21 @@ export interface TaskStart {
   readonly onUnreadableRecord?: ((file: string) => void) | undefined;
 }
 
+/** A task that will start on this node. Its hooks have not run, and its directories do not exist yet. */
+export interface TaskPrefetch extends Pick<TaskStart, 'allocId' | 'taskName'> {
+  /** Interpolated driver settings, without the `unresolved` ones. */
+  readonly config: Readonly<Record<string, unknown>>;
+  /** Names of the settings that depend on hooks, for example on a secret or on the variables of a template. */
+  readonly unresolved: readonly string[];
+  /** Shows the progress of a download as an event of the task. */
+  readonly report: (progress: string) => void;
+  /**
+   * Aborts when the task has started or never will, or when the agent stops. Until then, the driver keeps what it has
+   * fetched.
+   */
+  readonly signal: AbortSignal;
+}
+
 /** How a task ended. */
 export interface TaskExit {
   readonly exitCode: number;
@@ -149,6 +164,12 @@ export interface TaskDriver extends Contribution {
    * another attempt on this node would fail as well, or with the reason why the start failed.
    */
   start(task: TaskStart): Promise<RunningTask>;
+  /**
+   * Downloads what `start` will need, such as an image, while the allocation that the task replaces keeps running.
+   * Resolves when that is on the node, or at once if the driver cannot tell yet what it is. A rejection ends the wait, and
+   * does not fail the task. `start` may be called before it has settled, and it is called again after a restart of the agent.
+   */
+  prefetch?(task: TaskPrefetch): Promise<void>;
   /** Finds a task by its handle; `undefined` if it no longer runs and its exit status is unknown. */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined>;
   /**

@@ -207,6 +207,8 @@ const client = {
   disk_free_mb: int(),
   reservable_cores: string(),
   max_kill_timeout: duration('30s', { wireText: true }),
+  /** Steppe only: an update pulls the new images before it stops the allocation that it replaces on this node. */
+  prefetch_images: nullableBool(true, { wire: false }),
   min_dynamic_port: int(20_000, PORT),
   max_dynamic_port: int(32_000, PORT),
   client_min_port: noEffect(int(14_000, PORT)),

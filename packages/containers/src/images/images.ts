@@ -31,6 +31,8 @@ export interface ImageUser {
   readonly report: (progress: string) => void;
   /** Aborts when the image is no longer needed. */
   readonly signal?: AbortSignal | undefined;
+  /** Whether the image was just pulled for this task, so that neither `force_pull` nor `latest` pulls it again. */
+  readonly isPrefetched?: boolean;
 }
 
 interface Pull {
@@ -76,7 +78,7 @@ export class Images {
     const name = imageName(image);
     // The `latest` tag may have moved.
     const isFixed = !forcePull && !name.isLatest;
-    const found = isFixed ? await engine.image(image) : undefined;
+    const found = isFixed || user.isPrefetched === true ? await engine.image(image) : undefined;
     if (found !== undefined) return found;
     if (load === '') await this.#pull(name, user);
     else await this.#load(join('local', load), user);

@@ -1,5 +1,20 @@
 import type { TaskGroup } from '../job/task-group.js';
+import type { Allocation } from './allocation.js';
 import type { TaskState } from './task-state.js';
+
+/** The `desiredDescription` of an allocation that a destructive update replaces. */
+export const STOPPED_FOR_UPDATE = 'alloc is being updated due to job update';
+
+/**
+ * Whether a node may defer the stop of an allocation while it prepares the replacement: a destructive update has stopped
+ * a running service, and nobody has asked for another kind of stop.
+ */
+export const isStopDeferrable = (allocation: Allocation): boolean =>
+  allocation.desiredStatus === 'stop' &&
+  allocation.desiredDescription === STOPPED_FOR_UPDATE &&
+  allocation.clientStatus === 'running' &&
+  allocation.desiredTransition?.migrate !== true &&
+  (allocation.jobType === 'service' || allocation.jobType === 'system');
 
 /** Whether the data of an allocation passes to its replacement. `migrate` implies `sticky`. */
 export const hasStickyDisk = (group: Pick<TaskGroup, 'ephemeralDisk'> | undefined): boolean =>

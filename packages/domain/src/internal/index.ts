@@ -20,7 +20,7 @@ export {
   jobContextProblems as surroundingsProblems,
 } from '../job/checks/job-context.js';
 export type { JobContext } from '../job/checks/job-context.js';
-export { hasStickyDisk, wasSetUp } from '../allocation/handover.js';
+export { hasStickyDisk, isStopDeferrable, STOPPED_FOR_UPDATE, wasSetUp } from '../allocation/handover.js';
 export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '../allocation/handover.js';
 export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';
 export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';

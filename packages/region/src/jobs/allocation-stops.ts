@@ -1,8 +1,9 @@
-import { isTerminalAllocation, newEvaluation, withTransition } from '@steppe/domain';
+import { newEvaluation, withTransition } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { isLive } from '../nodes/live-allocations.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 
@@ -46,7 +47,7 @@ export class AllocationStops {
         priority: ORPHAN_PRIORITY,
         jobModifyIndex,
       };
-      if (!isTerminalAllocation(allocation)) {
+      if (isLive(tx, allocation)) {
         const transition = {
           migrate: true,
           ...(reschedule ? { reschedule } : {}),

@@ -7,7 +7,7 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
-import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
@@ -20,6 +20,7 @@ import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
 import { usesTokens } from '../workload/uses-tokens.js';
+import { isLive } from './live-allocations.js';
 import { requireNodeSecret } from './node-secrets.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
@@ -146,8 +147,9 @@ export class NodeAllocations {
     // Poststop tasks start after their allocation was stopped.
     const tasks = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.tasks ?? [];
     const poststop = new Set(tasks.filter(({ lifecycle }) => lifecycle?.hook === 'poststop').map(({ name }) => name));
-    const hasEnded = names.every(({ task }) => poststop.has(task)) ? isClientTerminal : isTerminalAllocation;
-    if (hasEnded(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
+    const isPoststop = names.every(({ task }) => poststop.has(task));
+    const hasEnded = isPoststop ? isClientTerminal(allocation) : !isLive(this.#state.snapshot(), allocation);
+    if (hasEnded) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
     const wanted = new Set(names.map(({ task, identity }) => JSON.stringify([task, identity])));
     return this.#tokens.sign(allocation, job, (task, identity) => wanted.has(JSON.stringify([task, identity])));
   }
@@ -164,7 +166,7 @@ export class NodeAllocations {
     const assigned = found.map(async ({ allocation, job }): Promise<AssignedAllocation> => {
       const tasks = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.tasks ?? [];
       const wanted = new Set(tasks.filter((task) => !onlyDeclaredTokens || usesTokens(task)).map(({ name }) => name));
-      const needsNone = isTerminalAllocation(allocation) || wanted.size === 0;
+      const needsNone = wanted.size === 0 || !isLive(this.#state.snapshot(), allocation);
       const identities = needsNone ? [] : await this.#tokens.sign(allocation, job, (task) => wanted.has(task));
       return { allocation, job, identities };
     });

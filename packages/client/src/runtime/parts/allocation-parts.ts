@@ -54,10 +54,10 @@ export function createAllocations(
 ): Allocations {
   const { options, localNode, storage, region, clock, random, logger } = parts;
   const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
-  const { environment = {}, lists = {} } = options;
+  const { environment = {}, lists = {}, prefetchImages = true } = options;
   const records = storage.statePath('allocs');
   return new Allocations(
-    { maxKillTimeoutMs, maxAllocs },
+    { maxKillTimeoutMs, maxAllocs, prefetchImages },
     {
       ...allocRpcs(parts),
       drivers: parts.enabledDrivers,
