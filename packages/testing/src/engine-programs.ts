@@ -64,9 +64,15 @@ network_config_dir = "${directory}/networks"
 `;
 
 export function podman({ folder, socket }: Place, { ownNetwork = false }: ProgramSettings): EngineProgram {
-  const environment = { ...plainEnvironment(), CONTAINERS_CONF: join(folder, 'containers.conf') };
+  const environment = {
+    ...plainEnvironment(),
+    CONTAINERS_CONF: join(folder, 'containers.conf'),
+    CONTAINERS_REGISTRIES_CONF: join(folder, 'registries.conf'),
+  };
   const roots = ['--root', join(folder, 'store'), '--runroot', join(folder, 'run')];
   writeFileSync(environment.CONTAINERS_CONF, configuration(folder));
+  // Docker allows plain HTTP on loopback by default.
+  writeFileSync(environment.CONTAINERS_REGISTRIES_CONF, '[[registry]]\nlocation = "127.0.0.1"\ninsecure = true\n');
   const network = ownNetwork ? networkNamespace(folder) : undefined;
   const command: EngineProgram['command'] =
     network === undefined ? ['podman', ...roots] : [...network.enter, 'podman', ...roots];

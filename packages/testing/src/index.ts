@@ -9,6 +9,7 @@ export { FakeConsul } from './fake-consul.js';
 export type { ConsulRequest } from './fake-consul.js';
 export { ConsulServer, hasConsul } from './consul-server.js';
 export { ContainerEngine } from './container-engine.js';
+export { ImageRegistry } from './image-registry.js';
 export { Program } from './program.js';
 export type { ProgramOptions } from './program.js';
 export { programOnPath } from './program-on-path.js';
