@@ -121,7 +121,9 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
     agent = await startAgent();
     const next = await downloading(1, 'Image Prefetch', restartMs);
     const old = await allocOf(0, (alloc) =>
-      expect(textsOf(alloc)).toContain(`Running until the images of replacement ${next.ID.slice(0, 8)} have been pulled`),
+      expect(textsOf(alloc)).toContain(
+        `Running until the images of replacement ${next.ID.slice(0, 8)} have been pulled`,
+      ),
     );
     expect([old.DesiredStatus, old.ClientStatus, await registered()]).toEqual(['stop', 'running', [old.ID]]);
     expect(textsOf(next)).toContain(`Pulling images while previous allocation ${old.ID.slice(0, 8)} keeps running`);

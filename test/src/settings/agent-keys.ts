@@ -331,6 +331,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
   ),
   client('client', 'gc_max_allocs', 'above gc_max_allocs, the oldest ended allocation is removed'),
   client('client', 'max_kill_timeout', 'max_kill_timeout caps the kill timeout of a task'),
+  e2e('image-prefetch.system')(
+    'client',
+    'prefetch_images',
+    'an allocation runs until the image of its replacement is there, unless prefetch_images is false',
+  ),
   client('client', 'disable_remote_exec', 'disable_remote_exec refuses commands and actions beside tasks'),
   api('client-credentials.integration')(
     'client',

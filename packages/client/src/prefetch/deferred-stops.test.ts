@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Allocation, AssignedAllocation, Task } from '@steppe/domain';
-import { canonicalJob, withTransition } from '@steppe/domain';
+import { withTransition } from '@steppe/domain';
 import { STOPPED_FOR_UPDATE, wasSetUp } from '@steppe/domain/internal';
 import { Deferred } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
@@ -22,15 +22,16 @@ const [OLD, NEW] = [allocId(1), allocId(2)];
 const MINUTE_MS = 60_000;
 
 class PullingDriver extends FakeTaskDriver {
-  readonly pulls: (TaskPrefetch & { readonly done: Deferred<void> })[] = [];
+  readonly pulls: (TaskPrefetch & { readonly done: Deferred<Error | undefined> })[] = [];
   hasImages = false;
 
   async prefetch(task: TaskPrefetch): Promise<void> {
-    const done = new Deferred<void>();
+    const done = new Deferred<Error | undefined>();
     this.pulls.push({ ...task, done });
     if (this.hasImages) return;
     task.report('Downloading image');
-    await done.promise;
+    const failure = await done.promise;
+    if (failure !== undefined) throw failure;
   }
 }
 
@@ -93,7 +94,7 @@ async function startAgent({ machine = newMachine(), prefetchImages = true, hooks
       .map(({ displayMessage }) => displayMessage);
   const running = (): readonly string[] => [...driver.processes.values()].map(({ start }) => start.taskName);
   const finish = async (index = 0): Promise<void> => {
-    driver.pulls[index]?.done.resolve();
+    driver.pulls[index]?.done.resolve(undefined);
     await clock.advance(0);
   };
   return { allocations, answer, clock, driver, events, finish, machine, running };
@@ -154,7 +155,10 @@ describe('an update on the same node', () => {
   test('tells both allocations what they wait for, without making the new one count as set up', async () => {
     const { allocations, events } = await updating();
     expect(events(OLD)).toEqual(['Running until the images of replacement 5e8a1f2c have been pulled']);
-    expect(events(NEW)).toEqual(['Pulling images while previous allocation 5e8a1f2c keeps running', 'Downloading image']);
+    expect(events(NEW)).toEqual([
+      'Pulling images while previous allocation 5e8a1f2c keeps running',
+      'Downloading image',
+    ]);
     expect(wasSetUp(allocations.get(NEW).report)).toBe(false);
   });
 
@@ -205,15 +209,16 @@ describe('the driver', () => {
     expect([pull?.config, pull?.unresolved]).toEqual([{}, ['image', 'auth']]);
   });
 
-  test.each<[string, Partial<Task>]>([['whose user the node denies', { user: 'root' }]])(
-    'is not asked about a task %s',
-    async (_, task) => expect(await prefetchOf(task)).toEqual([]),
-  );
+  test('is not asked about a task whose user the node denies', async () => {
+    expect(await prefetchOf({ user: 'root' })).toEqual([]);
+  });
 });
 
 describe('the wait ends at once', () => {
   const next = replacement();
-  const drained = changed(next, { desiredTransition: withTransition(next.allocation, { migrate: true }).desiredTransition });
+  const drained = changed(next, {
+    desiredTransition: withTransition(next.allocation, { migrate: true }).desiredTransition,
+  });
   const migrated = changed(stopped, { desiredTransition: drained.allocation.desiredTransition });
 
   test.each<[string, (agent: Agent) => unknown]>([
@@ -236,7 +241,7 @@ describe('the wait ends at once', () => {
 
   test('if a pull fails, which does not fail the replacement', async () => {
     const { clock, driver, events, running } = await updating();
-    driver.pulls[0]?.done.reject(new Error('manifest unknown'));
+    driver.pulls[0]?.done.resolve(new Error('manifest unknown'));
     await clock.advance(0);
     expect(running()).toEqual(['new']);
     for (const id of [OLD, NEW]) expect(events(id).at(-1)).toBe('No longer waiting for images: manifest unknown');
@@ -265,7 +270,7 @@ describe('the wait ends at once', () => {
 function deployed(deadlines: object = { healthyDeadlineMs: 5 * MINUTE_MS }): AssignedAllocation {
   const { job, ...rest } = replacement({ allocation: { deploymentId: 'd1' } });
   const taskGroups = job.taskGroups.map((group) => ({ ...group, update: { ...group.update, ...deadlines } as never }));
-  return { ...rest, job: { ...canonicalJob(job, { priority: 50, region: 'global' }), taskGroups } };
+  return { ...rest, job: { ...job, taskGroups } };
 }
 
 test.each([

@@ -57,7 +57,8 @@ export class DeferredStops {
       else if (stop.hasReplacement) stop.reconcile();
       else if (replacement === undefined) {
         if (!this.#mayArrive(stop.stopped, listed)) stop.apply();
-      } else if (this.#isWorthWaitingFor(replacement.assigned)) stop.waitFor(replacement, this.#prefetchOf(replacement));
+      } else if (this.#isWorthWaitingFor(replacement.assigned))
+        stop.waitFor(replacement, this.#prefetchOf(replacement));
       else stop.apply();
     }
   }

@@ -42,6 +42,9 @@ export function remainingWaitMs({ assigned, group, report }: AllocView, nowMs: n
   const update = assigned.allocation.deploymentId === '' ? undefined : group?.update;
   const deadlines = [update?.healthyDeadlineMs ?? 0, update?.progressDeadlineMs ?? 0].filter((ms) => ms > 0);
   const limitMs = deadlines.length === 0 ? MAX_WAIT_MS : Math.min(...deadlines);
-  const receivedMs = Math.min(nowMs, ...Object.values(report.taskStates).map(({ events }) => events[0]?.timeMs ?? nowMs));
+  const receivedMs = Math.min(
+    nowMs,
+    ...Object.values(report.taskStates).map(({ events }) => events[0]?.timeMs ?? nowMs),
+  );
   return Math.max(0, receivedMs + limitMs - nowMs);
 }

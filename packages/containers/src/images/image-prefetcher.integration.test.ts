@@ -27,15 +27,18 @@ function prefetch(settings: object, unresolved: readonly string[] = []): Promise
 describe.each(['docker', 'podman'])('%s', (driver) => {
   beforeEach(async () => void (await subject.configure(driver)));
 
-  test.each([LATEST, { force_pull: true }])('pulls %j once for a prefetch and its start, and again for a restart', async (config) => {
-    await prefetch(config, ['labels']);
-    expect([count(PULL), subject.events]).toEqual([1, ['Downloading image']]);
-    const running = await subject.start(config);
-    expect(count(PULL)).toBe(1);
-    await running.stop({ signal: '', timeoutMs: 0 });
-    await subject.start(config);
-    expect(count(PULL)).toBe(2);
-  });
+  test.each([LATEST, { force_pull: true }])(
+    'pulls %j once for a prefetch and its start, and again for a restart',
+    async (config) => {
+      await prefetch(config, ['labels']);
+      expect([count(PULL), subject.events]).toEqual([1, ['Downloading image']]);
+      const running = await subject.start(config);
+      expect(count(PULL)).toBe(1);
+      await running.stop({ signal: '', timeoutMs: 0 });
+      await subject.start(config);
+      expect(count(PULL)).toBe(2);
+    },
+  );
 
   test('sends the credentials of the task', async () => {
     await prefetch({ ...LATEST, auth: [{ username: 'ann', password: 'pw' }] });

@@ -69,6 +69,8 @@ export class ImagePrefetcher {
     const pulled = this.#pulled.get(name);
     this.#pulled.delete(name);
     if (pulled === undefined || this.#deps.clock.monotonic() - pulled.atMs > MAX_AGE_MS) return false;
-    return (['image', 'platform', 'auth'] as const).every((key) => isDeepStrictEqual(pulled.settings[key], settings[key]));
+    return (['image', 'platform', 'auth'] as const).every((key) =>
+      isDeepStrictEqual(pulled.settings[key], settings[key]),
+    );
   }
 }

@@ -31,6 +31,8 @@ export const CLIENT_SECTIONS: readonly Section[] = [
         '`common_plugins` in `data_dir`',
       ],
       max_kill_timeout: 'Upper bound on the `kill_timeout` of tasks.',
+      prefetch_images:
+        'Keeps an allocation running during an update until [the images of its replacement](../jobs/containers.md#images-during-updates) are on the node.',
       disable_remote_exec: 'Refuses `alloc exec` and job actions on this node.',
       nomad_service_discovery: 'Offers the node to groups that have services with `provider = "nomad"`.',
       chroot_env: [
