@@ -64,7 +64,7 @@ async function startAgent({ machine = newMachine(), prefetchImages = true, hooks
         ['plain', new FakeTaskDriver({ clock, name: 'plain' })],
       ]),
       hooks,
-      deniedUsers: new DeniedUsers({ users: ['root'], drivers: ['fake'] }),
+      deniedUsers: new DeniedUsers({ users: new Set(['root']), drivers: new Set(['fake']) }),
       networks: NO_NETWORKS,
       read: textFiles({}),
       node: () => EXAMPLE_NODE,
