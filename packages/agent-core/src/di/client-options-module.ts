@@ -75,7 +75,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
-        prefetchImages: client.prefetchImages !== false,
+        prefetchImages: client.prefetchImages,
         maxAllocs: client.gcMaxAllocs,
         garbage: {
           intervalMs: client.gcIntervalMs,
