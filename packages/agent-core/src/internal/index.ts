@@ -31,6 +31,7 @@ export {
 } from '../rpc/cluster-methods.js';
 export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc/disk-methods.js';
 export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
+export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export type { NodeProof } from '../rpc/drain-methods.js';
 export { CertificateIssuer } from '../certificates/certificate-issuer.js';
 export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';

@@ -20,6 +20,8 @@ export {
   jobContextProblems as surroundingsProblems,
 } from '../job/checks/job-context.js';
 export type { JobContext } from '../job/checks/job-context.js';
+export { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '../allocation/restart-slot.js';
+export type { SlotHolder, SlotReply } from '../allocation/restart-slot.js';
 export { hasStickyDisk, wasSetUp } from '../allocation/handover.js';
 export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '../allocation/handover.js';
 export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';

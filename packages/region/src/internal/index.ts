@@ -30,6 +30,7 @@ export { NodeJwts } from '../nodes/admission/node-jwts.js';
 export { JoinTokens } from '../join/join-tokens.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
+export { RestartSlots } from '../restarts/restart-slots.js';
 export { requireKey } from '../workload/active-key.js';
 export { restoreRegion } from '../backups/restore-region.js';
 export { ServerClocks } from '../servers/server-clocks.js';

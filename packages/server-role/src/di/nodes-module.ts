@@ -9,7 +9,14 @@ import {
   RegionMetrics,
   WorkloadTokens,
 } from '@steppe/region';
-import { JobTallyCache, NodeAdmission, NodeIdentities, NodeJwts, RegionUsage } from '@steppe/region/internal';
+import {
+  JobTallyCache,
+  NodeAdmission,
+  NodeIdentities,
+  NodeJwts,
+  RegionUsage,
+  RestartSlots,
+} from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, Metrics, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -87,6 +94,12 @@ export const nodesModule = new ContainerModule(({ bind }) => {
     ({ rpc, ...deps }) => new RegionUsage({ ...deps, fetchPoints: usagePointsFetcher(rpc) }),
   );
   bind(Startable).toService(RegionUsage);
+  provide(
+    bind(RestartSlots),
+    { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad') },
+    (deps) => new RestartSlots(deps),
+  );
+  bind(Startable).toService(RestartSlots);
   provide(
     bind(NodeAllocations),
     { state: StateStore, clock: Clock, tokens: WorkloadTokens },

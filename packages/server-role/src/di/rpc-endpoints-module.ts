@@ -2,7 +2,7 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { AgentClock, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { DiskHandovers, NodeAdmission, RegionUsage, SelfDrains } from '@steppe/region/internal';
+import { DiskHandovers, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
 import { Clock, Metrics, provide } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -46,6 +46,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       reports: AllocReports,
       volumes: NodeVolumes,
       usage: RegionUsage,
+      restartSlots: RestartSlots,
       state: StateStore,
       leadership: Leadership,
       rpc: RpcClient,
@@ -61,6 +62,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       reports,
       volumes,
       usage,
+      restartSlots,
       state,
       leadership,
       rpc,
@@ -77,6 +79,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
         reports,
         volumes,
         usage,
+        restartSlots,
         drains: new SelfDrains({ state, clock }),
         leadership,
         rpc,

@@ -15,7 +15,7 @@ import type { AgentClock } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
 import { Secret } from '@steppe/domain';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import type { NodeAdmission, RegionUsage, SelfDrains } from '@steppe/region/internal';
+import type { NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
 import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
@@ -24,6 +24,7 @@ import type { Leadership } from '@steppe/state';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { NodeConnections } from './node-connections.js';
+import { restartEndpoints } from './restart-endpoints.js';
 import { usageEndpoints } from './usage-endpoints.js';
 import { watchAllocations } from './watch-allocations.js';
 
@@ -35,6 +36,7 @@ export interface ClusterEndpointsDeps {
   readonly reports: AllocReports;
   readonly volumes: NodeVolumes;
   readonly drains?: SelfDrains;
+  readonly restartSlots?: RestartSlots;
   readonly usage?: RegionUsage;
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
@@ -147,6 +149,7 @@ export class ClusterEndpoints implements RpcContribution {
         }),
       ),
       ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, onLeader)),
+      ...(deps.restartSlots === undefined ? [] : restartEndpoints(deps.restartSlots, onLeader)),
       ...(deps.usage === undefined ? [] : usageEndpoints(deps.usage, onLeader)),
     ];
   }

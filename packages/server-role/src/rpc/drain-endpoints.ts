@@ -30,7 +30,7 @@ export const drainEndpoints = (drains: SelfDrains, onLeader: OnLeader): readonly
   ),
 ];
 
-const credentials = ({ nodeId, secretId }: NodeProof): NodeCredentials => ({
+export const credentials = ({ nodeId, secretId }: NodeProof): NodeCredentials => ({
   id: nodeId,
   secret: new Secret(secretId),
 });

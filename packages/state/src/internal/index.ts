@@ -8,6 +8,8 @@ export type { JoinToken } from '../tables/join-tokens.js';
 export { JOIN_TOKENS } from '../tables/join-tokens.js';
 export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
+export type { RestartSlot } from '../tables/restart-slots.js';
+export { RESTART_SLOTS } from '../tables/restart-slots.js';
 export { mutationBytes } from '../change/commit.js';
 export { listSteps, pageSteps } from '../query/list.js';
 export { parseFilter } from '../query/filter-parser.js';

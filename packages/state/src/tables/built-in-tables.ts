@@ -11,6 +11,7 @@ import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { JOIN_TOKENS } from './join-tokens.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
 import { REGION_IDENTITY } from './region-identity.js';
+import { RESTART_SLOTS } from './restart-slots.js';
 import { SIGNING_KEYS } from './signing-keys.js';
 import { SERVICE_INSTANCES, SERVICES } from './services.js';
 import { HOST_VOLUMES, VOLUME_CLAIMS } from './volumes.js';
@@ -35,6 +36,7 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   EVALUATIONS,
   ALLOCATIONS,
   DEPLOYMENTS,
+  RESTART_SLOTS,
   HOST_VOLUMES,
   VOLUME_CLAIMS,
   SERVICE_INSTANCES,
