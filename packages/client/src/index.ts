@@ -69,6 +69,8 @@ export type {
   AllocationHook,
   AttachedHook,
   CurrentAllocation,
+  RollingRestartOptions,
+  ServicesHealth,
   TaskHookContext,
   /** @deprecated Use `TaskHookContext`. */
   TaskHookContext as HookedTask,

@@ -119,6 +119,11 @@ export interface ClientRuntimeOptions {
    * every minute.
    */
   readonly garbage?: Partial<GarbageCollectorOptions>;
+  /**
+   * Whether restarts for changed templates and tokens take turns within their group, default true, and how long they wait
+   * for servers that do not answer, default 60 000 milliseconds. Like `client.rolling_restart`.
+   */
+  readonly rollingRestart?: { readonly enabled?: boolean; readonly unreachableTimeoutMs?: number };
   /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
   /** Introduces a new node to the servers; default, also if empty: the file `intro_token.jwt` in the state directory. */

@@ -20,6 +20,7 @@ export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';
 export type { SerfMember } from './serf-agent.js';
 export { hasVault, VaultServer } from './vault-server.js';
 export { addWorkloadRole, trustWorkloads } from './vault-workloads.js';
+export { ServiceLoad } from './service-load.js';
 export { TcpProxy } from './tcp-proxy.js';
 export type { NetworkFault, TcpEndpoint } from './tcp-proxy.js';
 export { isLinearizable } from './linearizability/check-register.js';

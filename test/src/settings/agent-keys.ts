@@ -362,6 +362,16 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'force',
     'a server with the client role forces its drain although nothing can be placed',
   ),
+  e2e('rolling-restarts.system')(
+    'client.rolling_restart',
+    'enabled',
+    'enabled = false restarts all instances without waiting for their health',
+  ),
+  e2e('rolling-restarts.system')(
+    'client.rolling_restart',
+    'unreachable_timeout',
+    'without servers, waiting instances restart after unreachable_timeout',
+  ),
   client('client.template', 'function_denylist function_blacklist', '%s refuses a function of templates'),
   client('client.template', 'disable_file_sandbox', 'disable_file_sandbox lets templates read files of the node'),
   client(

@@ -15,6 +15,7 @@ import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAll
 import type { AllocationsRequest } from './allocation-stream.js';
 import { AllocationStream } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
+import { rpcSlotLink } from './rpc-slot-link.js';
 
 interface CallOptions {
   readonly signal: AbortSignal;
@@ -26,6 +27,7 @@ const RESPONSE_TIMEOUT_MS = 30_000;
 /** Sends a client node's allocation calls to servers by RPC, even if the server runs in the same process. */
 export class RpcAllocLink {
   readonly disks: ReturnType<typeof rpcDiskLink>;
+  readonly restartSlots: ReturnType<typeof rpcSlotLink>;
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
   /** Servers of earlier releases, which only answer single polls. */
@@ -34,6 +36,7 @@ export class RpcAllocLink {
 
   constructor(rpc: RpcClient, logger: Logger) {
     this.disks = rpcDiskLink(rpc);
+    this.restartSlots = rpcSlotLink(rpc);
     this.#rpc = rpc;
     this.#logger = logger;
   }

@@ -76,6 +76,10 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
         maxAllocs: client.gcMaxAllocs,
+        rollingRestart: {
+          enabled: client.rollingRestart.enabled ?? true,
+          unreachableTimeoutMs: client.rollingRestart.unreachableTimeoutMs,
+        },
         garbage: {
           intervalMs: client.gcIntervalMs,
           maxDiskPercent: client.gcDiskUsageThreshold,

@@ -1,6 +1,6 @@
 import type { AssignedAllocation, NodeRegistration, Task } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import type { AllocationHook } from '../hooks/allocation-hook.js';
+import type { AllocationHook, AllocHookContext, ServicesHealth } from '../hooks/allocation-hook.js';
 import { AttachedHooks } from '../hooks/attached-hooks.js';
 import { DirectoriesHook } from '../hooks/directories-hook.js';
 import type { HookContextsDeps } from './hook-contexts.js';
@@ -11,6 +11,8 @@ import { NetworkHook } from './network-hook.js';
 import type { ValidationHookDeps } from '../hooks/validation-hook.js';
 import { validationHook } from '../hooks/validation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
+import type { RollingRestartDeps } from '../restarts/rolling-restart.js';
+import { RollingRestart } from '../restarts/rolling-restart.js';
 import { Redaction } from '../task/redaction.js';
 import type { TaskDefinition } from '../task/task-runner.js';
 import { TaskRunner } from '../task/task-runner.js';
@@ -36,6 +38,8 @@ export interface NodeDeps extends ValidationHookDeps {
   /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
   readonly signIdentities: SignIdentities;
+  /** Without it, restarts for changed templates and tokens happen at once. */
+  readonly restartSlots?: Pick<RollingRestartDeps, 'servers' | 'unreachableTimeoutMs'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -68,6 +72,7 @@ export class AllocParts {
   readonly redaction: Redaction = new Redaction(() => (this.#isAttached ? this.hooks.secretValues() : []));
   /** Hooks may record events while they are being attached. */
   #isAttached = false;
+  #rollingRestart: RollingRestart | undefined;
   readonly #definitions = new Map<string, TaskDefinition>();
   readonly #deps: AllocPartsDeps;
 
@@ -95,6 +100,7 @@ export class AllocParts {
       tasks: [...this.tasks.values()],
       tokenOf: (task, identity) => this.identity.tokens.of(task, identity),
       redaction: this.redaction,
+      rollingRestart: () => this.#rollingRestart,
       storedState: record?.hooks ?? {},
     });
     this.hooks = new AttachedHooks({
@@ -145,7 +151,17 @@ export class AllocParts {
       { name: 'identity', attach: () => this.identity },
       { name: 'alloc_dir', attach: (allocation) => new DirectoriesHook(allocation, deps) },
       { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },
+      { name: 'rolling_restart', attach: (allocation) => this.#attachRollingRestart(allocation) },
     ];
+  }
+
+  #attachRollingRestart(allocation: AllocHookContext): RollingRestart | undefined {
+    const { restartSlots } = this.#deps;
+    const { type } = allocation.current().job;
+    if (restartSlots === undefined || (type !== 'service' && type !== 'system')) return undefined;
+    const servicesHealth = (): ServicesHealth => this.hooks.servicesHealth();
+    this.#rollingRestart = new RollingRestart(allocation, { ...this.#deps, ...restartSlots, servicesHealth });
+    return this.#rollingRestart;
   }
 }
 

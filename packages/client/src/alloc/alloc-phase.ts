@@ -20,6 +20,8 @@ export interface AllocRestart {
   readonly cause: UntimedEvent;
   /** Whether tasks that do not run are included. */
   readonly allTasks: boolean;
+  /** Limits the restart to these tasks, each with a cause of its own. */
+  readonly only?: ReadonlyMap<string, UntimedEvent>;
   /** Whether it counts towards the restart policies. */
   readonly isFailure: boolean;
 }
@@ -131,9 +133,11 @@ export function newAllocMachine(
   return { phase: { kind: 'new' }, stop: undefined, unfinishedRestart, isConfirmed: false, isRebooted };
 }
 
-/** The restart that has to be resumed if the agent restarts now. */
-export const pendingRestart = ({ phase, unfinishedRestart }: AllocMachine): AllocRestart | undefined =>
-  restartOf(phase) ?? unfinishedRestart;
+/** The restart that has to be resumed if the agent restarts now. One of only some tasks is repeated by its sender. */
+export function pendingRestart({ phase, unfinishedRestart }: AllocMachine): AllocRestart | undefined {
+  const restart = restartOf(phase);
+  return restart === undefined || restart.only !== undefined ? unfinishedRestart : restart;
+}
 
 export const restartOf = (phase: AllocPhase): AllocRestart | undefined =>
   'restart' in phase ? phase.restart : undefined;

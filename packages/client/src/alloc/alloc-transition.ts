@@ -211,19 +211,31 @@ function startTasks(step: Step, tasks: readonly TaskView[]): void {
 function restartTask(step: Step, { name, cause, isFailure }: Extract<AllocInput, { kind: 'restartTask' }>): void {
   if (isHalting(step.phase)) return;
   // The task is about to be stopped anyway, and must not cut the group's shutdown delay short.
-  if (step.phase.kind === 'withdrawing' || step.phase.kind === 'delaying' || step.phase.kind === 'killing') return;
+  const { phase } = step;
+  const isSpared = restartOf(phase)?.only?.has(name) === false;
+  if (!isSpared && (phase.kind === 'withdrawing' || phase.kind === 'delaying' || phase.kind === 'killing')) return;
   const tasks = step.tasks.filter((task) => task.name === name && task.phase.kind === 'running');
   step.request(tasks, { kind: 'stop', stop: { goal: 'restart', isFailure, noShutdownDelay: false }, cause });
 }
 
-function orderRestart(step: Step, order: AllocRestart): void {
+function orderRestart(step: Step, later: AllocRestart): void {
   if (!canRestart(step.machine)) return;
   const { phase } = step;
-  const earlier = restartOf(phase);
-  if (earlier !== undefined && (order.isFailure || earlier.allTasks)) return;
+  const order = mergeRestarts(restartOf(phase), later);
+  if (order === undefined) return;
   if (phase.kind === 'withdrawing' || phase.kind === 'delaying') step.enter({ ...phase, restart: order });
   else if (phase.kind === 'restarting') restartTasks(step, order, phase.tasks);
   else if (order.allTasks || step.hasProcesses) withdraw(step, { restart: order });
+}
+
+/** @returns `undefined` if the earlier restart covers the later one */
+function mergeRestarts(earlier: AllocRestart | undefined, later: AllocRestart): AllocRestart | undefined {
+  if (earlier === undefined) return later;
+  const { only } = earlier;
+  if (only === undefined) return later.isFailure || earlier.allTasks || later.only !== undefined ? undefined : later;
+  if (later.only === undefined) return later;
+  const added = [...later.only].filter(([name]) => !only.has(name));
+  return added.length === 0 ? undefined : { ...earlier, only: new Map([...only, ...added]) };
 }
 
 function orderStop(step: Step, order: AllocStop): void {
@@ -264,20 +276,23 @@ function stopTasks(step: Step): void {
 }
 
 function restartTasks(step: Step, restart: AllocRestart, earlier: readonly string[]): void {
-  const { allTasks, cause } = restart;
-  const tasks = beforePoststop(step.tasks).filter(({ phase }) => allTasks || hasProcess(phase) || isLaunching(phase));
+  const { allTasks, cause, only } = restart;
+  const tasks = beforePoststop(step.tasks).filter(
+    ({ name, phase }) => (only?.has(name) ?? true) && (allTasks || hasProcess(phase) || isLaunching(phase)),
+  );
   step.enter({ kind: 'restarting', restart, tasks: [...earlier, ...tasks.map(({ name }) => name)] });
   // A task that has not run yet only goes back to its place in the order.
   const unstarted = tasks.filter(({ phase }) => !hasProcess(phase));
   step.request(unstarted, { kind: 'stop', stop: { goal: 'restart', isFailure: false, noShutdownDelay: false }, cause });
 }
 
-function advanceRestart(step: Step, { cause, isFailure }: AllocRestart, names: readonly string[]): void {
+function advanceRestart(step: Step, { cause, isFailure, only }: AllocRestart, names: readonly string[]): void {
   const included = new Set(names);
   const tasks = step.tasks.filter(({ name }) => included.has(name));
   const active = tasks.filter((task) => !isIdle(task.phase) && !isDead(task));
   const next = nextToStop(active).filter(({ phase }) => phase.kind === 'running');
-  step.request(next, { kind: 'stop', stop: { goal: 'restart', isFailure, noShutdownDelay: false }, cause });
+  const stop: TaskStop = { goal: 'restart', isFailure, noShutdownDelay: false };
+  for (const task of next) step.request([task], { kind: 'stop', stop, cause: only?.get(task.name) ?? cause });
   if (active.length > 0) return;
   step.request(tasks, { kind: 'rewind', cause, isUnconfirmed: false });
   step.enter({ kind: 'preparing' }, { kind: 'prepare' });

@@ -7,6 +7,8 @@ import type { TaskStarts } from './task-starts.js';
 import { groupOf } from './task-starts.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
+import type { RollingRestart } from '../restarts/rolling-restart.js';
+import type { UntimedEvent } from '../task-events.js';
 import type { Redaction } from '../task/redaction.js';
 import type { TaskRunner } from '../task/task-runner.js';
 import type { CurrentAllocation, AllocHookContext, TaskHookContext } from '../hooks/allocation-hook.js';
@@ -25,6 +27,8 @@ export interface HookContextsDeps {
   readonly tokenOf: (task: string, identity: string) => string | undefined;
   readonly signIdentities: SignIdentities;
   readonly redaction: Redaction;
+  /** `undefined` on a node without rolling restarts. */
+  readonly rollingRestart: () => RollingRestart | undefined;
   /** What the hooks stored before the agent restarted, by name. */
   readonly storedState: Readonly<Record<string, unknown>>;
   /** Passes a request to the allocation's state machine. */
@@ -104,8 +108,14 @@ export class HookContexts {
   }
 
   #taskContext(runner: TaskRunner): TaskHookContext {
-    const { allocId, assigned, folders, request, signIdentities, starts, tokenOf } = this.#deps;
+    const { allocId, assigned, folders, redaction, request, rollingRestart, signIdentities, starts, tokenOf } =
+      this.#deps;
     const { name } = runner;
+    const restart = async (cause: UntimedEvent): Promise<void> => {
+      runner.requireRunning();
+      request({ kind: 'restartTask', name, cause, isFailure: false });
+      await runner.stopped();
+    };
     return {
       name,
       task: () => runner.task,
@@ -132,10 +142,14 @@ export class HookContexts {
         throw clientError({ code: 'CLIENT_COMMAND_UNSUPPORTED', task: name }, message);
       },
       note: (event) => runner.note(event),
-      restart: async (cause) => {
+      restart,
+      rollingRestart: async (cause, options = {}) => {
+        const rolling = rollingRestart();
+        if (rolling?.applies(runner.task) !== true) return restart(cause).then(() => 'restarted');
         runner.requireRunning();
-        request({ kind: 'restartTask', name, cause, isFailure: false });
-        await runner.stopped();
+        // The cause is stored in the record of the allocation.
+        await rolling.add(name, redaction.event(cause), options);
+        return 'queued';
       },
       restartUnhealthy: (cause) => request({ kind: 'restartTask', name, cause, isFailure: true }),
       signal: (signal, reason) => runner.signal(signal, reason),

@@ -79,9 +79,14 @@ export interface AttachedHook {
   report?(): Partial<AllocReport>;
   /** The latest results of the health checks that the hook runs. */
   checks?(): readonly CheckResult[];
+  /** What the checks of the allocation's services say now, whoever runs them. Rolling restarts wait for `passing`. */
+  servicesHealth?(): ServicesHealth;
   /** @returns `undefined` if there is nothing to do for this task; it is then asked again when the job changes in place */
   forTask?(task: TaskHookContext): TaskHook | undefined;
 }
+
+/** `unknown`: no check fails, but some have no result yet. */
+export type ServicesHealth = 'passing' | 'unknown' | 'failing';
 
 /** A hook of one task. All methods are optional. The asynchronous ones are called one at a time. */
 export interface TaskHook {
@@ -167,6 +172,13 @@ export interface AllocHookContext {
   remember(value: unknown): Promise<void>;
 }
 
+export interface RollingRestartOptions {
+  /** Whether the services of the group stay registered during the restart; default false. */
+  readonly keepsServices?: boolean;
+  /** How long the restart may wait for its turn, because a token of the task expires then; default: no limit. */
+  readonly maxWaitMs?: number;
+}
+
 /** A hook's access to a task. */
 export interface TaskHookContext {
   readonly name: string;
@@ -198,6 +210,12 @@ export interface TaskHookContext {
   note(event: UntimedEvent): void;
   /** Restarts the task as if a user had asked for it. Rejects with CLIENT_TASK_NOT_RUNNING. */
   restart(cause: UntimedEvent): Promise<void>;
+  /**
+   * Restarts the task when it is the turn of its allocation within the group, or at once if the group takes no turns.
+   * Rejects with CLIENT_TASK_NOT_RUNNING.
+   * @returns `queued` as soon as a restart that waits is stored, and `restarted` when the task has been stopped
+   */
+  rollingRestart?(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
   /** Stops the task because it is not healthy; its restart policy decides about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
   /** Rejects with CLIENT_TASK_NOT_RUNNING or DRIVER_SIGNAL_INVALID. @param reason - shown in the event */

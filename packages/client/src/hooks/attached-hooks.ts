@@ -3,7 +3,13 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { Redaction } from '../task/redaction.js';
 import { TASK_EVENTS } from '../task-events.js';
-import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from './allocation-hook.js';
+import type {
+  AllocationHook,
+  AttachedHook,
+  AllocHookContext,
+  ServicesHealth,
+  TaskHookContext,
+} from './allocation-hook.js';
 import { hookFailure, isHookFailure } from './hook-failure.js';
 import { SerialQueue } from '../concurrency/serial-queue.js';
 import { TaskHooks } from './task-hooks.js';
@@ -112,6 +118,12 @@ export class AttachedHooks {
       .map((check) =>
         check.status === 'failure' ? { ...check, output: this.#deps.redaction.text(check.output) } : check,
       );
+  }
+
+  /** The worst that any hook says. */
+  servicesHealth(): ServicesHealth {
+    const all = new Set(this.#slots.map(({ hook }) => hook?.servicesHealth?.()));
+    return (['failing', 'unknown'] as const).find((health) => all.has(health)) ?? 'passing';
   }
 
   *secretValues(): Iterable<string> {

@@ -119,10 +119,15 @@ export class IdentityHook implements AttachedHook {
     }
     await this.#write(task, renewed);
     if (context.running() === undefined) return;
-    const restarting = renewed.find(({ changeMode }) => changeMode === 'restart');
-    if (restarting !== undefined) {
-      void context.restart(TASK_EVENTS.restartSignaled(newToken(restarting)));
-      return;
+    const restarting = renewed.filter(({ changeMode }) => changeMode === 'restart');
+    const [first] = restarting;
+    if (first !== undefined) {
+      // The earlier token has almost half of its lifetime left.
+      const maxWaitMs = Math.min(...restarting.map(({ ttlMs }) => ttlMs / 4));
+      const cause = TASK_EVENTS.restartSignaled(newToken(first));
+      // Not awaited, because tokens have to be renewed while the task stops.
+      void (context.rollingRestart?.(cause, { maxWaitMs }) ?? context.restart(cause));
+      if (context.running() === undefined) return;
     }
     for (const identity of renewed.filter(({ changeMode }) => changeMode === 'signal')) {
       const { changeSignal: signal } = identity;

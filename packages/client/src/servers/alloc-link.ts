@@ -9,6 +9,7 @@ import type {
 } from '@steppe/domain';
 import type { DiskLink } from './disk-link.js';
 import type { ServerCallOptions } from './server-link.js';
+import type { SlotLink } from './slot-link.js';
 
 /**
  * Port: allocation calls from a node to servers, provided by the assembly. As with {@link ServerLink}, every call must
@@ -17,6 +18,8 @@ import type { ServerCallOptions } from './server-link.js';
 export interface AllocLink {
   /** Without it, allocations neither wait for predecessors on other nodes nor get their ephemeral disks. */
   readonly disks?: DiskLink;
+  /** Without it, restarts for changed templates and tokens do not wait for other allocations. */
+  readonly restartSlots?: SlotLink;
   /**
    * Returns the `allocModifyIndex` of every allocation of the node. Blocks until one is newer than `minIndex`, one was
    * deleted, or `maxWaitMs` has passed. With `minIndex` 0 the leader answers at once.

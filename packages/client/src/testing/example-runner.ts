@@ -1,5 +1,6 @@
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { NodeNetworks } from '../alloc/alloc-network.js';
+import type { NodeDeps } from '../alloc/alloc-parts.js';
 import type { AllocRecord } from '../alloc/alloc-record.js';
 import { AllocRunner } from '../alloc/alloc-runner.js';
 import { Handovers } from '../handover/handovers.js';
@@ -27,6 +28,7 @@ export const createRunner = (
     hooks = [],
     record,
     boot = 'first',
+    restartSlots,
   }: {
     clock?: SimClock;
     driver?: FakeTaskDriver;
@@ -37,6 +39,7 @@ export const createRunner = (
     record?: AllocRecord;
     /** Id of the machine's boot. */
     boot?: string;
+    restartSlots?: NodeDeps['restartSlots'];
   } = {},
 ) => {
   const folders = new MemoryAllocDirs();
@@ -49,6 +52,7 @@ export const createRunner = (
     {
       drivers: new Map([['fake', driver]]),
       hooks,
+      restartSlots,
       boot: { id: boot, startedAtMs: clock.now() },
       folders,
       handovers: new Handovers({

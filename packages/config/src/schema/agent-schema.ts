@@ -5,6 +5,7 @@ import type { ConfigOf } from './field.js';
 import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
+import { ROLLING_RESTART_SETTINGS } from './rolling-restart-settings.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
 import { VAULT_SETTINGS } from './vault-settings.js';
 import {
@@ -252,6 +253,8 @@ const client = {
   intro_token: secret(),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
   key: secret({ wire: false, reload: true }),
+  /** Steppe only: restarts for changed templates and tokens take turns within their group. */
+  rolling_restart: block(ROLLING_RESTART_SETTINGS, { wire: false }),
   /** Legacy setting. */
   stats: noEffect(block({ data_points: int(), collection_interval: duration() }, { wire: false })),
   users: noEffect(

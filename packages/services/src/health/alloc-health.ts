@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, ServicesHealth, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
@@ -105,6 +105,11 @@ class WatchedHealth implements AttachedHook {
 
   report(): Partial<AllocReport> {
     return this.#verdict === undefined ? {} : { health: this.#verdict };
+  }
+
+  servicesHealth(): ServicesHealth {
+    if (this.#failingChecks().some(({ state }) => state !== 'pending')) return 'failing';
+    return this.#unhealthyServices().length === 0 ? 'passing' : 'unknown';
   }
 
   #begin(): void {

@@ -2,6 +2,7 @@ import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import type { ChangeCauses } from './change-causes.js';
 import type { TemplateFile } from './template-file.js';
 
 interface ChangeDeps {
@@ -10,14 +11,20 @@ interface ChangeDeps {
 }
 
 /** Applies the change modes of re-rendered templates to a task. Never rejects. */
-export async function applyChanges(changed: readonly TemplateFile[], deps: ChangeDeps): Promise<void> {
-  const { task } = deps;
-  if (changed.some(({ block }) => block.changeMode === 'restart')) {
-    // The task starts with all new files, so nothing else has to be done.
-    await task
-      .restart(TASK_EVENTS.restartSignaled('Template with change_mode restart re-rendered'))
-      .catch(() => undefined);
-    return;
+export async function applyChanges(
+  changed: readonly TemplateFile[],
+  deps: ChangeDeps & { readonly causes: Pick<ChangeCauses<TemplateFile>, 'isOnlyServices'> },
+): Promise<void> {
+  const { causes, task } = deps;
+  const restarting = changed.filter(({ block }) => block.changeMode === 'restart');
+  if (restarting.length > 0) {
+    const cause = TASK_EVENTS.restartSignaled('Template with change_mode restart re-rendered');
+    const keepsServices = restarting.every((file) => causes.isOnlyServices(file));
+    const outcome = await (task.rollingRestart?.(cause, { keepsServices }) ?? task.restart(cause)).catch(
+      () => undefined,
+    );
+    // The task starts with all new files, so only one that waits for its turn needs to hear of the others.
+    if (outcome !== 'queued' || task.running() === undefined) return;
   }
   const signals = changed.filter(({ block }) => block.changeMode === 'signal').map(({ block }) => block.changeSignal);
   for (const signal of new Set(signals)) await sendSignal(signal, task);
@@ -43,7 +50,11 @@ export async function runChangeScript({ block }: TemplateFile, { clock, task }: 
   const { changeScript: script } = block;
   if (script === undefined) return;
   const shown = `${script.command} with arguments [${script.args.join(' ')}]`;
+  const { restarts } = task.state();
+  const wasRunning = task.running() !== undefined;
   const fail = (reason: string): void => {
+    // A restart that has waited for its turn may end the script, which must not fail the task.
+    if (wasRunning && (task.running() === undefined || task.state().restarts !== restarts)) return;
     task.note(TASK_EVENTS.hookFailed('template', reason));
     if (script.failOnError) task.fail(TASK_EVENTS.killingBecause('Template script failed, task is being killed'));
   };

@@ -1,6 +1,8 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { Clock, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import type { DataChange } from './change-causes.js';
+import { ChangeCauses } from './change-causes.js';
 import { applyChanges } from './change-modes.js';
 import type { TemplateFile } from './template-file.js';
 
@@ -16,9 +18,16 @@ export interface ChangeNoticesDeps {
 export class ChangeNotices {
   readonly #deps: ChangeNoticesDeps;
   readonly #due = new Set<TemplateFile>();
+  /** Since the task was started. */
+  readonly #causes = new ChangeCauses<TemplateFile>();
 
   constructor(deps: ChangeNoticesDeps) {
     this.#deps = deps;
+  }
+
+  /** Records why files may change. */
+  noteCause(readers: Iterable<TemplateFile>, change: DataChange): void {
+    this.#causes.note(readers, change);
   }
 
   /**
@@ -36,7 +45,7 @@ export class ChangeNotices {
     await sleep(clock, splayMs, { signal });
     const files = [...this.#due];
     this.#due.clear();
-    if (files.length > 0) await applyChanges(files, this.#deps);
+    if (files.length > 0) await applyChanges(files, { ...this.#deps, causes: this.#causes });
     await this.#remember();
   }
 
@@ -49,6 +58,7 @@ export class ChangeNotices {
   /** Drops all pending notifications: the task starts with the current files. */
   async drop(): Promise<void> {
     this.#due.clear();
+    this.#causes.clear();
     await this.#remember();
   }
 

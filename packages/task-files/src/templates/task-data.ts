@@ -11,6 +11,7 @@ import type { CallResult } from './agent-functions.js';
 import { callName } from './agent-functions.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
+import type { DataChange } from './change-causes.js';
 import type { ConsulAccess } from './consul-source.js';
 import { consulSource } from './consul-source.js';
 import type { DataFailure } from './data-failure.js';
@@ -39,7 +40,7 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   /** Whether files must belong to the task. */
   readonly sandbox: 'on' | 'off';
   /** Called when data has arrived or changed. @param readers - who uses it */
-  readonly onChange: (readers: ReadonlySet<Reader>) => void;
+  readonly onChange: (readers: ReadonlySet<Reader>, change: DataChange) => void;
   /** Called when a Vault secret has been replaced, and a start must not use what the reader made of the old one. */
   readonly onSuperseded: (reader: Reader) => void;
   readonly catchUp: CatchUp;
@@ -314,12 +315,13 @@ export class TaskData<Reader> {
   /** @throws an `Error` that names the exceeded limit */
   #take(followed: Followed<Reader>, data: EncodedData | undefined): void {
     this.#deps.share.quotas.bytes.set(followed, followed.key.length + (data?.length ?? 0));
+    const change = { kind: followed.kind, isFirst: followed.data === undefined };
     const isChanged = followed.isLoading || !isSame(followed.data, data);
     followed.data = data;
     followed.isLoading = false;
     this.#failures.delete(followed);
     this.#changed.resolve();
-    if (isChanged) this.#deps.onChange(followed.readers);
+    if (isChanged) this.#deps.onChange(followed.readers, change);
   }
 
   #report(followed: Followed<Reader>, failure: DataFailure): void {

@@ -205,6 +205,34 @@ describe('the templates of a task', () => {
   });
 });
 
+describe('a restart that waits for its turn', () => {
+  test('withdraws the services of the group, unless only services have changed', async () => {
+    const EmbeddedTmpl = `${PASSWORD.EmbeddedTmpl}{{ range nomadService "db" }}{{ .Port }}{{ end }}`;
+    task = new TemplatedTask([{ ...PASSWORD, EmbeddedTmpl }]);
+    const setPort = (Port: number): void => task.api.set('/v1/service/db', [{ ServiceName: 'db', Port }]);
+    setPassword('first');
+    setPort(1);
+    await task.prepare();
+    task.isQueued = true;
+    setPort(2);
+    await task.clock.advance(5_000);
+    await task.until(() => expect(task.events).toEqual(['queued, keeping services']));
+    setPassword('second');
+    await task.clock.advance(5_000);
+    await task.until(() => expect(task.events.slice(1)).toEqual(['queued, withdrawing services']));
+  });
+
+  test('does not hold back the signals of other templates', async () => {
+    await start([PASSWORD, { ...PASSWORD, DestPath: 'local/b', ChangeMode: 'signal', ChangeSignal: 'SIGHUP' }]);
+    task.isQueued = true;
+    setPassword('second');
+    await task.clock.advance(5_000);
+    await task.until(() =>
+      expect(task.events).toEqual(['queued, withdrawing services', 'SIGHUP', 'Template re-rendered']),
+    );
+  });
+});
+
 describe('when the agent restarts, the templates of a running task', () => {
   test('are written again, and the task learns about changes once', async () => {
     const once = { EmbeddedTmpl: '{{ range nomadServices }}{{ .Name }}{{ end }}', DestPath: 'local/once', Once: true };

@@ -14,7 +14,6 @@ import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { VariablePlace } from '@steppe/template';
-import { parseEnvFile, textFromBytes } from '@steppe/template';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { TaskCaller } from '../calls/task-caller.js';
 import type { AgentFunctions } from './agent-functions.js';
@@ -23,12 +22,14 @@ import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
 import { hadConsul, rememberConsul } from './consul-memory.js';
 import { consulAccess } from './consul-source.js';
-import type { DataFailure } from './data-failure.js';
+import { envVariables } from './env-variables.js';
+import { OutageEvents } from './outage-events.js';
 import type { Dependency } from './render/render-messages.js';
 import { isUnconfigured } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer, untilAborted } from './task-renderer.js';
+import { attributeFailure, templateFailure } from './template-failure.js';
 import { TemplateFile, TemplatePathError } from './template-file.js';
 import { TemplateSecrets } from './template-secrets.js';
 import { VaultSource } from './vault-source.js';
@@ -72,6 +73,7 @@ export class TaskTemplates implements TaskHook {
   readonly #home: VariablePlace;
   readonly #changes: CollectedChanges<TemplateFile>;
   readonly #notices: ChangeNotices;
+  readonly #outages: OutageEvents;
   readonly #secrets = new TemplateSecrets(() => this.#data.secrets());
   #files: readonly TemplateFile[] = [];
   /** Values of the `env` function, as of the latest start. */
@@ -91,11 +93,9 @@ export class TaskTemplates implements TaskHook {
   readonly #superseded = new Set<TemplateFile>();
   /** Whether the files were rendered with a Consul that the node no longer has. */
   #hasLostConsul = false;
-  #isUnconfiguredReported = false;
   #lastUpdate: Promise<unknown> = Promise.resolve();
   /** Aborted when the files are replaced or released, which ends their updates. */
   #generation = new AbortController();
-  #isOutageReported = false;
   #end = new AbortController();
 
   constructor(
@@ -127,10 +127,14 @@ export class TaskTemplates implements TaskHook {
       retry: deps.settings.nomadRetry,
       waitMs: deps.settings.blockQueryWaitTimeMs,
       token: () => task.token(),
-      onChange: (readers) => this.#recordChange(readers),
+      onChange: (readers, change) => {
+        this.#notices.noteCause(readers, change);
+        this.#recordChange(readers);
+      },
       onSuperseded: (file) => this.#superseded.add(file),
       catchUp: (signal) => this.#catchUp(signal),
-      onFailure: (failure) => this.#recordFailure(failure),
+      onFailure: (failure) =>
+        this.#outages.failed(failure, { hasStarted: this.#hasStarted, keepsFailing: () => this.#data.keepsFailing }),
     });
     this.#renderer = new TaskRenderer({
       ...deps,
@@ -143,6 +147,7 @@ export class TaskTemplates implements TaskHook {
       env: () => this.#env,
     });
     this.#notices = new ChangeNotices({ ...deps, task, memory: allocation });
+    this.#outages = new OutageEvents(task);
     this.#changes = new CollectedChanges({ clock: deps.clock, onQuiet: (files) => void this.#update(files) });
   }
 
@@ -167,14 +172,14 @@ export class TaskTemplates implements TaskHook {
     await this.#replaceStale(AbortSignal.any([signal, this.#generation.signal]));
     await this.#notices.drop();
     this.#secrets.keep('start');
-    return this.#variables();
+    return envVariables(this.#files);
   }
 
   async resume({ env }: TaskStartContext): Promise<Variables> {
     this.#env = { ...this.#allocation.references(), ...env };
     await this.#open();
     for (const file of this.#files.filter(({ block }) => block.env)) {
-      await this.#attributeFailure(file, async () => this.#renderer.hold(file, await file.written()));
+      await attributeFailure(file, async () => this.#renderer.hold(file, await file.written()));
     }
     for (const file of this.#files.filter(({ block }) => block.once)) {
       this.#data.follow(file, (await this.#vault?.loadUsed(file.block.destination)) ?? [], true);
@@ -185,7 +190,7 @@ export class TaskTemplates implements TaskHook {
     this.#hasStarted = true;
     this.#needsRecovery = true;
     this.#isResumed = true;
-    const variables = this.#variables();
+    const variables = envVariables(this.#files);
     if (this.#task.task().vault !== undefined) this.#secrets.restore(Object.values(variables));
     // Data may have changed while the agent was down. Data that has not arrived yet counts as a change when it does.
     void tokenOf(this.#task, { clock: this.#deps.clock, signal: this.#end.signal }).then(
@@ -311,7 +316,7 @@ export class TaskTemplates implements TaskHook {
         if (error instanceof TemplatePathError) {
           throw hookFailure(TASK_EVENTS.hookFailed('template', error.message), 'stop', error);
         }
-        throw this.#failure(`${block.source || '(dynamic)'}: ${errorMessage(error)}`);
+        throw templateFailure(`${block.source || '(dynamic)'}: ${errorMessage(error)}`);
       }
       if (block.source !== '') await nextTurn();
     }
@@ -329,13 +334,13 @@ export class TaskTemplates implements TaskHook {
     for (;;) {
       signal.throwIfAborted();
       for (const file of files) {
-        const requests = await this.#attributeFailure(file, () => this.#render(file, signal), signal);
+        const requests = await attributeFailure(file, () => this.#render(file, signal), signal);
         if (requests.length === 0) missing.delete(file);
         else missing.set(file, requests);
       }
       if (missing.size === 0) return;
       const failure = this.#data.failure([...missing.values()].flat());
-      if (failure?.verdict !== undefined) throw this.#failure(failure.verdict);
+      if (failure?.verdict !== undefined) throw templateFailure(failure.verdict);
       if (clock.monotonic() >= tellMs) {
         const awaited = [...missing.values()].flat().filter((request) => !this.#data.has(request));
         const text = missingText(awaited, this.#home, failure);
@@ -377,19 +382,8 @@ export class TaskTemplates implements TaskHook {
     } catch (error) {
       const reason = errorMessage(error);
       if (!isUnconfigured(reason)) throw error;
-      if (!this.#isUnconfiguredReported) this.#noteUnreadable(`${file.name}: ${reason}`);
-      this.#isUnconfiguredReported = true;
+      this.#outages.unconfigured(`${file.name}: ${reason}`);
       return false;
-    }
-  }
-
-  /** Turns an error into a failure of the task that names the template, unless the signal has been aborted. */
-  async #attributeFailure<T>(file: TemplateFile, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    try {
-      return await work();
-    } catch (error) {
-      signal?.throwIfAborted();
-      throw this.#failure(`${file.name}: ${errorMessage(error)}`);
     }
   }
 
@@ -401,7 +395,7 @@ export class TaskTemplates implements TaskHook {
   async #writeAll(files: readonly TemplateFile[], signal: AbortSignal): Promise<readonly TemplateFile[]> {
     const changed: TemplateFile[] = [];
     for (const file of files) {
-      if (await this.#attributeFailure(file, () => file.write())) changed.push(file);
+      if (await attributeFailure(file, () => file.write())) changed.push(file);
       await nextTurn();
       signal.throwIfAborted();
       if (!file.block.env) this.#renderer.hold(file, undefined);
@@ -415,18 +409,6 @@ export class TaskTemplates implements TaskHook {
       if (!this.#isRendered) this.#dirty.add(file);
       else if (!file.block.once) this.#changes.note(file, waitOf(file.block.wait, this.#deps.settings));
     }
-  }
-
-  /** Emits one event for each lasting outage. */
-  #recordFailure({ attempts, isLasting, reason }: DataFailure): void {
-    if (this.#isOutageReported && attempts === 1 && !this.#data.keepsFailing) this.#isOutageReported = false;
-    if (!this.#hasStarted || this.#isOutageReported || !isLasting) return;
-    this.#isOutageReported = true;
-    this.#noteUnreadable(reason);
-  }
-
-  #noteUnreadable(reason: string): void {
-    this.#task.note(TASK_EVENTS.template(`Template data cannot be read, keeping the rendered files: ${reason}`));
   }
 
   /**
@@ -454,28 +436,8 @@ export class TaskTemplates implements TaskHook {
     const complete: TemplateFile[] = [];
     // The old file stays as long as data is missing.
     for (const file of files) {
-      if (await this.#attributeFailure(file, () => this.#renderAgain(file, signal), signal)) complete.push(file);
+      if (await attributeFailure(file, () => this.#renderAgain(file, signal), signal)) complete.push(file);
     }
     return this.#writeAll(complete, signal);
-  }
-
-  /** The variables in the files with `env`. Rejects with CLIENT_HOOK_FAILED. */
-  #variables(): Variables {
-    const variables: Record<string, string> = {};
-    for (const { block, content } of this.#files) {
-      if (!block.env || content === undefined) continue;
-      try {
-        Object.assign(variables, parseEnvFile(textFromBytes(content)));
-      } catch (error) {
-        const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
-        const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);
-        throw hookFailure(event, 'fail', error);
-      }
-    }
-    return variables;
-  }
-
-  #failure(reason: string): Error {
-    return hookFailure(TASK_EVENTS.killingBecause(`Template failed: ${reason}`), 'fail');
   }
 }

@@ -27,6 +27,8 @@ export class TemplatedTask {
   /** Texts of all events, and what else happens to the task. */
   readonly events: string[] = [];
   renderings = 0;
+  /** Whether restarts wait for their turn, which never comes. */
+  isQueued = false;
   /** Runs after a rendering has taken its data, and delays its result. */
   duringRendering: (() => Promise<void>) | undefined;
   readonly #root = mkdtempSync(join(tmpdir(), 'steppe-templates-'));
@@ -216,6 +218,12 @@ export class TemplatedTask {
       },
       note,
       restart: async (cause) => note(cause),
+      rollingRestart: async (cause, { keepsServices = false } = {}) => {
+        events.push(
+          this.isQueued ? `queued, ${keepsServices ? 'keeping' : 'withdrawing'} services` : cause.displayMessage,
+        );
+        return this.isQueued ? 'queued' : 'restarted';
+      },
       restartUnhealthy: note,
       signal: async (signal) => void events.push(signal),
       fail: note,

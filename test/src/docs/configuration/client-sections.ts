@@ -103,6 +103,15 @@ export const CLIENT_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'client.rolling_restart',
+    opening: 'Controls the [rolling restarts](../jobs/rolling-restarts.md) of the tasks on this node.',
+    keys: {
+      enabled: 'Whether a restart for a changed template or token waits for its turn within the group.',
+      unreachable_timeout:
+        'Longest time that such a restart waits for servers that do not answer; at least one second.',
+    },
+  },
+  {
     block: 'client.artifact',
     opening: 'Limits on the downloads of [artifacts](../jobs/artifacts.md).',
     keys: {

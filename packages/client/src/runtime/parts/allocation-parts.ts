@@ -18,11 +18,13 @@ import { EngineForwarding } from '../../networks/engine-forwarding.js';
 import { NamespaceNetworks } from '../../networks/namespace-networks.js';
 import { NetworkWatch } from '../../networks/network-watch.js';
 import { diskServers } from '../../servers/disk-link.js';
+import { slotServers } from '../../servers/slot-link.js';
 import { denylist, listOption } from '../permitted-names.js';
 import type { Parts } from './client-parts.js';
 
 const DEFAULT_MAX_KILL_TIMEOUT_MS = 30_000;
 const DEFAULT_MAX_ALLOCS = 50;
+const DEFAULT_UNREACHABLE_TIMEOUT_MS = 60_000;
 const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent: 80, maxInodePercent: 70 };
 
 type RpcParts = Parts<'allocLink' | 'identity' | 'servers' | 'caller' | 'region' | 'shutdown'>;
@@ -60,6 +62,7 @@ export function createAllocations(
     { maxKillTimeoutMs, maxAllocs },
     {
       ...allocRpcs(parts),
+      restartSlots: restartSlots(parts),
       drivers: parts.enabledDrivers,
       hooks: [...collectByKey('AllocationHook', parts.hooks, ({ name }) => name).values()],
       folders: storage.folders,
@@ -91,6 +94,12 @@ export function createCollector(
     { ...DEFAULT_GC, ...options.garbage },
     { usage: () => hostMeter.allocDisk(), collectOldest: () => allocations.collectOldest(), clock, logger },
   );
+}
+
+function restartSlots(parts: RpcParts & Parts<'options'>): AllocationsDeps['restartSlots'] {
+  const { enabled = true, unreachableTimeoutMs = DEFAULT_UNREACHABLE_TIMEOUT_MS } = parts.options.rollingRestart ?? {};
+  const link = enabled ? parts.allocLink?.restartSlots : undefined;
+  return link && { servers: slotServers(link, parts.identity, parts.caller), unreachableTimeoutMs };
 }
 
 /** The calls that allocations make to the servers. */

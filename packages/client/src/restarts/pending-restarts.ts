@@ -1,0 +1,76 @@
+import type { AllocHookContext } from '../hooks/allocation-hook.js';
+
+/** A restart that a task waits for. Times are Unix milliseconds. */
+export interface PendingRestart {
+  readonly task: string;
+  /** The text of its event. */
+  readonly reason: string;
+  readonly keepsServices: boolean;
+  /** When it stops waiting for a slot; `undefined` for never. */
+  readonly latestAtMs: number | undefined;
+}
+
+type Memory = Pick<AllocHookContext, 'recall' | 'remember'>;
+
+/** The restarts that the tasks of an allocation wait for, and its slot. Both survive a restart of the agent. */
+export class PendingRestarts {
+  readonly #memory: Memory;
+  readonly #restarts = new Map<string, PendingRestart>();
+  #slotUntilMs: number | undefined;
+
+  constructor(memory: Memory) {
+    this.#memory = memory;
+    const { restarts, slotUntilMs } = fieldsOf(memory.recall());
+    this.#slotUntilMs = numberOf(slotUntilMs);
+    for (const stored of Array.isArray(restarts) ? restarts : []) {
+      const { task, reason, keepsServices, latestAtMs } = fieldsOf(stored);
+      if (typeof task !== 'string' || typeof reason !== 'string') continue;
+      this.#restarts.set(task, {
+        task,
+        reason,
+        keepsServices: keepsServices === true,
+        latestAtMs: numberOf(latestAtMs),
+      });
+    }
+  }
+
+  get all(): readonly PendingRestart[] {
+    return [...this.#restarts.values()];
+  }
+
+  /** The deadline of the allocation's slot, Unix milliseconds; `undefined` if it has none. */
+  get slotUntilMs(): number | undefined {
+    return this.#slotUntilMs;
+  }
+
+  /** Merges a restart into the one that its task already waits for. Resolves when it is stored. */
+  add(restart: PendingRestart): Promise<void> {
+    const earlier = this.#restarts.get(restart.task) ?? restart;
+    const latestAtMs = Math.min(earlier.latestAtMs ?? Infinity, restart.latestAtMs ?? Infinity);
+    this.#restarts.set(restart.task, {
+      ...earlier,
+      keepsServices: earlier.keepsServices && restart.keepsServices,
+      latestAtMs: latestAtMs === Infinity ? undefined : latestAtMs,
+    });
+    return this.#save();
+  }
+
+  /** @returns whether the task was waiting */
+  drop(task: string): boolean {
+    const wasPending = this.#restarts.delete(task);
+    if (wasPending) void this.#save();
+    return wasPending;
+  }
+
+  setSlot(untilMs: number | undefined): Promise<void> {
+    this.#slotUntilMs = untilMs;
+    return this.#save();
+  }
+
+  #save(): Promise<void> {
+    return this.#memory.remember({ restarts: this.all, slotUntilMs: this.#slotUntilMs });
+  }
+}
+
+const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => ({ ...Object(value) });
+const numberOf = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);

@@ -1,0 +1,21 @@
+import type { Variables } from '@steppe/client';
+import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import { errorMessage } from '@steppe/domain';
+import { parseEnvFile, textFromBytes } from '@steppe/template';
+import type { TemplateFile } from './template-file.js';
+
+/** The variables in the files with `env`. @throws CLIENT_HOOK_FAILED */
+export function envVariables(files: readonly TemplateFile[]): Variables {
+  const variables: Record<string, string> = {};
+  for (const { block, content } of files) {
+    if (!block.env || content === undefined) continue;
+    try {
+      Object.assign(variables, parseEnvFile(textFromBytes(content)));
+    } catch (error) {
+      const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
+      const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);
+      throw hookFailure(event, 'fail', error);
+    }
+  }
+  return variables;
+}
