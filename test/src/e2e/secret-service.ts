@@ -117,7 +117,7 @@ export class SecretService {
   /** Resolves when the instances listen with these secrets, in alphabetical order. */
   served(secrets: readonly string[]): Promise<void> {
     return eventually(WITHIN_MS, () => {
-      const latest = new Map(this.#log().map(([what, id, secret]) => [id, what === 'up' ? secret : '']));
+      const latest = new Map(this.#log().map(([what, id, secret = '']) => [id, what === 'up' ? secret : '']));
       expect([...latest.values()].toSorted()).toEqual(secrets);
     });
   }
