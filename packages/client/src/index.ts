@@ -70,6 +70,8 @@ export type {
   AllocationHook,
   AttachedHook,
   CurrentAllocation,
+  RollingRestartOptions,
+  ServicesHealth,
   TaskHookContext,
   /** @deprecated Use `TaskHookContext`. */
   TaskHookContext as HookedTask,

@@ -77,6 +77,10 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         maxKillTimeoutMs: client.maxKillTimeoutMs,
         prefetchImages: client.prefetchImages,
         maxAllocs: client.gcMaxAllocs,
+        rollingRestart: {
+          enabled: client.rollingRestart.enabled ?? true,
+          unreachableTimeoutMs: client.rollingRestart.unreachableTimeoutMs,
+        },
         garbage: {
           intervalMs: client.gcIntervalMs,
           maxDiskPercent: client.gcDiskUsageThreshold,
