@@ -95,7 +95,13 @@ function Instances({ rows, checks }: InstancesProps) {
 
 function ServiceAt({ id: name, namespace }: JobKey) {
   const [{ from = '' }] = useQuery();
-  const asked = { path: name, namespace, per_page: PAGE_SIZE, ...(from === '' ? {} : { next_token: from }) };
+  const asked = {
+    path: name,
+    namespace,
+    healthy: false,
+    per_page: PAGE_SIZE,
+    ...(from === '' ? {} : { next_token: from }),
+  };
   const instances = useLive('/v1/service/{path}', asked);
   const rows = instances.value ?? [];
   const checks = useEach([...new Set(rows.map(({ AllocID }) => AllocID))], (id, signal) =>

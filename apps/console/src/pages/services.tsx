@@ -88,7 +88,7 @@ function ServiceTable({ rows, isFiltered }: { readonly rows: readonly Row[]; rea
 
 /** The services that jobs have registered with the region. */
 export function Services() {
-  const services = useLive('/v1/services', { namespace: '*' });
+  const services = useLive('/v1/services', { namespace: '*', healthy: false });
   const [{ text = '', from = '' }, change] = useQuery();
   const wanted = text.toLowerCase();
   return (

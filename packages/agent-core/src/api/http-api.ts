@@ -84,7 +84,12 @@ export class HttpApi implements Startable, Reloadable {
     this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(routes)));
     const { table } = this;
     const pipeline = new RequestPipeline(
-      { roles: identity.roles, region: identity.region, authoritativeRegion: config.server.authoritativeRegion },
+      {
+        roles: identity.roles,
+        region: identity.region,
+        authoritativeRegion: config.server.authoritativeRegion,
+        parameterDefaults: config.serviceDiscovery?.onlyHealthy === true ? { healthy: 'true' } : {},
+      },
       { table, gate, targets, relay, errors, audit, admission: deps.admission, logger },
     );
     relayHandler.attach({ table, pipeline });

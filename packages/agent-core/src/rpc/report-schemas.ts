@@ -61,6 +61,7 @@ const service = fields<ReportedService>({
   consul: v.exactOptional(
     fields<NonNullable<ReportedService['consul']>>({ meta: record(anyText, anyText), status: name }),
   ),
+  health: v.exactOptional(v.fallback(v.picklist(['pending', 'passing', 'warning', 'critical']), 'critical')),
 });
 
 export const allocReport: Schema<AllocReport> = fields<AllocReport>({

@@ -2995,6 +2995,7 @@ export interface ServiceRegistration {
   Port: number;
   ServiceName: string;
   Status?: string;
+  Health?: string;
   Tags: readonly string[];
 }
 
@@ -6361,6 +6362,7 @@ export interface Paths {
         namespace?: string;
         /** Number of instances to return, and a text such as `2|web`: the same text selects the same ones. */
         choose?: string;
+        healthy?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6399,6 +6401,7 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        healthy?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */

@@ -24,7 +24,7 @@ export const SERVICE_GROUP: CommandGroup = {
     objectKind({
       name: 'service name',
       isUuid: false,
-      list: (client, query, options) => client.page('/v1/services', query, options),
+      list: (client, query, options) => client.page('/v1/services', { ...query, healthy: false }, options),
       names: (namespaces) => namespaces.flatMap(({ Services }) => Services.map(({ ServiceName }) => ServiceName)),
     }),
   ],

@@ -18,7 +18,7 @@ export const serviceList = defineCommand({
   help: 'Lists the services that tasks have registered, with their tags.',
   run: async ({ flags, io }) => {
     const namespaces = await withErrorPrefix('Error listing service registrations: ', () =>
-      clientOf({ flags, io }).get('/v1/services', {}),
+      clientOf({ flags, io }).get('/v1/services', { healthy: false }),
     );
     const text = formatted(flags, namespaces);
     if (text !== undefined || namespaces.length === 0) {
@@ -43,20 +43,26 @@ export const serviceInfo = defineCommand({
     ...CLIENT_FLAGS,
     ...OUTPUT_FLAGS,
     filter: { kind: 'string', usage: 'show only instances that match this expression' },
+    healthy: { kind: 'bool', usage: 'show only healthy instances' },
     'per-page': { kind: 'int', usage: 'show at most this many instances' },
     'page-token': { kind: 'string', usage: 'continue with this token of the previous page' },
     verbose: { kind: 'bool', usage: 'show full IDs' },
   },
   takes: '<service name>',
-  help: 'Lists the instances of a service.',
+  help: 'Lists the instances of a service. If one of them is not passing its checks, the list shows the health of each.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<service_name>');
     const { value, nextToken } = await withErrorPrefix('Error listing service registrations: ', () =>
-      clientOf({ flags, io }).page('/v1/service/{path}', { path: name, ...pageOf(flags) }),
+      clientOf({ flags, io }).page('/v1/service/{path}', {
+        path: name,
+        healthy: flags.healthy === true,
+        ...pageOf(flags),
+      }),
     );
     const instances = value;
     if (instances.length === 0 && flags.filter === undefined && flags['page-token'] === undefined) {
-      throw new Error(`Error listing service registrations: No service registrations of ${goQuote(name)} found`);
+      const kind = flags.healthy === true ? 'healthy ' : '';
+      throw new Error(`Error listing service registrations: No ${kind}service registrations of ${goQuote(name)} found`);
     }
     const text = formatted(flags, instances);
     if (text !== undefined || instances.length === 0) {
@@ -64,14 +70,17 @@ export const serviceInfo = defineCommand({
       return 0;
     }
     const idOf = (id: string): string => (flags.verbose === true ? id : id.slice(0, SHORT_ID));
-    const rows = instances.map(({ JobID, Address, Port, Tags, NodeID, AllocID }) => [
+    const showsHealth = instances.some(({ Health = 'passing' }) => Health !== 'passing');
+    const rows = instances.map(({ JobID, Address, Port, Tags, NodeID, AllocID, Health = '' }) => [
       JobID,
       `${Address.includes(':') ? `[${Address}]` : Address}:${Port}`,
       tagsOf(Tags),
       idOf(NodeID),
       idOf(AllocID),
+      ...(showsHealth ? [Health] : []),
     ]);
-    io.writeOut(`${formatColumns([['Job ID', 'Address', 'Tags', 'Node ID', 'Alloc ID'], ...rows])}\n`);
+    const header = ['Job ID', 'Address', 'Tags', 'Node ID', 'Alloc ID', ...(showsHealth ? ['Health'] : [])];
+    io.writeOut(`${formatColumns([header, ...rows])}\n`);
     if (nextToken !== undefined) {
       io.writeOut(`\n\nMore instances are available. Show the next page with -page-token=${shellWord(nextToken)}\n`);
     }

@@ -2,6 +2,7 @@ import { LOG_LEVELS } from '@steppe/runtime';
 import { ARTIFACT_SETTINGS } from './artifact-settings.js';
 import { CONSUL_SETTINGS } from './consul-settings.js';
 import type { ConfigOf } from './field.js';
+import { DNS_SETTINGS, SERVICE_DISCOVERY_SETTINGS } from './discovery-settings.js';
 import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
@@ -452,6 +453,10 @@ export const AGENT_SCHEMA = {
   audit: noEffect(free({ shown: { Enabled: null, Filters: null, Sinks: null } })),
   /** Steppe only: an audit log of all write requests. */
   audit_log: block({ enabled: bool(), path: string() }, { wire: false }),
+  /** Steppe only: which instances the API returns for a service. */
+  service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false, isOptional: true }),
+  /** Steppe only: a DNS server for services. */
+  dns: block(DNS_SETTINGS, { wire: false, isOptional: true }),
   /** Steppe only: limits on the overhead of profiling. */
   profiling: block(
     {
@@ -471,7 +476,9 @@ export const AGENT_SCHEMA = {
 type Settings = ConfigOf<typeof AGENT_SCHEMA>;
 
 /** The complete configuration of an agent with every default filled in. */
-export type AgentConfig = Omit<Settings, 'extension'> & {
+export type AgentConfig = Omit<Settings, 'extension' | 'serviceDiscovery' | 'dns'> & {
+  readonly serviceDiscovery?: Settings['serviceDiscovery'];
+  readonly dns?: Settings['dns'];
   /** The `extension` blocks, in the order in which they are loaded. */
   readonly extension?: Settings['extension'];
   /** Set by `-dev`: both roles on loopback, without persistence. */

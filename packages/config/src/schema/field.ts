@@ -105,6 +105,8 @@ export interface BlockField<B extends Block = Block> extends FieldBase {
   readonly merge: 'settings' | 'whole';
   /** Values that the presence of the block implies for settings it omits, by TypeScript name. */
   readonly implied?: Readonly<Record<string, unknown>>;
+  /** Whether a configuration that was built in code may lack the block. */
+  readonly isOptional?: boolean;
 }
 /** Blocks identified by their label or `name`; a later block is merged into the earlier one of the same name. */
 export interface NamedBlocksField<B extends Block = Block> extends FieldBase {

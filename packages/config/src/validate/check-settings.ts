@@ -29,7 +29,8 @@ function checkBlock(
     const value: unknown = Object.getOwnPropertyDescriptor(values, name)?.value;
     if (value === undefined && (isPartial || 'isOptional' in field)) continue;
     checkValue(value, field, `${path}.${name}`, key);
-    if (field.kind === 'block') checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial });
+    if (field.kind === 'block')
+      checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial: isPartial || 'isOptional' in field });
     if (field.kind !== 'namedBlocks') continue;
     for (const [at, item] of (value as readonly unknown[]).entries()) {
       checkNamed(item, `${path}.${name}[${at}]`);

@@ -9,6 +9,7 @@ import { statsdProblem, statsdWarnings } from '../schema/statsd-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientIntroductionProblem } from './client-introduction.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
+import { dnsProblem, dnsWarnings } from './dns-block.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
@@ -115,6 +116,7 @@ const RULES: readonly Rule[] = [
       : ['telemetry.prefix_filter', `telemetry.prefix_filter: "${bad}" must begin with "+" or "-"`];
   },
   statsdProblem,
+  dnsProblem,
   ({ tls }) => {
     const unknown = unknownCipher(tls.tlsCipherSuites);
     return unknown === undefined
@@ -158,7 +160,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
   warnings.push(...issuingWarnings(config), ...vaultConnectionWarnings(config), ...vaultIdentityWarnings(config));
-  warnings.push(...statsdWarnings(config));
+  warnings.push(...statsdWarnings(config), ...dnsWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

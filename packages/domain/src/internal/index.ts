@@ -76,3 +76,4 @@ export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.
 export type { ClaimVariables } from '../job/claim-variables.js';
 export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
 export { IDENTITY_WIRE } from '../job/identity.js';
+export { isHealthyService, serviceHealth } from '../service/service-health.js';

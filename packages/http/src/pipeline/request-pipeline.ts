@@ -43,6 +43,8 @@ export interface RequestPipelineOptions {
   readonly region?: string;
   /** The region that owns the data shared by all regions; empty for this agent's region. */
   readonly authoritativeRegion: string;
+  /** Configured defaults, by the `configurableParameter` of routes. */
+  readonly parameterDefaults?: Readonly<Record<string, string>>;
 }
 
 export interface RequestPipelineDeps {
@@ -137,6 +139,12 @@ export class RequestPipeline {
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
   #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
     const route = this.#supportedRoute(match, call, query);
+    const { configurableParameter: name } = route;
+    const fallback = name === undefined ? undefined : this.#options.parameterDefaults?.[name];
+    if (name !== undefined && fallback !== undefined && query.get(name) === '') {
+      const [path, search] = withParameter(call.url, name, fallback);
+      return this.#process(callTo(call, `${path}?${search}`), match, new Query(search), audited);
+    }
     const proceed = (): Reply | Promise<Reply> =>
       whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
         this.#route(exchange),
@@ -350,6 +358,13 @@ function withoutTargetChecks(rule: AclRule): AclRule {
   const { requires, askedWhereAnswered } = rule;
   if (askedWhereAnswered === undefined) return rule;
   return { ...rule, requires: requires.filter((requirement) => !askedWhereAnswered.includes(requirement)) };
+}
+
+function withParameter(url: string, name: string, value: string): readonly [path: string, search: string] {
+  const mark = url.indexOf('?');
+  const parameters = new URLSearchParams(mark === -1 ? '' : url.slice(mark + 1));
+  parameters.set(name, value);
+  return [mark === -1 ? url : url.slice(0, mark), parameters.toString()];
 }
 
 const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });

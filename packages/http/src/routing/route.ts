@@ -60,6 +60,8 @@ export interface RouteContract<Parameters = unknown> {
   readonly ignoresRegion?: boolean;
   /** Whether to parse the common query parameters. They are ignored by default. */
   readonly commonParameters?: boolean;
+  /** A query parameter whose default an agent's configuration can set, also for the requests that the agent forwards. */
+  readonly configurableParameter?: string;
   /** The agent that handles the request. Default: the one that receives the request. */
   readonly answeredBy?: AnsweredBy<Parameters>;
   /** `undefined` disables the check, even for invalid tokens. */

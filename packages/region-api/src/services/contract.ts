@@ -17,6 +17,22 @@ const CHOOSE = {
   },
 } as const;
 
+const HEALTHY = {
+  healthy: {
+    type: 'boolean',
+    description:
+      "Whether to leave out instances that are not healthy. With either value, instances have the field `Health`. Default: the agent's `service_discovery.only_healthy`.",
+  },
+} as const;
+
+const TAGS = {
+  tags: {
+    type: 'boolean',
+    description:
+      'With `false`, the lists of tags are empty, and without `healthy=true` a blocking query waits only for services to appear or disappear.',
+  },
+} as const;
+
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 
 /** `/v1/services` and `/v1/service/…`: the service registry. */
@@ -29,7 +45,8 @@ export const SERVICES_API = defineResource({
       path: '/v1/services',
       methods: ['GET'],
       summary: 'List the names and tags of all services.',
-      describes: { query: NAMESPACE, blocks: true, reply: listOf(SERVICE_NAMES) },
+      describes: { query: { ...NAMESPACE, ...HEALTHY, ...TAGS }, blocks: true, reply: listOf(SERVICE_NAMES) },
+      configurableParameter: 'healthy',
       acl: READ,
     }),
     withoutName: defineRoute({
@@ -48,7 +65,13 @@ export const SERVICES_API = defineResource({
       path: '/v1/service/:path+',
       methods: ['GET'],
       summary: 'List the instances of a service.',
-      describes: { query: { ...NAMESPACE, ...CHOOSE }, blocks: true, isPaged: true, reply: listOf(SERVICE) },
+      describes: {
+        query: { ...NAMESPACE, ...CHOOSE, ...HEALTHY },
+        blocks: true,
+        isPaged: true,
+        reply: listOf(SERVICE),
+      },
+      configurableParameter: 'healthy',
       acl: READ,
     }),
     delete: defineContract({

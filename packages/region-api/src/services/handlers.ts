@@ -2,13 +2,14 @@ import type { AclCheck } from '@steppe/acl';
 import type { StoredService } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import { hideInstance } from '@steppe/region';
 import { chooseInstanceSteps } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import type { StateStore, WatchTarget } from '@steppe/state';
 import { SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
-import { pageSteps } from '@steppe/state/internal';
+import { pageSteps, SERVICE_EXISTENCE } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import type { Page } from '../shared/listing.js';
@@ -18,7 +19,7 @@ import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
 import { serviceError } from './errors.js';
-import { encodeInstance, instancesNamed, serviceList } from './instances.js';
+import { encodeInstance, encodeWithHealth, instancesNamed, serviceList } from './instances.js';
 
 interface ServiceHandlersDeps {
   readonly reads: StateReads;
@@ -33,28 +34,31 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
   }
 
   async list(request: ApiRequest): Promise<Reply> {
+    const { query } = request;
+    const onlyHealthy = flagParameter(query, 'healthy');
+    const withTags = flagParameter(query, 'tags', true);
     const isVisible = await visibleServices(request);
-    const read = await readRows(this.#deps.reads, request, [
-      inNamespace({ table: SERVICES }, namespaceOf(request.query)),
-    ]);
-    return jsonList(request, read, serviceList(read.value, isVisible));
+    const target = withTags || onlyHealthy ? { table: SERVICES } : SERVICE_EXISTENCE;
+    const read = await readRows(this.#deps.reads, request, [inNamespace(target, namespaceOf(query))]);
+    return jsonList(request, read, serviceList(read.value, { isVisible, onlyHealthy, withTags }));
   }
 
   async read(request: ApiRequest): Promise<Reply> {
     const { common, query } = request;
     const [serviceName = ''] = segmentsOf(request, 1);
     const choice = parseChoose(query.get('choose'));
+    const onlyHealthy = flagParameter(query, 'healthy');
     const isVisible = await visibleServices(request);
     const namespace = namespaceOf(query);
     const read = await readRows(this.#deps.reads, request, [serviceTarget(namespace, serviceName)]);
+    // Requests that do not ask about health get exactly Nomad's fields.
+    const view = query.get('healthy') === '' ? encodeInstance : encodeWithHealth(read.value);
     function* page(): Steps<Page<StoredService>> {
-      const found = yield* instancesNamed(read.value, { namespace, serviceName }, isVisible);
-      const { rows, nextToken } = yield* pageSteps(SERVICE_INSTANCES, found, listQuery(common), {
-        view: encodeInstance,
-      });
+      const found = yield* instancesNamed(read.value, { namespace, serviceName }, { isVisible, onlyHealthy });
+      const { rows, nextToken } = yield* pageSteps(SERVICE_INSTANCES, found, listQuery(common), { view });
       return { rows: choice === undefined ? rows : yield* chooseInstanceSteps(rows, choice), nextToken };
     }
-    return jsonList(request, read, shownAs(page(), encodeInstance));
+    return jsonList(request, read, shownAs(page(), view));
   }
 
   async delete(request: ApiRequest): Promise<Reply> {

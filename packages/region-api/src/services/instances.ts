@@ -1,9 +1,10 @@
 import type { StoredService } from '@steppe/domain';
 import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import { eachInSteps, filterInSteps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
-import { SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
 import { arrayField } from '../shared/json-steps.js';
 import type { Listing } from '../shared/listing.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
@@ -12,15 +13,35 @@ type ServiceName = Pick<StoredService, 'namespace' | 'serviceName'>;
 
 const isLive = ({ isDeleted }: StoredService): boolean => !isDeleted;
 
-const instancesOf = (reader: StateReader, service: ServiceName): Steps<readonly StoredService[]> =>
-  filterInSteps(reader.find(SERVICE_INSTANCES, 'service', serviceKey(service)), isLive);
+/** What a request may see, and asks for. */
+interface Selection {
+  readonly isVisible: (namespace: string) => boolean;
+  readonly onlyHealthy: boolean;
+}
+
+const healthOf = (reader: StateReader, row: StoredService): string => serviceHealth(row, reader.get(NODES, row.nodeId));
+
+const instancesOf = (
+  reader: StateReader,
+  service: ServiceName,
+  onlyHealthy: boolean,
+): Steps<readonly StoredService[]> =>
+  filterInSteps(
+    reader.find(SERVICE_INSTANCES, 'service', serviceKey(service)),
+    (row) => isLive(row) && (!onlyHealthy || isHealthyService(healthOf(reader, row))),
+  );
 
 /** The services of each visible namespace, with the tags of their instances. */
-export function* serviceList(reader: StateReader, isVisible: (namespace: string) => boolean): Steps<Listing> {
+export function* serviceList(
+  reader: StateReader,
+  { isVisible, onlyHealthy, withTags }: Selection & { readonly withTags: boolean },
+): Steps<Listing> {
   const namespaces = new Map<string, object[]>();
   for (const service of yield* filterInSteps(reader.range(SERVICES), ({ namespace }) => isVisible(namespace))) {
+    const instances = withTags || onlyHealthy ? yield* instancesOf(reader, service, onlyHealthy) : [];
+    if (onlyHealthy && instances.length === 0) continue;
     const tags = new Set<string>();
-    yield* eachInSteps(yield* instancesOf(reader, service), (instance) => {
+    yield* eachInSteps(withTags ? instances : [], (instance) => {
       for (const tag of instance.tags) tags.add(tag);
     });
     const services = namespaces.get(service.namespace) ?? [];
@@ -38,7 +59,7 @@ export function* serviceList(reader: StateReader, isVisible: (namespace: string)
 export function* instancesNamed(
   reader: StateReader,
   { namespace, serviceName }: ServiceName,
-  isVisible: (namespace: string) => boolean,
+  { isVisible, onlyHealthy }: Selection,
 ): Steps<readonly StoredService[]> {
   const services =
     namespace === '*'
@@ -46,7 +67,7 @@ export function* instancesNamed(
       : [{ namespace, serviceName }];
   let instances: readonly StoredService[] = [];
   for (const service of services) {
-    if (isVisible(service.namespace)) instances = instances.concat(yield* instancesOf(reader, service));
+    if (isVisible(service.namespace)) instances = instances.concat(yield* instancesOf(reader, service, onlyHealthy));
   }
   return instances;
 }
@@ -61,4 +82,9 @@ export const servicesOfJob = (
 export const encodeInstance = (row: StoredService) => ({
   ...SERVICE_REGISTRATION_WIRE.encode(row),
   ...(row.consul === undefined ? {} : CONSUL_SERVICE_WIRE.encode(row.consul)),
+});
+
+export const encodeWithHealth = (reader: StateReader) => (row: StoredService) => ({
+  ...encodeInstance(row),
+  Health: healthOf(reader, row),
 });

@@ -14,6 +14,7 @@ import { HeartbeatStagger } from './heartbeat-stagger.js';
 import type { NodeEvaluationContext } from './node-evaluations.js';
 import { evaluationFor, evaluationsOfNode } from './node-evaluations.js';
 import type { NodeEventInput } from './node-events.js';
+import { touchServicesOfNode } from '../services/node-services.js';
 import { putNode } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
@@ -155,6 +156,7 @@ export class NodeRegistry implements Startable {
       const message = isBack ? 'Node reregistered by heartbeat' : newDescription;
       return this.#setStatus(tx, { ...before, statusDescription: description }, { status: next, message });
     });
+    this.#announceServices(node);
     return this.#resetHeartbeat(nodeId, index);
   }
 
@@ -282,12 +284,22 @@ export class NodeRegistry implements Startable {
         const missed = { ...before, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
       });
+      this.#announceServices(node);
     } catch (error) {
       logger.error('failed to mark node down', { node_id: nodeId, error: errorMessage(error) });
     }
     // Checks again if the write has failed, or while the allocations of a disconnected node may reconnect.
     const isDown = state.snapshot().get(NODES, nodeId)?.status === 'down';
     if (!isDown && term === this.#term && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#options.minHeartbeatTtlMs);
+  }
+
+  /** The health of a node's services depends on its status. */
+  #announceServices({ id, status: before }: Node): void {
+    const { state, logger } = this.#deps;
+    if (before === state.snapshot().get(NODES, id)?.status) return;
+    touchServicesOfNode(state, id).catch((error: unknown) => {
+      logger.warn('failed to announce the health of services', { node_id: id, error: errorMessage(error) });
+    });
   }
 
   /** Whether a node pool exists; creates it if this region may. */

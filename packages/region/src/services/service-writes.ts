@@ -17,7 +17,7 @@ export function putServices(
   for (const before of known) {
     const service = wanted.get(before.id);
     if (service === undefined) removeInstance(tx, before);
-    else if (isSame(before, service)) wanted.delete(before.id);
+    else if (isSame(before, service) && before.health === service.health) wanted.delete(before.id);
     // The name of a service is part of its id, but not the only one.
     else if (before.serviceName !== service.serviceName) removeInstance(tx, before);
   }
@@ -26,10 +26,12 @@ export function putServices(
     const known = tx.get(SERVICE_INSTANCES, service.id);
     // IDs are unique only as long as nodes are honest.
     if (known !== undefined && known.allocId !== allocId) continue;
-    const { id, serviceName, tags, address, port, consul } = service;
-    const instance = { id, serviceName, tags, address, port, ...(consul && { consul }) };
-    tx.put(SERVICE_INSTANCES, { ...instance, namespace, nodeId, datacenter, jobId, allocId, isDeleted: false });
-    count(tx, { namespace, serviceName }, known === undefined || known.isDeleted ? 1 : 0);
+    const { id, serviceName, tags, address, port, consul, health } = service;
+    const instance = { id, serviceName, tags, address, port, ...(consul && { consul }), ...(health && { health }) };
+    // A change of health alone does not undo a deletion.
+    const isDeleted = known?.isDeleted === true && isSame(known, service);
+    tx.put(SERVICE_INSTANCES, { ...instance, namespace, nodeId, datacenter, jobId, allocId, isDeleted });
+    if (!isDeleted) count(tx, { namespace, serviceName }, known === undefined || known.isDeleted ? 1 : 0);
   }
 }
 
@@ -51,6 +53,14 @@ export function hideInstance(
   return true;
 }
 
+/** Marks an instance as changed. */
+export function touchInstance(tx: StateTransaction, id: string): void {
+  const instance = tx.get(SERVICE_INSTANCES, id);
+  if (instance === undefined || instance.isDeleted) return;
+  tx.put(SERVICE_INSTANCES, { ...instance });
+  count(tx, instance, 0);
+}
+
 function removeInstance(tx: StateTransaction, instance: StoredService): void {
   tx.delete(SERVICE_INSTANCES, instance.id);
   if (!instance.isDeleted) count(tx, instance, -1);
@@ -68,7 +78,7 @@ function count(
   else tx.delete(SERVICES, key);
 }
 
-const isSame = (before: StoredService, { consul, ...reported }: ReportedService): boolean =>
+const isSame = (before: StoredService, { consul, health: _health, ...reported }: ReportedService): boolean =>
   isDeepStrictEqual(before.consul, consul) &&
   Object.entries(reported).every(([name, value]) => isDeepStrictEqual(before[name as keyof StoredService], value));
 

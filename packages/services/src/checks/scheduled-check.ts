@@ -3,6 +3,7 @@ import type { CheckResult, ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
+import type { CheckHealth } from './check-health.js';
 import { checkId } from './check-id.js';
 import type { CheckLimiter } from './check-limiter.js';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
@@ -20,6 +21,7 @@ interface ScheduledCheckDeps {
   readonly allocation: AllocHookContext;
   readonly clock: Clock;
   readonly limiter: CheckLimiter;
+  readonly health: CheckHealth;
   /** Called after each run. */
   readonly onResult: () => void;
 }
@@ -44,6 +46,7 @@ export class ScheduledCheck {
   readonly #states: CheckStates;
   readonly #end = new AbortController();
   #result: CheckResult;
+  #hasResult = false;
   #timer: Timer | undefined;
 
   constructor({ offered, check, source }: Omit<PlacedCheck, 'key'>, deps: ScheduledCheckDeps) {
@@ -80,6 +83,15 @@ export class ScheduledCheck {
     return this.#states.state;
   }
 
+  get hasResult(): boolean {
+    return this.#hasResult;
+  }
+
+  /** The state for service discovery, in which a pass from before a restart of the task does not count. */
+  get health(): CheckState {
+    return this.#deps.health.of(this);
+  }
+
   start(): void {
     this.#arm(this.check.type === 'script' ? 0 : this.check.intervalMs / 2);
   }
@@ -94,7 +106,8 @@ export class ScheduledCheck {
   }
 
   async #run(): Promise<void> {
-    const { allocation, limiter, onResult } = this.#deps;
+    const { allocation, limiter, health, onResult } = this.#deps;
+    const run = health.runOf(this);
     const { signal } = this.#end;
     const outcome = await limiter
       .run({ allocation, check: this.check, signal }, () => this.#probeWithTimeout())
@@ -104,6 +117,8 @@ export class ScheduledCheck {
       const status = statusOf(this.#states.next(outcome));
       const { output, statusCode } = outcome;
       this.#result = { ...this.#result, status, statusCode, output, timestamp: this.#seconds() };
+      this.#hasResult = true;
+      health.record(this, outcome.status === 'failure' ? undefined : run);
       onResult();
     }
     this.#arm(outcome === undefined ? Math.min(TASK_PAUSE_MS, this.check.intervalMs) : this.check.intervalMs);

@@ -3,11 +3,11 @@ import type { CheckResult } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
+import { CheckHealth } from './check-health.js';
 import { CheckLimiter } from './check-limiter.js';
 import { CheckNotices } from './check-notices.js';
 import { checksOf } from './check-target.js';
 import { CheckRestarts } from './check-restarts.js';
-import type { CheckState } from './check-state.js';
 import { ScheduledCheck } from './scheduled-check.js';
 
 export interface ServiceChecksDeps {
@@ -48,8 +48,10 @@ class AllocationChecks implements FollowedServices {
   readonly #forget: () => void;
   readonly #restarts: CheckRestarts;
   readonly #notices: CheckNotices;
+  readonly #health: CheckHealth;
   readonly #checks = new Map<string, ScheduledCheck>();
-  readonly #states = new Map<string, CheckState>();
+  /** The state and health that each check had at its last result. */
+  readonly #states = new Map<string, string>();
   /** The latest results of failing checks by ID, which explain the allocation's end afterwards. */
   readonly #failures = new Map<string, CheckResult>();
   #isStopping = false;
@@ -61,6 +63,7 @@ class AllocationChecks implements FollowedServices {
     this.#forget = forget;
     this.#restarts = new CheckRestarts(allocation, deps);
     this.#notices = new CheckNotices(allocation, deps);
+    this.#health = new CheckHealth(allocation);
   }
 
   get running(): readonly ScheduledCheck[] {
@@ -80,6 +83,7 @@ class AllocationChecks implements FollowedServices {
     for (const [key, check] of this.#checks) {
       if (wanted.has(key)) continue;
       this.#stop(check);
+      this.#health.forget(check);
       this.#checks.delete(key);
       this.#states.delete(key);
     }
@@ -88,6 +92,7 @@ class AllocationChecks implements FollowedServices {
       const scheduled = new ScheduledCheck(placed, {
         ...this.#deps,
         allocation: this.#allocation,
+        health: this.#health,
         onResult: () => this.#recordResult(key),
       });
       this.#checks.set(key, scheduled);
@@ -132,8 +137,9 @@ class AllocationChecks implements FollowedServices {
       this.#keepFailure(check);
       this.#notices.observe(check);
     }
-    if (this.#states.get(key) === check.state) return;
-    this.#states.set(key, check.state);
+    const states = `${check.state} ${check.health}`;
+    if (this.#states.get(key) === states) return;
+    this.#states.set(key, states);
     this.#allocation.changed();
   }
 }

@@ -16,6 +16,8 @@ export interface RegionRegistryDeps {
 
 /** From good to bad. */
 const STATES: readonly CheckState[] = ['pending', 'passing', 'warning', 'critical'];
+/** From good to bad, for service discovery: a service is healthy only when all its checks have passed. */
+const HEALTH: readonly CheckState[] = ['passing', 'warning', 'pending', 'critical'];
 
 /**
  * Native service registration: nodes report services together with the allocation's status, so that both are written
@@ -48,16 +50,22 @@ export class RegionRegistry implements ServiceFollower {
     };
   }
 
-  /** Adds the worst state of each service's checks, as Consul would report it. */
+  /** Adds the health of each service with checks, and the status that Consul would report. */
   #withStatus(services: readonly ReportedService[], allocId: string): readonly ReportedService[] {
-    const ranks = new Map<string, number>();
-    for (const { serviceId, state } of this.#deps.checks.of(allocId)) {
-      ranks.set(serviceId, Math.max(ranks.get(serviceId) ?? 0, STATES.indexOf(state)));
+    const ranks = new Map<string, { readonly status: number; readonly health: number }>();
+    for (const { serviceId, state, health } of this.#deps.checks.of(allocId)) {
+      const worst = ranks.get(serviceId);
+      ranks.set(serviceId, {
+        status: Math.max(worst?.status ?? 0, STATES.indexOf(state)),
+        health: Math.max(worst?.health ?? 0, HEALTH.indexOf(health)),
+      });
     }
     return services.map((service) => {
-      if (service.consul === undefined) return service;
-      const worst = STATES[ranks.get(service.id) ?? 0] ?? 'pending';
-      return { ...service, consul: { ...service.consul, status: worst === 'pending' ? '' : worst } };
+      const worst = ranks.get(service.id);
+      if (worst === undefined) return service;
+      const status = STATES[worst.status] ?? 'pending';
+      const consul = service.consul && { ...service.consul, status: status === 'pending' ? '' : status };
+      return { ...service, health: HEALTH[worst.health] ?? 'pending', ...(consul && { consul }) };
     });
   }
 }
@@ -72,6 +80,8 @@ function reported({ id, address, port, service }: OfferedService, allocation: Al
     // Others cannot know which node an empty address means.
     address: address || (node.attributes['unique.network.ip-address'] ?? ''),
     port,
+    // Reports may be sent before the checks are scheduled.
+    ...(service.checks.length > 0 && { health: 'pending' }),
     ...(provider === 'nomad' ? {} : { consul: { meta, status: '' } }),
   };
 }

@@ -74,6 +74,7 @@ export function exampleAllocation(
       node: { attributes: {} } as Partial<NodeRegistration> as NodeRegistration,
     }),
     network: () => undefined,
+    remember: async () => undefined,
     tasks,
     interpolate: (text) => replace(text),
     restartUnhealthy: ({ displayMessage }) => void events.push(displayMessage),

@@ -14,3 +14,4 @@ export { parseFilter } from '../query/filter-parser.js';
 export type { FilterNode } from '../query/filter-parser.js';
 export type { AuthMethodRow } from '../tables/auth-methods.js';
 export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';
+export { SERVICE_EXISTENCE } from '../tables/services.js';

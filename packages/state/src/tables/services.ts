@@ -4,6 +4,7 @@ import {
   decimal,
   flag,
   object,
+  optional,
   SERVICE_REGISTRATION_WIRE,
   text,
   wireSchema,
@@ -22,7 +23,12 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
   isBuiltIn: true,
   key: ({ id }) => id,
   codec: checkedJsonCodec(
-    wireSchema({ ...SERVICE_REGISTRATION_WIRE.fields, consul: object('', CONSUL_SERVICE_WIRE), isDeleted: flag('') }),
+    wireSchema({
+      ...SERVICE_REGISTRATION_WIRE.fields,
+      consul: object('', CONSUL_SERVICE_WIRE),
+      health: optional(text('')),
+      isDeleted: flag(''),
+    }),
     ['namespace', 'serviceName', 'allocId', 'address'],
   ),
   indexes: {
@@ -48,3 +54,9 @@ export const SERVICES = defineTable<ServiceRow>({
   ]),
   indexes: { name: { values: ({ serviceName }) => serviceName } },
 });
+
+const isCreatedOrDeleted = (before: RowIndexes | undefined, after: RowIndexes | undefined): boolean =>
+  before?.createIndex !== after?.createIndex;
+
+/** Narrows a watch of {@link SERVICES} to the services that appear or disappear. */
+export const SERVICE_EXISTENCE = { table: SERVICES, matters: isCreatedOrDeleted, mattersName: 'existence' } as const;

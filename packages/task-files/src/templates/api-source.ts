@@ -82,8 +82,10 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
       };
     case 'service': {
       const { filters, name, tag } = request;
+      // A template that asks for failing instances overrides `service_discovery.only_healthy`.
+      const healthy = filters.includes('any') || filters.includes('critical') ? 'false' : '';
       return {
-        url: urlOf(`/v1/service/${encodeURIComponent(name)}`, { namespace }),
+        url: urlOf(`/v1/service/${encodeURIComponent(name)}`, { namespace, healthy }),
         convert: (body) => {
           const instances = withTag((body ?? []) as readonly InstanceWire[], tag);
           return known(instances.filter((each) => passes(each, filters)).map(asConsul));

@@ -33,7 +33,7 @@ async function readState(
   { ServiceName: path, Namespace: namespace }: ServiceKey,
   signal: AbortSignal,
 ): Promise<readonly [state: ServiceState, requests: number]> {
-  const asked = { path, namespace, per_page: MAX_COUNTED };
+  const asked = { path, namespace, healthy: false, per_page: MAX_COUNTED };
   const { value: all, nextToken } = await client.page('/v1/service/{path}', asked, { signal });
   const sample: InstanceHealth[] = [];
   for (const { AllocID } of all.slice(0, MAX_SAMPLED)) sample.push((await readChecks(AllocID, path, signal)).health);

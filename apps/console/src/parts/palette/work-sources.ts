@@ -132,7 +132,9 @@ const serviceItem = (name: string, namespace: string): Item => ({
 const services: Source = async (query) => {
   const found = await fuzzy('services', query);
   if (found === undefined) {
-    const all = await query.once('services', (signal) => client.get('/v1/services', EVERYWHERE, { signal }));
+    const all = await query.once('services', (signal) =>
+      client.get('/v1/services', { ...EVERYWHERE, healthy: false }, { signal }),
+    );
     return all.flatMap(({ Namespace, Services }) =>
       Services.map(({ ServiceName }) => serviceItem(ServiceName, Namespace)),
     );
@@ -142,7 +144,7 @@ const services: Source = async (query) => {
   // The service with this very name may be among those that were cut off.
   const { text, signal } = query;
   const instances = await client
-    .get('/v1/service/{path}', { ...EVERYWHERE, ...PAGE, path: text }, { signal })
+    .get('/v1/service/{path}', { ...EVERYWHERE, ...PAGE, path: text, healthy: false }, { signal })
     .catch(() => []);
   return [...instances.map(({ ServiceName, Namespace }) => serviceItem(ServiceName, Namespace)), ...items];
 };

@@ -1,0 +1,33 @@
+import type { ConfigOf } from './field.js';
+import { bool, defaultsOf, duration, int, nullableBool, secret, string, strings } from './field.js';
+
+/** The keys of the `service_discovery` block. */
+export const SERVICE_DISCOVERY_SETTINGS = {
+  /** The default of the API's parameter `healthy`. */
+  only_healthy: nullableBool(false),
+};
+
+/** The keys of the `dns` block. */
+export const DNS_SETTINGS = {
+  enabled: bool(),
+  address: string('127.0.0.1'),
+  port: int(8_600, { min: 1, max: 65_535 }),
+  domains: strings('replace', { default: ['consul', 'nomad'] }),
+  /** In the order in which they are searched. */
+  namespaces: strings('replace', { default: ['default'] }),
+  /** With which a client agent reads the services. */
+  token: secret({ reload: true }),
+  ttl: duration('0s', { zeroCounts: true }),
+  /** Whether tasks with a network of their own get the agent as their name server. */
+  serve_tasks: nullableBool(true),
+  /** Resolve other names for these tasks. Default: the servers in `/etc/resolv.conf`. */
+  recursors: strings('replace'),
+};
+
+export type DnsServerSettings = ConfigOf<typeof DNS_SETTINGS>;
+
+/** The `dns` block, which a configuration that was built in code may lack. */
+export const dnsServerSettings = ({ dns }: { readonly dns?: DnsServerSettings | undefined }): DnsServerSettings => ({
+  ...defaultsOf(DNS_SETTINGS),
+  ...dns,
+});

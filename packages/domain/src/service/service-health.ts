@@ -1,0 +1,25 @@
+import type { Node } from '../node/node.js';
+import type { StoredService } from './service-registration.js';
+
+/** The worst state of the checks of an instance, or `unreachable` while the servers have no news of its node. */
+type ServiceHealth = NonNullable<StoredService['health']> | 'unreachable';
+
+type NodeContact = Pick<Node, 'status' | 'lastMissedHeartbeatIndex' | 'lastAllocUpdateIndex'>;
+
+/** A node that has missed heartbeats is `initializing` until it has reported its allocations again. */
+const isInContact = ({ status, lastMissedHeartbeatIndex = 0, lastAllocUpdateIndex = 0 }: NodeContact): boolean =>
+  status === 'ready' ||
+  (status === 'initializing' && (lastMissedHeartbeatIndex === 0 || lastAllocUpdateIndex > lastMissedHeartbeatIndex));
+
+/** @param node - `undefined` if it was deleted */
+export function serviceHealth(
+  { health, consul }: Pick<StoredService, 'health' | 'consul'>,
+  node: NodeContact | undefined,
+): ServiceHealth {
+  if (node === undefined || !isInContact(node)) return 'unreachable';
+  // Nodes of earlier releases report only the status of services with the provider `consul`.
+  return health ?? (consul?.status === 'critical' || consul?.status === 'warning' ? consul.status : 'passing');
+}
+
+/** Whether an instance should get traffic. As in Consul's DNS, a warning does not take it out of service. */
+export const isHealthyService = (health: string): boolean => health === 'passing' || health === 'warning';
