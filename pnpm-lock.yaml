@@ -117,6 +117,9 @@ importers:
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
+      '@steppe/dns':
+        specifier: workspace:*
+        version: link:../../packages/dns
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
@@ -202,6 +205,9 @@ importers:
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
+      '@steppe/dns':
+        specifier: workspace:*
+        version: link:../../packages/dns
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
@@ -792,6 +798,43 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+
+  packages/dns:
+    dependencies:
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/state':
+        specifier: workspace:*
+        version: link:../state
+      dns-packet:
+        specifier: 5.6.1
+        version: 5.6.1
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/dns-packet':
+        specifier: 5.6.5
+        version: 5.6.5
 
   packages/domain:
     dependencies:
@@ -2208,6 +2251,9 @@ packages:
   '@jridgewell/trace-mapping@0.3.31':
     resolution: {integrity: sha512-zzNR+SdQSDJzc8joaeP8QQoCQr8NuYx2dIIytl1QeBEZHJ9uW6hebsrYgbz8hJwUQao3TWCMtmfV8Nu1twOLAw==}
 
+  '@leichtgewicht/ip-codec@2.0.5':
+    resolution: {integrity: sha512-Vo+PSpZG2/fmgmiNzYK9qWRh8h/CHrwD0mo1h1DzL4yzHNSfWYujGTYsWGreD000gcgmZ7K4Ys6Tx9TxtsKdDw==}
+
   '@lezer/common@1.5.7':
     resolution: {integrity: sha512-3+3PN+M/3xSjrlQz8/wBPOl+JYGJ+G37ZszHfnhphFwj41qPUPxsz4WEic3ZyVpL23rX1qefaGqz0lA7jGUqwg==}
 
@@ -3053,6 +3099,9 @@ packages:
   '@types/cookies@0.9.2':
     resolution: {integrity: sha512-1AvkDdZM2dbyFybL4fxpuNCaWyv//0AwsuUk2DWeXyM1/5ZKm6W3z6mQi24RZ4l2ucY+bkSHzbDVpySqPGuV8A==}
 
+  '@types/dns-packet@5.6.5':
+    resolution: {integrity: sha512-qXOC7XLOEe43ehtWJCMnQXvgcIpv6rPmQ1jXT98Ad8A3TB1Ue50jsCbSSSyuazScEuZ/Q026vHbrOTVkmwA+7Q==}
+
   '@types/express-serve-static-core@5.1.3':
     resolution: {integrity: sha512-dPfW8NFiOF4wOHc7+N/QSxlY9cfSsenewGbAz8C8U/MULPd/YZ27LvJUIlzaXie7e6Ove9YunJGgC9tbHD2cKw==}
 
@@ -3768,6 +3817,10 @@ packages:
 
   diff@10.0.1:
     resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
+
+  dns-packet@5.6.1:
+    resolution: {integrity: sha512-l4gcSouhcgIKRvyy99RNVOgxXiicE+2jZoNmaNmZ6JXiGajBOJAesk1OBlJuM5k2c+eudGdLxDqXuPCKIj6kpw==}
+    engines: {node: '>=6'}
 
   dunder-proto@1.0.1:
     resolution: {integrity: sha512-KIN/nDJBQRcXw0MLVhZE9iQHmG68qAVIBg9CqmUYjmQIhgij9U5MFvrqkUL5FbtyyzZuOeOt0zdeRe4UY7ct+A==}
@@ -5964,6 +6017,8 @@ snapshots:
       '@jridgewell/resolve-uri': 3.1.3
       '@jridgewell/sourcemap-codec': 1.6.0
 
+  '@leichtgewicht/ip-codec@2.0.5': {}
+
   '@lezer/common@1.5.7': {}
 
   '@lezer/highlight@1.2.5':
@@ -6561,6 +6616,10 @@ snapshots:
       '@types/connect': 3.4.38
       '@types/express': 5.0.6
       '@types/keygrip': 1.0.6
+      '@types/node': 20.19.43
+
+  '@types/dns-packet@5.6.5':
+    dependencies:
       '@types/node': 20.19.43
 
   '@types/express-serve-static-core@5.1.3':
@@ -7177,6 +7236,10 @@ snapshots:
   detect-newline@3.1.0: {}
 
   diff@10.0.1: {}
+
+  dns-packet@5.6.1:
+    dependencies:
+      '@leichtgewicht/ip-codec': 2.0.5
 
   dunder-proto@1.0.1:
     dependencies:

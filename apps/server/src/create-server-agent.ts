@@ -17,6 +17,7 @@ import type { AgentConfig, AgentSettings } from '@steppe/config';
 import { checkSettings, devAgentConfig } from '@steppe/config';
 import { consulModule, consulPoolModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
+import { dnsModule, dnsStateModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
@@ -59,6 +60,7 @@ const SERVER_MODULES = [
   schedulerModule,
   serverRoleModule,
   consulPoolModule,
+  dnsStateModule,
 ];
 
 const CLIENT_MODULES = [
@@ -100,6 +102,7 @@ export function createServerAgent(options: ServerAgentOptions | DevAgentOptions)
     ...(server.enabled ? SERVER_MODULES : [clientOnlyModule]),
     ...(client.enabled ? CLIENT_MODULES : []),
     consulModule,
+    dnsModule,
     contractsModule(),
   ];
   // Unlike extensions, a program's own modules may be older than schemas.

@@ -11,6 +11,7 @@ import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
 import { consulModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
+import { dnsModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
@@ -62,6 +63,7 @@ export function createWorkerAgent(options: WorkerAgentOptions): Agent {
     reverseLinkModule,
     clientRoleModule,
     consulModule,
+    dnsModule,
     contractsModule(),
   ];
   return wireAgent([...builtIn.map((module) => ({ module })), ...added]);

@@ -7,7 +7,7 @@ import { entriesOf, exportsOf } from './surface.js';
 
 /** Entries that the compatibility promise does not cover. */
 const isPrivate = (entry: string): boolean =>
-  ['@steppe/testing', '@steppe/consul/di'].includes(entry) || entry.endsWith('/internal');
+  ['@steppe/testing', '@steppe/consul/di', '@steppe/dns/di'].includes(entry) || entry.endsWith('/internal');
 
 /**
  * The declarations of each public entry of a built checkout, by the name of their report.

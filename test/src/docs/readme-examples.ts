@@ -17,7 +17,7 @@ export interface ReadmeExample {
 }
 
 /** The console and the agents' use of Consul are not libraries, and the example of the command line prints nothing of its own. */
-const WITHOUT_OUTPUT = new Set(['apps/console', 'packages/consul', 'packages/cli']);
+const WITHOUT_OUTPUT = new Set(['apps/console', 'packages/consul', 'packages/dns', 'packages/cli']);
 
 function exampleOf(directory: string): ReadmeExample {
   const readme = readFileSync(join(root, directory, 'README.md'), 'utf8');

@@ -11,6 +11,7 @@ import type { BridgeOptions } from '../networks/bridge-options.js';
 import { bridgesOf } from '../networks/bridge-options.js';
 import type { EngineForwarding } from '../networks/engine-forwarding.js';
 import type { NetworkWatch } from '../networks/network-watch.js';
+import type { TaskNameServer } from '../networks/task-name-server.js';
 import type { Resolver } from '../drivers/resolver-settings.js';
 import { resolverFor } from '../drivers/resolver-settings.js';
 import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
@@ -28,6 +29,8 @@ export interface NodeNetworks {
   readonly watch?: NetworkWatch | undefined;
   /** Finds the configuration files of a local resolver. */
   readonly list?: NameLister | undefined;
+  /** The agent's DNS server for tasks. */
+  readonly nameServer?: TaskNameServer | undefined;
   readonly bridge: BridgeOptions;
   /** Whether the node has host networks, so that ports are bound to specific addresses. */
   readonly hasHostNetworks: boolean;
@@ -94,14 +97,15 @@ export class AllocNetwork {
   /** DNS settings for a task of a driver with these abilities. */
   async resolver(abilities: DriverAbilities, interpolate: (text: string) => string): Promise<Resolver> {
     const { logger, networks, read } = this.#deps;
-    if (this.#mode === 'host' && this.#dns === undefined) return {};
+    const { nameServer } = networks;
+    if (this.#mode === 'host' && this.#dns === undefined && nameServer === undefined) return {};
     const wanted = this.#dns && {
       servers: this.#dns.servers.map(interpolate),
       searches: this.#dns.searches.map(interpolate),
       options: this.#dns.options.map(interpolate),
     };
     const engineGateway = bridgesOf(networks.bridge).ofEngine.gateway;
-    const request = { wanted, mode: this.#mode, network: this.#network, engineGateway, abilities };
+    const request = { wanted, mode: this.#mode, network: this.#network, engineGateway, abilities, nameServer };
     const resolver = await resolverFor(request, { read, list: networks.list });
     if (resolver.isUnreachable === true && !this.#hasWarnedOfDns) {
       this.#hasWarnedOfDns = true;

@@ -98,7 +98,7 @@ export class TaskStarts {
     const scope = scopeOf({ job, node: node() }, env);
     const budget = new InterpolationBudget();
     const interpolate = (text: string): string => interpolateText(text, scope, budget);
-    const { dns, fallbackDns } = await network.resolver(abilities, interpolate);
+    const { dns, fallbackDns, agentDns } = await network.resolver(abilities, interpolate);
     return {
       allocId: allocation.id,
       taskName: name,
@@ -132,6 +132,7 @@ export class TaskStarts {
         network: network.current,
         dns,
         fallbackDns,
+        agentDns,
         cores: reservedCores(allocation, name),
         processors: node().resources,
       },

@@ -10,6 +10,7 @@ import { createAllocations, createCollector, createGroupNetworks } from '../runt
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
 import { COMMON, EnabledDrivers, Shutdown } from './internal-tokens.js';
+import { TaskNameServer } from './task-name-server.js';
 import { AllocationHook, AllocLink, DefaultGroupNetworks, GroupNetworks, HostMeter, NodeIdentity } from './tokens.js';
 
 /** Binds the parts that run allocations and garbage-collect them. */
@@ -33,6 +34,7 @@ export function bindAllocations(bind: Bind): void {
       enabledDrivers: EnabledDrivers,
       hooks: many(AllocationHook),
       groupNetworks: GroupNetworks,
+      nameServer: optional(TaskNameServer),
     },
     createAllocations,
   );

@@ -23,8 +23,16 @@ export interface AllocContext {
   readonly network?: GroupNetwork | undefined;
   /** Name servers and search domains of the group; `undefined` for the node's. */
   readonly dns?: DnsSettings | undefined;
-  /** Replaces the node's `/etc/resolv.conf` in the group's network, if none of its servers can be reached from there. */
+  /**
+   * Replaces the node's `/etc/resolv.conf` in the group's network, if none of its servers can be reached from there, or
+   * the agent serves DNS.
+   */
   readonly fallbackDns?: DnsSettings | undefined;
+  /**
+   * For containers: settings with the agent's own DNS server. They replace the others in the group's network and in the
+   * engine's default network, which can reach it.
+   */
+  readonly agentDns?: DnsSettings | undefined;
   /** Numbers of the processor cores that are reserved for the task. */
   readonly cores: readonly number[];
   /** The node's CPU resources, to which the task's shares are relative. Always present when the agent starts a task. */

@@ -1,5 +1,6 @@
 import type { TextReader } from '../host/text-reader.js';
 import { isReachable, readResolvConf } from '../networks/resolv-conf.js';
+import type { TaskNameServer } from '../networks/task-name-server.js';
 import type { NodeFiles } from '../networks/upstream-servers.js';
 import { upstreamServers } from '../networks/upstream-servers.js';
 import type { AllocContext, DnsSettings, DriverAbilities, GroupNetwork } from './alloc-context.js';
@@ -17,15 +18,31 @@ export interface ResolverRequest {
   /** The node's address on the engine's bridge, at which Podman may serve DNS. */
   readonly engineGateway: string;
   readonly abilities: DriverAbilities;
+  readonly nameServer?: TaskNameServer | undefined;
 }
 
-export interface Resolver extends Pick<AllocContext, 'dns' | 'fallbackDns'> {
+export interface Resolver extends Pick<AllocContext, 'dns' | 'fallbackDns' | 'agentDns'> {
   /** Whether the task is left with servers that exist only in the node's network. */
   readonly isUnreachable?: boolean;
 }
 
-/** Completes the resolver settings of a group with those of the node, replacing servers that a task cannot reach. */
+/** The resolver settings of a task. One with a network of its own uses the agent's server, unless its job names others. */
 export async function resolverFor(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
+  const { wanted, mode, abilities, nameServer } = request;
+  const isContainer = abilities.environment === 'own';
+  const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
+  const address = isIsolated && (wanted?.servers.length ?? 0) === 0 ? await nameServer?.address() : undefined;
+  const resolver = await ordinaryResolver(request, files);
+  if (address === undefined) return resolver;
+  // It is the only server: musl asks all at once, and would take the NXDOMAIN of another for a service.
+  const own = { ...(resolver.dns ?? (await readResolvConf('/etc/resolv.conf', files.read))), servers: [address] };
+  return isContainer
+    ? { ...resolver, agentDns: own, isUnreachable: false }
+    : { dns: resolver.dns && own, fallbackDns: own };
+}
+
+/** Completes the resolver settings of a group with those of the node, replacing servers that a task cannot reach. */
+async function ordinaryResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
   const { read } = files;
   const { wanted, mode, abilities } = request;
   const takesBlock = wanted !== undefined && abilities.fileSystem === 'own';

@@ -18,3 +18,5 @@ export {
 } from '../runtime/parts/server-parts.js';
 export { HostVolumeManager } from '../volumes/host-volume-manager.js';
 export { UsageSampler } from '../usage/usage-sampler.js';
+export { TaskNameServer } from '../di/task-name-server.js';
+export { DnsGateway } from '../networks/dns-gateway.js';

@@ -2,6 +2,7 @@ import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { macOf } from './ipv4.js';
 import type { Link } from './links.js';
+import { readLinks } from './links.js';
 
 type Veth = Readonly<Record<'namespace' | 'device' | 'alias' | 'address', string>>;
 
@@ -21,7 +22,7 @@ export class BridgeDevice {
   /** @returns the parts that were missing */
   async prepare({ name, subnet, gateway }: BridgeSettings, links: readonly Link[]): Promise<readonly string[]> {
     const link = links.find((each) => each.name === name && each.kind === 'bridge');
-    if (link === undefined) await this.#ip('link', 'add', 'name', name, 'address', macOf(gateway), 'type', 'bridge');
+    if (link === undefined) await this.#create(name, gateway);
     else await this.pin(link.mac === NO_MAC ? { ...link, mac: macOf(gateway) } : link);
     if (link?.isUp === true && link.addresses.includes(gateway)) return [];
     await this.#ip('address', 'replace', `${gateway}/${bitsOf(subnet)}`, 'dev', name);
@@ -59,6 +60,15 @@ export class BridgeDevice {
     await this.#ip('link', 'set', 'dev', device, 'master', bridge, 'up');
     // Without hairpin mode, a group could not reach itself through a host port.
     await this.#ip('link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on');
+  }
+
+  /** The agent's DNS server may create the bridge at the same time. */
+  async #create(name: string, gateway: string): Promise<void> {
+    try {
+      await this.#ip('link', 'add', 'name', name, 'address', macOf(gateway), 'type', 'bridge');
+    } catch (error) {
+      if (!(await readLinks(this.#run)).some((link) => link.name === name && link.kind === 'bridge')) throw error;
+    }
   }
 
   #ip(...args: readonly string[]): Promise<string> {

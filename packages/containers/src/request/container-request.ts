@@ -175,9 +175,14 @@ function environmentOf({ task, settings }: ContainerRequestInput): readonly stri
 }
 
 /** How the container resolves names: with files that it mounts, or with settings of the engine. */
-function nameSettings({ task, surroundings, settings }: ContainerRequestInput, { isOfGroup }: ContainerNetwork) {
+function nameSettings({ task, surroundings, settings }: ContainerRequestInput, { isOfGroup, mode }: ContainerNetwork) {
   const { network } = surroundings;
-  const dns = surroundings.dns ?? (isOfGroup ? surroundings.fallbackDns : undefined);
+  // Other networks keep the engine's resolver, which knows the names of their containers.
+  const agentDns = isOfGroup || mode === 'default' || mode === 'bridge' ? surroundings.agentDns : undefined;
+  const dns =
+    isOfGroup || surroundings.dns !== undefined
+      ? (agentDns ?? surroundings.dns ?? surroundings.fallbackDns)
+      : undefined;
   const files: Record<string, string> = {};
   const mounted: object[] = [];
   const records = recordsDirectory(task.taskFolder);
@@ -190,12 +195,13 @@ function nameSettings({ task, surroundings, settings }: ContainerRequestInput, {
     mounted.push(bindMount(join(records, 'resolv.conf'), '/etc/resolv.conf', { readOnly: true }));
   }
   const { valid, invalid } = checkedServers(settings.dnsServers);
+  const servers = valid.length > 0 ? valid : (agentDns?.servers ?? []);
   const usesEngine = dns === undefined && !isOfGroup;
   return {
     files,
     mounts: mounted,
     hostConfig: {
-      ...(usesEngine ? { Dns: valid, DnsSearch: settings.dnsSearchDomains, DnsOptions: settings.dnsOptions } : {}),
+      ...(usesEngine ? { Dns: servers, DnsSearch: settings.dnsSearchDomains, DnsOptions: settings.dnsOptions } : {}),
       // Engines reject extra hosts in a network that belongs to another container.
       ExtraHosts: isOfGroup ? [] : settings.extraHosts,
     },

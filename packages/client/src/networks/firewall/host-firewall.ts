@@ -4,8 +4,8 @@ import type { RunProgram } from '../../host/run-program.js';
 import type { Link } from '../links.js';
 import type { Problem, RepairLog } from '../repair-log.js';
 import { planIptables } from './iptables-rules.js';
-import type { ForwardChain } from './nft-rules.js';
-import { forwardChains, nftRuleSet } from './nft-rules.js';
+import type { BaseChain } from './nft-rules.js';
+import { baseChains, nftRuleSet } from './nft-rules.js';
 import type { Traffic } from './rule-set.js';
 import { blockedPaths, namesInterface, trafficOf } from './rule-set.js';
 
@@ -49,7 +49,7 @@ export class HostFirewall {
       }
       // Nodes that run only containers need not have `nft`.
       const listing = await this.#run('nft', ['-j', 'list', 'chains']).catch(() => '{}');
-      for (const chain of forwardChains(listing))
+      for (const chain of baseChains(listing, 'forward'))
         found.push(...(await this.#attempt(() => this.#chain(chain, opening))));
       return found;
     });
@@ -86,7 +86,7 @@ export class HostFirewall {
     return undefined;
   }
 
-  async #chain(chain: ForwardChain, opening: Opening): Promise<readonly Problem[]> {
+  async #chain(chain: BaseChain, opening: Opening): Promise<readonly Problem[]> {
     const { family, table, name } = chain;
     const { bridge, traffic } = opening;
     const isOfIptables = family === 'ip' && table === 'filter' && name === 'FORWARD';

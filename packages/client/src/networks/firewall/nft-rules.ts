@@ -1,8 +1,8 @@
 import type { Condition, Packet, Rule, RuleSet } from './rule-set.js';
 import { OTHER } from './rule-set.js';
 
-/** A chain at the forward hook for IPv4. */
-export interface ForwardChain {
+/** A base chain for IPv4. */
+export interface BaseChain {
   readonly family: string;
   readonly table: string;
   readonly name: string;
@@ -32,9 +32,9 @@ const VERDICTS = new Map<string, Rule['verdict']>([
 const WITHOUT_EFFECT = new Set(['counter', 'log', 'mangle', 'flow']);
 
 /** @param listing - output of `nft -j list chains` */
-export const forwardChains = (listing: string): readonly ForwardChain[] =>
+export const baseChains = (listing: string, hook: 'forward' | 'input'): readonly BaseChain[] =>
   objectsOf(listing, 'chain')
-    .filter((chain) => at(chain, 'hook') === 'forward' && ['ip', 'inet'].includes(textAt(chain, 'family')))
+    .filter((chain) => at(chain, 'hook') === hook && ['ip', 'inet'].includes(textAt(chain, 'family')))
     .map((chain) => ({
       family: textAt(chain, 'family'),
       table: textAt(chain, 'table'),
@@ -43,7 +43,7 @@ export const forwardChains = (listing: string): readonly ForwardChain[] =>
     }));
 
 /** @param listing - output of `nft -j list table` */
-export function nftRuleSet(listing: string, { name, dropsByDefault }: ForwardChain): RuleSet {
+export function nftRuleSet(listing: string, { name, dropsByDefault }: BaseChain): RuleSet {
   const named = [...objectsOf(listing, 'set'), ...objectsOf(listing, 'map')];
   const sets = new Map(named.map((set) => [`@${textAt(set, 'name')}`, listOf(at(set, 'elem'))]));
   const chains = new Map(objectsOf(listing, 'chain').map((chain) => [textAt(chain, 'name'), [] as Rule[]]));

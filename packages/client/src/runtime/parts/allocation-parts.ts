@@ -26,13 +26,14 @@ const DEFAULT_MAX_ALLOCS = 50;
 const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent: 80, maxInodePercent: 70 };
 
 type RpcParts = Parts<'allocLink' | 'identity' | 'servers' | 'caller' | 'region' | 'shutdown'>;
-type NodeParts = Parts<'options' | 'localNode' | 'storage' | 'enabledDrivers' | 'hooks' | 'groupNetworks'>;
+type NodeParts = Parts<'options' | 'localNode' | 'storage' | 'enabledDrivers' | 'hooks' | 'groupNetworks'> &
+  Pick<NodeNetworks, 'nameServer'>;
 
 export const createGroupNetworks = ({ logger }: Parts<'logger'>): GroupNetworks =>
   new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });
 
-function nodeNetworks(parts: Parts<'options' | 'groupNetworks' | 'clock' | 'logger'>): NodeNetworks {
-  const { groupNetworks: own, options, clock } = parts;
+function nodeNetworks(parts: NodeParts & Parts<'clock' | 'logger'>): NodeNetworks {
+  const { groupNetworks: own, nameServer, options, clock } = parts;
   const { bridge = {}, node } = options;
   const logger = parts.logger.named('network');
   const engineForwarding =
@@ -45,7 +46,7 @@ function nodeNetworks(parts: Parts<'options' | 'groupNetworks' | 'clock' | 'logg
   };
   const watch = new NetworkWatch({ reconcile, clock, logger });
   const hasHostNetworks = Object.keys(node.hostNetworks ?? {}).length > 0;
-  return { own, engineForwarding, watch, list: listNames, bridge, hasHostNetworks };
+  return { own, engineForwarding, watch, list: listNames, nameServer, bridge, hasHostNetworks };
 }
 
 /** @throws an `Error` if two hooks have the same name */

@@ -1,0 +1,72 @@
+import type { Logger } from '@steppe/runtime';
+import { networkInterfaces } from 'node:os';
+import type { BridgeSettings } from '../drivers/group-networks.js';
+import type { RunProgram } from '../host/run-program.js';
+import { runProgram } from '../host/run-program.js';
+import { readText } from '../host/text-reader.js';
+import { BridgeDevice } from './bridge-device.js';
+import type { BridgeOptions } from './bridge-options.js';
+import { bridgesOf } from './bridge-options.js';
+import { openDnsPort } from './firewall/dns-port.js';
+import { readLinks } from './links.js';
+import { RepairLog } from './repair-log.js';
+import { readResolvConf } from './resolv-conf.js';
+
+/** The default networks of Docker, and of Podman with netavark and with CNI. */
+const ENGINE_BRIDGES = ['docker0', 'podman0', 'cni-podman0'];
+
+/**
+ * The node's address on the agent's bridge, as the place of a DNS server. Tasks on the other bridges of the node reach it
+ * through their default route, so one address serves them all.
+ */
+export class DnsGateway {
+  readonly #bridge: BridgeSettings;
+  readonly #engineSubnet: string;
+  readonly #run: RunProgram;
+  readonly #device: BridgeDevice;
+  readonly #log: RepairLog;
+
+  constructor(
+    options: BridgeOptions,
+    { logger, run = runProgram }: { readonly logger: Logger; readonly run?: RunProgram },
+  ) {
+    const { ofAgent, ofEngine } = bridgesOf(options);
+    this.#bridge = ofAgent;
+    this.#engineSubnet = ofEngine.subnet;
+    this.#run = run;
+    this.#device = new BridgeDevice(run);
+    this.#log = new RepairLog(logger);
+  }
+
+  get address(): string {
+    return this.#bridge.gateway;
+  }
+
+  /** Whether the node has the address, so that tasks from before the agent's start may be using it. */
+  async exists(): Promise<boolean> {
+    const links = await readLinks(this.#run).catch(() => []);
+    return links.some(({ addresses }) => addresses.includes(this.address));
+  }
+
+  /** Creates or repairs the bridge, and opens port 53 in the firewall. Rejects if the node cannot have the bridge. */
+  async prepare(): Promise<void> {
+    await this.#device.prepare(this.#bridge, await readLinks(this.#run));
+    await openDnsPort(this.#bridge, { run: this.#run, log: this.#log });
+  }
+
+  /** The IPv4 subnets from which the node's tasks send now. */
+  taskSubnets(): readonly string[] {
+    const interfaces = networkInterfaces();
+    const ofEngines = ENGINE_BRIDGES.flatMap((name) => interfaces[name] ?? []).flatMap(({ family, cidr }) =>
+      family === 'IPv4' && cidr !== null ? [cidr] : [],
+    );
+    return [this.#bridge.subnet, this.#engineSubnet, ...ofEngines];
+  }
+
+  /** The name servers of the node, without this one. */
+  async nodeServers(): Promise<readonly string[]> {
+    const { servers } = await readResolvConf('/etc/resolv.conf', readText);
+    // Without any, the C library asks the node itself.
+    return servers.length === 0 ? ['127.0.0.1'] : servers.filter((server) => server !== this.address);
+  }
+}

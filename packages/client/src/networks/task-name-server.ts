@@ -1,0 +1,8 @@
+/** Port: a DNS server on the node for tasks with a network of their own. */
+export interface TaskNameServer {
+  /**
+   * Called before each start of such a task, unless its job names servers. Never rejects.
+   * @returns the address at which it serves port 53; `undefined` if it cannot, and the task gets the node's servers
+   */
+  address(): Promise<string | undefined>;
+}

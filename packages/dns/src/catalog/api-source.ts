@@ -1,0 +1,70 @@
+import type { TaskApi } from '@steppe/client';
+import type { Secret } from '@steppe/domain';
+import { isHealthyService } from '@steppe/domain/internal';
+import * as v from 'valibot';
+import type { BlockingRead, Instance, ServiceSource, Versioned } from './service-source.js';
+import { AccessDenied, WAIT_MS } from './service-source.js';
+
+const NAMESPACES = v.array(v.object({ Services: v.array(v.object({ ServiceName: v.string() })) }));
+const INSTANCES = v.array(
+  v.object({
+    Address: v.string(),
+    Port: v.number(),
+    Datacenter: v.string(),
+    Tags: v.nullish(v.array(v.string()), []),
+    Status: v.optional(v.string(), ''),
+  }),
+);
+
+interface ApiSourceDeps {
+  readonly api: Pick<TaskApi, 'get'>;
+  readonly token: () => Secret;
+}
+
+/** Reads services as any caller of the API does, so a client agent sees only what its configured token allows. */
+export class ApiSource implements ServiceSource {
+  readonly #deps: ApiSourceDeps;
+
+  constructor(deps: ApiSourceDeps) {
+    this.#deps = deps;
+  }
+
+  async names(namespace: string, read: BlockingRead): Promise<Versioned<readonly string[]>> {
+    const { value, index } = await this.#get('/v1/services', { namespace, healthy: 'false', tags: 'false' }, read);
+    const services = v.parse(NAMESPACES, value).flatMap(({ Services }) => Services);
+    return { index, value: services.map(({ ServiceName }) => ServiceName) };
+  }
+
+  async instances(namespace: string, name: string, read: BlockingRead): Promise<Versioned<readonly Instance[]>> {
+    const path = `/v1/service/${encodeURIComponent(name)}`;
+    const { value, index } = await this.#get(path, { namespace, healthy: 'true' }, read);
+    // Servers of earlier releases ignore `healthy`, but know the status of services with the provider `consul`.
+    const healthy = v.parse(INSTANCES, value).filter(({ Status }) => Status === '' || isHealthyService(Status));
+    return {
+      index,
+      value: healthy.map((each) => ({
+        address: each.Address,
+        port: each.Port,
+        datacenter: each.Datacenter,
+        tags: each.Tags,
+      })),
+    };
+  }
+
+  async #get(
+    path: string,
+    parameters: { readonly namespace: string } & Readonly<Record<string, string>>,
+    { index, signal }: BlockingRead,
+  ): Promise<Versioned<unknown>> {
+    const secret = this.#deps.token();
+    // Any server may answer, so that names also resolve while the region has no leader.
+    const query = new URLSearchParams({ ...parameters, stale: 'true', index: `${index}`, wait: `${WAIT_MS}ms` });
+    const token = secret.isEmpty ? undefined : secret.reveal();
+    const reply = await this.#deps.api.get(`${path}?${query.toString()}`, { token, signal });
+    if (reply.status === 200) return { index: reply.index, value: JSON.parse(reply.body) };
+    const text = reply.body.slice(0, 200);
+    if (reply.status !== 403) throw new Error(`status ${reply.status}: ${text}`);
+    const needed = `a token with read-job in the namespace "${parameters.namespace}"`;
+    throw new AccessDenied(secret.isEmpty ? `set dns.token to ${needed}` : `dns.token is not ${needed}: ${text}`);
+  }
+}

@@ -1,0 +1,170 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { DNS_METRICS } from '../metrics.js';
+import type { Instance, ServiceSource } from './service-source.js';
+import { AccessDenied } from './service-source.js';
+import { Watch } from './watch.js';
+
+const MAX_WATCHED = 512;
+/** A service that nobody asks for is no longer watched after this time. */
+const IDLE_MS = 3_600_000;
+const SWEEP_MS = 60_000;
+
+export interface CatalogDeps {
+  readonly source: ServiceSource;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** Registered names by their lower-case form; DNS cannot tell apart those that differ only in case. */
+type Names = ReadonlyMap<string, readonly string[]>;
+
+interface Entry {
+  readonly watch: Watch<readonly Instance[]>;
+  usedMs: number;
+}
+
+/**
+ * The healthy instances of services, in memory. The names of all services are always watched, so an unknown name costs
+ * the servers nothing. The instances of a service are watched from its first lookup on, so that a change costs only the
+ * agents that use the service.
+ */
+export class Catalog {
+  readonly #deps: CatalogDeps;
+  readonly #namespaces: readonly (readonly [namespace: string, names: Watch<Names>])[];
+  readonly #entries = new Map<string, Entry>();
+  readonly #sweep: Timer;
+  #isStopped = false;
+
+  /** Starts watching. @param namespaces - in the order in which they are searched */
+  constructor(namespaces: readonly string[], deps: CatalogDeps) {
+    this.#deps = deps;
+    this.#namespaces = [...new Set(namespaces)].map((namespace) => [namespace, this.#watchNames(namespace)]);
+    this.#sweep = deps.clock.setTicker(SWEEP_MS, () => this.#dropIdle());
+  }
+
+  /**
+   * The instances in the first namespace that has the service, with tags and datacenters in lower case.
+   * @param name - in lower case, as is `only`, the one namespace to search
+   * @returns `undefined` if the agent does not know
+   */
+  async lookup(name: string, only?: string): Promise<readonly Instance[] | undefined> {
+    for (const [namespace, names] of this.#namespaces) {
+      if (only !== undefined && namespace.toLowerCase() !== only) continue;
+      if (names.value === undefined) await names.ready;
+      // A later namespace must not answer for a service that this one may have.
+      if (names.value === undefined || this.#isStopped) return undefined;
+      const spellings = names.value.get(name);
+      if (spellings !== undefined) return this.#instances(spellings.map((each) => this.#watchOf(namespace, each)));
+    }
+    return [];
+  }
+
+  /** Restarts all reads. */
+  refresh(): void {
+    for (const watch of this.#watches()) watch.refresh();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#sweep.cancel();
+    for (const watch of this.#watches()) watch.stop();
+  }
+
+  #watches(): readonly Watch<unknown>[] {
+    return [...this.#namespaces.map(([, names]) => names), ...Array.from(this.#entries.values(), ({ watch }) => watch)];
+  }
+
+  async #instances(watches: readonly Watch<readonly Instance[]>[]): Promise<readonly Instance[] | undefined> {
+    let found: readonly Instance[] = [];
+    for (const watch of watches) {
+      if (watch.value === undefined) await watch.ready;
+      if (watch.value === undefined) return undefined;
+      if (watch.isStale) this.#deps.metrics.incrCounter(DNS_METRICS.stale);
+      found = found.length === 0 ? watch.value : [...found, ...watch.value];
+    }
+    return found;
+  }
+
+  #watchNames(namespace: string): Watch<Names> {
+    const { source, clock, random, logger } = this.#deps;
+    let problem: string | undefined;
+    let hasRead = false;
+    const onRead = (error?: unknown): void => {
+      const isDenied = error instanceof AccessDenied;
+      const next = error === undefined ? undefined : isDenied ? error.message : 'unreachable';
+      if (next !== problem) {
+        const fields = { namespace, error: errorMessage(error) };
+        if (next === undefined) logger.info('services are available for DNS', { namespace });
+        else if (isDenied) logger.error('DNS may not read services, and answers SERVFAIL', fields);
+        else if (hasRead) logger.warn('DNS cannot read services, and answers from its cache', fields);
+        else logger.info('DNS is waiting for the servers', fields);
+      }
+      problem = next;
+      hasRead ||= next === undefined;
+    };
+    return new Watch(
+      async (read) => {
+        const { value, index } = await source.names(namespace, read);
+        return { index, value: byLowerCase(value) };
+      },
+      { clock, random, onRead },
+    );
+  }
+
+  #watchOf(namespace: string, name: string): Watch<readonly Instance[]> {
+    const { source, clock, random } = this.#deps;
+    const key = `${namespace}/${name}`;
+    const known = this.#entries.get(key);
+    if (known !== undefined) {
+      known.usedMs = clock.monotonic();
+      return known.watch;
+    }
+    if (this.#entries.size >= MAX_WATCHED) {
+      const [oldest] = [...this.#entries].reduce((a, b) => (b[1].usedMs < a[1].usedMs ? b : a));
+      this.#drop(oldest);
+    }
+    const watch = new Watch<readonly Instance[]>(
+      async (read) => {
+        const { value, index } = await source.instances(namespace, name, read);
+        return { index, value: value.map(normalized) };
+      },
+      { clock, random },
+    );
+    this.#entries.set(key, { watch, usedMs: clock.monotonic() });
+    this.#deps.metrics.setGauge(DNS_METRICS.watched, this.#entries.size);
+    return watch;
+  }
+
+  #dropIdle(): void {
+    const sinceMs = this.#deps.clock.monotonic() - IDLE_MS;
+    // Stale instances could not be read again.
+    for (const [key, { usedMs, watch }] of this.#entries) if (usedMs < sinceMs && !watch.isStale) this.#drop(key);
+  }
+
+  #drop(key: string): void {
+    this.#entries.get(key)?.watch.stop();
+    this.#entries.delete(key);
+    this.#deps.metrics.setGauge(DNS_METRICS.watched, this.#entries.size);
+  }
+}
+
+function byLowerCase(names: readonly string[]): Names {
+  const grouped = new Map<string, string[]>();
+  for (const name of names) {
+    const key = name.toLowerCase();
+    const spellings = grouped.get(key) ?? [];
+    spellings.push(name);
+    grouped.set(key, spellings);
+  }
+  return grouped;
+}
+
+const normalized = ({ address, port, datacenter, tags }: Instance): Instance => ({
+  address,
+  port,
+  datacenter: datacenter.toLowerCase(),
+  tags: tags.map((tag) => tag.toLowerCase()),
+});

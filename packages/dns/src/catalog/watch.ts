@@ -1,0 +1,102 @@
+import type { Clock, Random } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { BlockingRead, Versioned } from './service-source.js';
+import { AccessDenied, WAIT_MS } from './service-source.js';
+
+/** Limits the reads of something that changes all the time. */
+const MIN_INTERVAL_MS = 100;
+/** A read that takes this much longer than it should has lost its server. */
+const GRACE_MS = 15_000;
+/** How long queries wait for the first read; resolvers give up after 5 seconds. */
+const FIRST_READ_MS = 2_000;
+const FIRST_RETRY_MS = 250;
+const MAX_RETRY_MS = 4_000;
+
+export interface WatchDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Called after each read, with its error if it has failed. */
+  readonly onRead?: (error?: unknown) => void;
+}
+
+/** Keeps a value current with blocking reads, and keeps the last one while they fail. */
+export class Watch<T> {
+  /** Resolves when the first read has ended, or has taken too long. */
+  readonly ready: Promise<void>;
+  readonly #deps: WatchDeps;
+  readonly #stopped = new AbortController();
+  #attempt = new AbortController();
+  #markReady: () => void = () => undefined;
+  #index = 0;
+  #value: T | undefined;
+  #failures = 0;
+
+  constructor(read: (options: BlockingRead) => Promise<Versioned<T>>, deps: WatchDeps) {
+    this.#deps = deps;
+    this.ready = new Promise((resolve) => {
+      const timer = deps.clock.setTimer(FIRST_READ_MS, resolve);
+      this.#markReady = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
+    void this.#run(read);
+  }
+
+  /** `undefined` until a read succeeds, and after access was denied. */
+  get value(): T | undefined {
+    return this.#value;
+  }
+
+  get isStale(): boolean {
+    return this.#failures > 0;
+  }
+
+  /** Reads again without waiting for a change, because the token or the meaning of indexes has changed. */
+  refresh(): void {
+    this.#index = 0;
+    this.#attempt.abort();
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#attempt.abort();
+    this.#markReady();
+  }
+
+  async #run(read: (options: BlockingRead) => Promise<Versioned<T>>): Promise<void> {
+    const { clock, random } = this.#deps;
+    const { signal } = this.#stopped;
+    while (!signal.aborted) {
+      await this.#readOnce(read);
+      const retryMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures);
+      const pauseMs = this.#failures === 0 ? MIN_INTERVAL_MS : (retryMs * (1 + random.next())) / 2;
+      await sleep(clock, pauseMs, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #readOnce(read: (options: BlockingRead) => Promise<Versioned<T>>): Promise<void> {
+    const { clock, onRead } = this.#deps;
+    const attempt = new AbortController();
+    this.#attempt = attempt;
+    const late = new Error('no server responded in time');
+    const timer = clock.setTimer((this.#index > 0 ? WAIT_MS : 0) + GRACE_MS, () => attempt.abort(late));
+    try {
+      const { value, index } = await read({ index: this.#index, signal: attempt.signal });
+      attempt.signal.throwIfAborted();
+      this.#value = value;
+      this.#index = Math.max(1, index);
+      this.#failures = 0;
+      onRead?.();
+    } catch (error) {
+      if (attempt.signal.aborted && attempt.signal.reason !== late) return;
+      if (error instanceof AccessDenied) this.#value = undefined;
+      this.#index = 0;
+      this.#failures += 1;
+      onRead?.(attempt.signal.aborted ? late : error);
+    } finally {
+      timer.cancel();
+    }
+    this.#markReady();
+  }
+}

@@ -1,0 +1,2 @@
+export { dnsModule } from './module.js';
+export { dnsStateModule } from './state-module.js';

@@ -1,0 +1,137 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger } from '@steppe/runtime';
+import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import type { Server, Socket } from 'node:net';
+import { createServer, isIPv6 } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { framed, messagesOf } from './framing.js';
+import type { Protocol } from './messages.js';
+
+const MAX_QUERY_BYTES = 4_096;
+/** For a client to send a whole query and take its reply. */
+const EXCHANGE_MS = 10_000;
+const MAX_CONNECTIONS = 256;
+const MAX_CONNECTIONS_PER_CLIENT = 64;
+/** Queries that wait for the servers or a recursor, and replies that wait for the network. Further ones are dropped. */
+const MAX_PENDING_DATAGRAMS = 2_048;
+
+export interface Client {
+  readonly address: string;
+  readonly protocol: Protocol;
+}
+
+export interface ListenerDeps {
+  /** @returns `undefined` for no reply */
+  readonly respond: (message: Buffer, client: Client) => Promise<Buffer | undefined>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** One address and port, over UDP and TCP. */
+export class Listener {
+  readonly #deps: ListenerDeps;
+  readonly #udp: UdpSocket;
+  readonly #tcp: Server;
+  /** With the addresses of their clients, the longest idle first. */
+  readonly #connections = new Map<Socket, string>();
+  #pending = 0;
+  #isClosed = false;
+
+  private constructor(host: string, deps: ListenerDeps) {
+    this.#deps = deps;
+    this.#udp = createSocket(isIPv6(host) ? 'udp6' : 'udp4', (message, from) => void this.#receive(message, from));
+    this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => void this.#serve(socket));
+    // Errors of single packets and connections, such as EMFILE, must not end the agent.
+    for (const each of [this.#udp, this.#tcp]) each.on('error', (error: Error) => this.#note(error));
+  }
+
+  /** Rejects with the system's error if a port cannot be opened. */
+  static async open(
+    { host, port }: { readonly host: string; readonly port: number },
+    deps: ListenerDeps,
+  ): Promise<Listener> {
+    const listener = new Listener(host, deps);
+    try {
+      await once(listener.#tcp.listen({ host, port }), 'listening');
+      const bound = once(listener.#udp, 'listening');
+      listener.#udp.bind({ address: host, port: listener.port });
+      await bound;
+      return listener;
+    } catch (error) {
+      await listener.close();
+      throw error;
+    }
+  }
+
+  get port(): number {
+    const address = this.#tcp.address();
+    return typeof address === 'object' ? (address?.port ?? 0) : 0;
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    for (const socket of this.#connections.keys()) socket.destroy();
+    await Promise.all([
+      new Promise((resolve) => void this.#tcp.close(resolve)),
+      new Promise<void>((resolve) => void this.#udp.close(resolve)),
+    ]);
+  }
+
+  async #receive(message: Buffer, { address, port }: RemoteInfo): Promise<void> {
+    const isBusy = this.#pending + this.#udp.getSendQueueCount() >= MAX_PENDING_DATAGRAMS;
+    if (isBusy || message.length > MAX_QUERY_BYTES) return;
+    this.#pending += 1;
+    try {
+      const reply = await this.#deps.respond(message, { address, protocol: 'udp' });
+      if (reply !== undefined && !this.#isClosed) this.#udp.send(reply, port, address);
+    } catch (error) {
+      this.#note(error);
+    } finally {
+      this.#pending -= 1;
+    }
+  }
+
+  async #serve(socket: Socket): Promise<void> {
+    const { clock, respond } = this.#deps;
+    const address = socket.remoteAddress ?? '';
+    socket.on('error', () => socket.destroy());
+    this.#makeRoom(address);
+    this.#connections.set(socket, address);
+    let deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
+    try {
+      for await (const message of messagesOf(socket, MAX_QUERY_BYTES)) {
+        const reply = await respond(message, { address, protocol: 'tcp' });
+        if (reply === undefined || socket.destroyed) break;
+        await new Promise((resolve) => void socket.write(framed(reply), resolve));
+        deadline.cancel();
+        deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
+        if (this.#connections.delete(socket)) this.#connections.set(socket, address);
+        // A client that sends many queries at once must not hold the event loop.
+        await nextTurn();
+      }
+    } catch (error) {
+      this.#note(error);
+    } finally {
+      deadline.cancel();
+      this.#connections.delete(socket);
+      socket.destroy();
+    }
+  }
+
+  /** Closes the longest idle connection at a limit. Refusing the new one would let idle clients lock out all others. */
+  #makeRoom(address: string): void {
+    const all = [...this.#connections.keys()];
+    const own = all.filter((socket) => this.#connections.get(socket) === address);
+    const [oldest] = own.length >= MAX_CONNECTIONS_PER_CLIENT ? own : all.length >= MAX_CONNECTIONS ? all : [];
+    if (oldest === undefined) return;
+    this.#connections.delete(oldest);
+    oldest.destroy();
+  }
+
+  #note(error: unknown): void {
+    this.#deps.logger.debug('DNS exchange failed', { error: errorMessage(error) });
+  }
+}
