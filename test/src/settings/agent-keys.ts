@@ -117,6 +117,21 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   output('ui', 'enabled', 'ui { enabled = %s } decides whether the console is served'),
   output('ui', 'show_cli_hints', 'the nomad CLI learns from "%s" whether to print links to the console'),
   output('ui', 'consul.ui_url vault.ui_url', 'the console links to the ui_url of Consul and Vault'),
+  own('discovery.integration')(
+    'service_discovery',
+    'only_healthy',
+    'only_healthy hides instances that are starting or failing from requests that do not ask',
+  ),
+  own('discovery.integration')(
+    'dns',
+    'enabled address port domains namespaces token ttl',
+    'dns answers for its domains and namespaces, on a client agent only with a token',
+  ),
+  e2e('service-dns.system')(
+    'dns',
+    'serve_tasks recursors',
+    'tasks in bridge networks and containers resolve services and other names, also after a restart of the agent',
+  ),
   output('audit_log', 'enabled path', 'audit_log records a change in its file'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
   own('statsd.integration')(

@@ -46,6 +46,15 @@ test('lists services and their instances, and deletes one', async () => {
   expect(requests.at(-1)?.method).toBe('DELETE');
 });
 
+test('shows the health of instances if one is not passing', async () => {
+  const { run } = await start({
+    'GET /v1/service/web': [{ ...INSTANCE, Health: 'critical' }],
+    'GET /v1/service/none': [],
+  });
+  expect((await run('service info', ['web'])).out).toMatch(/Alloc ID {2}Health\n.* {2}critical\n$/);
+  expect((await run('service info', ['-healthy', 'none'])).error).toContain('No healthy service registrations');
+});
+
 test('shows the checks of an allocation', async () => {
   const check = {
     ID: '74c1',

@@ -75,3 +75,18 @@ test('the choice of instances depends on the key, and not on their order', async
   expect(chosen('k', rows.toReversed())).toEqual(chosen('k'));
   expect(new Set(['k', 'l', 'm', 'n', 'o'].map((key) => chosen(key).join())).size).toBeGreaterThan(1);
 });
+
+test('a change of health is written once, and does not undo a deletion', async () => {
+  const [allocation] = region.allocations();
+  if (allocation === undefined) throw new Error('nothing was placed');
+  const report = async (health: 'pending' | 'passing') => {
+    await region.state.transact((tx) => putServices(tx, allocation, [web('a', { health })]));
+    return region.state.snapshot().get(SERVICES, 'default/web')?.modifyIndex ?? 0;
+  };
+  const first = await report('pending');
+  expect(await report('pending')).toBe(first);
+  expect(await report('passing')).toBeGreaterThan(first);
+  await region.state.transact((tx) => hideInstance(tx, { id: 'a', namespace: 'default' }));
+  await report('pending');
+  expect([ids(), count()]).toEqual([['(a)'], 0]);
+});

@@ -71,6 +71,32 @@ export const AGENT_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'service_discovery',
+    opening: 'Steppe only. See [Healthy instances](../jobs/services.md#healthy-instances).',
+    keys: {
+      only_healthy:
+        'Makes `healthy=true` the default of the requests for services that this agent answers or forwards.',
+    },
+  },
+  {
+    block: 'dns',
+    opening: 'Steppe only. See [DNS](../operating/dns.md).',
+    keys: {
+      enabled: 'Answers DNS queries for the healthy instances of services.',
+      address: 'IP address to listen on.',
+      port: 'Port for UDP and TCP.',
+      domains: 'Domains in which services have names.',
+      namespaces: 'Namespaces whose services have names, in the order in which they are searched.',
+      token: 'ACL token with which a client agent reads services; needs `read-job` in each namespace.',
+      ttl: 'How long resolvers may cache records.',
+      serve_tasks: 'Makes the agent the name server of tasks in bridge networks and containers.',
+      recursors: [
+        'IP addresses, with optional ports, of the servers that resolve other names for these tasks.',
+        'those in `/etc/resolv.conf`',
+      ],
+    },
+  },
+  {
     block: 'tls',
     opening:
       'See [Certificates and keys](../operating/certificates.md). A reload also reads the files again, and applies to new connections.',

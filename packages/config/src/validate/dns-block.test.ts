@@ -1,0 +1,32 @@
+import { expect, test } from '@jest/globals';
+import { diffConfig } from '../load/diff.js';
+import { defaultAgentConfig } from '../load/load-agent-config.js';
+import { withSettings } from '../load/with-settings.js';
+import { checkSettings } from './check-settings.js';
+import { dnsProblem, dnsWarnings, parseRecursor } from './dns-block.js';
+
+test.each([
+  [{ address: 'localhost' }, 'dns.address: "localhost" is not an IP address'],
+  [{ domains: ['consul', '.'] }, 'dns.domains: "." is not a domain name'],
+  [{ namespaces: ['*'] }, 'dns.namespaces: "*" is not the name of a namespace'],
+  [{ recursors: ['10.0.0.2:0'] }, 'dns.recursors: "10.0.0.2:0" is not an IP address with an optional port'],
+  [{ ttlMs: 500 }, 'dns.ttl must be a whole number of seconds, and at most 24h'],
+  [{ address: '::', domains: ['dc.example.'], recursors: ['fd00::2'] }, undefined],
+])('%j', (dns, problem) => {
+  expect(dnsProblem(withSettings(defaultAgentConfig(), { dns }))?.[1]).toBe(problem);
+});
+
+test('recursors have port 53 by default, and are only for tasks', () => {
+  expect(['10.0.0.2', '[fd00::2]:54'].map(parseRecursor)).toEqual([
+    { host: '10.0.0.2', port: 53 },
+    { host: 'fd00::2', port: 54 },
+  ]);
+  const config = withSettings(defaultAgentConfig(), { dns: { enabled: true, recursors: ['10.0.0.2'] } });
+  expect(dnsWarnings(config)).toEqual([expect.stringContaining('dns.recursors has no effect')]);
+});
+
+test('a configuration that was built in code may lack the blocks', () => {
+  const { dns: _dns, serviceDiscovery: _discovery, ...config } = defaultAgentConfig();
+  checkSettings(config);
+  expect(diffConfig(config, withSettings(config, { dns: { port: 53 } })).restart).toEqual(['dns.port']);
+});
