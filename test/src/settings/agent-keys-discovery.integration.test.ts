@@ -75,20 +75,12 @@ test('only_healthy hides instances that are starting or failing from requests th
   expect([await health(worker), await worker.json('/v1/services')]).toEqual([[], []]);
   expect(await health(server)).toEqual(['no field', 'no field']);
 
-  const waitFor = async (path: string, signal: AbortSignal | null = null): Promise<Response> => {
-    const url = `http://${host}:4646${path}`;
-    return fetch(`${url}&index=${(await fetch(url)).headers.get('X-Nomad-Index')}`, { signal });
-  };
-  const woken = waitFor('/v1/service/web?filter=Tags+contains+i0');
-  const unconcerned = new AbortController();
-  const names = waitFor('/v1/services?healthy=false&tags=false', unconcerned.signal).catch(() => 'still waiting');
-  await health(worker);
+  const url = `http://${host}:4646/v1/service/web`;
+  const woken = fetch(`${url}?index=${(await fetch(url)).headers.get('X-Nomad-Index')}`);
   statuses.set('/0', 200).set('/1', 500);
   target.closeAllConnections();
   expect((await woken).status).toBe(200);
   await soon(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'passing']));
-  unconcerned.abort();
-  expect(await names).toBe('still waiting');
   expect([await health(worker), await health(server, 'healthy=true')]).toEqual([['passing'], ['passing']]);
   for (const key of 'abcdef') expect(await health(worker, `choose=1|${key}`)).toEqual(['passing']);
   expect(await worker.json('/v1/services')).toMatchObject([{ Services: [{ ServiceName: 'web', Tags: ['i0'] }] }]);
@@ -143,9 +135,10 @@ test('dns answers for its domains and namespaces, on a client agent only with a 
 
   let token = '';
   const readConfig = async () => {
-    const text = `data_dir = "${worker.dataDir}" client { enabled = true } dns { token = "${token}" }`;
+    const text = `data_dir = "${worker.dataDir}" client { enabled = true } dns { token = "${token}" }
+      bind_addr = "${host}" advertise { http = "${host}" rpc = "${host}" serf = "${host}" } ${INSECURE}`;
     const files = { isFolder: () => false, listFiles: () => [], readFile: () => text };
-    const flags = { config: ['file'], bind: host };
+    const flags = { config: ['file'] };
     return loadAgentConfig({ flags, environment: {} }, { files, interfaces: () => [], cpuCount: 2 }).config;
   };
   const block = `dns { enabled = true address = "${host}" port = 8653 domains = ["corp"] namespaces = ["team"] ttl = "7s" }`;

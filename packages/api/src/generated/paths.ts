@@ -2986,6 +2986,7 @@ export interface ServiceRegistration {
   AllocID: string;
   CreateIndex: number;
   Datacenter: string;
+  Health?: string;
   ID: string;
   JobID: string;
   Meta?: Readonly<Record<string, string>> | null;
@@ -2995,7 +2996,6 @@ export interface ServiceRegistration {
   Port: number;
   ServiceName: string;
   Status?: string;
-  Health?: string;
   Tags: readonly string[];
 }
 
@@ -6362,6 +6362,7 @@ export interface Paths {
         namespace?: string;
         /** Number of instances to return, and a text such as `2|web`: the same text selects the same ones. */
         choose?: string;
+        /** Whether to leave out instances that are not healthy. With either value, instances have the field `Health`. Default: the agent's `service_discovery.only_healthy`. */
         healthy?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
@@ -6401,7 +6402,10 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Whether to leave out instances that are not healthy. With either value, instances have the field `Health`. Default: the agent's `service_discovery.only_healthy`. */
         healthy?: boolean;
+        /** With `false`, the lists of tags are empty, and without `healthy=true` a blocking query waits only for services to appear or disappear. */
+        tags?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
