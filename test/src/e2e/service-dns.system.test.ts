@@ -115,6 +115,10 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
       group('process', 'raw_exec', { ...bridge, Services }),
       group('container', 'docker'),
       group('container-in-bridge', 'docker', bridge),
+    );
+    for (const name of ['process', 'container', 'container-in-bridge']) await printed(name, RESOLVED);
+    await run(
+      'own-servers',
       group(
         'own-servers',
         'docker',
@@ -122,7 +126,6 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
         once('grep nameserver'),
       ),
     );
-    for (const name of ['process', 'container', 'container-in-bridge']) await printed(name, RESOLVED);
     await printed('own-servers', 'nameserver 127.0.0.9');
 
     await agents.end(agent, 'SIGKILL');
@@ -135,7 +138,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     await printed('unserved', 'found 0');
 
     // Only the agent removes the network namespaces of groups.
-    for (const job of ['dns', 'unserved']) await request(`${url}/v1/job/${job}`, { method: 'DELETE' });
+    for (const job of ['dns', 'own-servers', 'unserved']) await request(`${url}/v1/job/${job}`, { method: 'DELETE' });
     await eventually(60_000, async () => {
       const all = await getJson<{ ClientStatus: string }[]>(`${url}/v1/allocations`);
       expect(all.filter(({ ClientStatus }) => ClientStatus !== 'complete')).toEqual([]);

@@ -2,9 +2,9 @@ import type { Answer, OptAnswer, Packet, Question } from 'dns-packet';
 import dnsPacket from 'dns-packet';
 
 const RCODES = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 } as const;
-export type Rcode = keyof typeof RCODES;
+type Rcode = keyof typeof RCODES;
 
-export const HEADER_BYTES = 12;
+const HEADER_BYTES = 12;
 const IS_RESPONSE = 0x8000;
 const OPCODE = 0x7800;
 /** An OPT record and a signature. Decoding more would cost time, and no query needs them. */
