@@ -31,7 +31,7 @@ const target = createServer(({ url = '' }, response) => {
   if (status !== undefined) response.writeHead(status).end();
 }).listen(0, '127.0.0.1');
 await once(target, 'listening');
-afterAll(() => void target.close().closeAllConnections());
+afterAll(() => target.close().closeAllConnections());
 
 const jobWith = (ID: string, group: object, Namespace = 'default') => ({
   Job: { ID, Namespace, TaskGroups: [{ Name: 'g', Tasks: [shellTask('main', 'exec sleep 600')], ...group }] },
