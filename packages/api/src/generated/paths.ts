@@ -3039,6 +3039,7 @@ export interface ServiceRegistration {
   AllocID: string;
   CreateIndex: number;
   Datacenter: string;
+  Health?: string;
   ID: string;
   JobID: string;
   Meta?: Readonly<Record<string, string>> | null;
@@ -6475,6 +6476,8 @@ export interface Paths {
         namespace?: string;
         /** Number of instances to return, and a text such as `2|web`: the same text selects the same ones. */
         choose?: string;
+        /** Whether to leave out instances that are not healthy. With either value, instances have the field `Health`. Default: the agent's `service_discovery.only_healthy`. */
+        healthy?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6513,6 +6516,10 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Whether to leave out instances that are not healthy. With either value, instances have the field `Health`. Default: the agent's `service_discovery.only_healthy`. */
+        healthy?: boolean;
+        /** With `false`, the lists of tags are empty, and without `healthy=true` a blocking query waits only for services to appear or disappear. */
+        tags?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */

@@ -79,3 +79,4 @@ export type { ClaimVariables } from '../job/claim-variables.js';
 export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
 export { IDENTITY_WIRE } from '../job/identity.js';
 export { decodeNomadJob } from '../job/nomad-job.js';
+export { isHealthyService, serviceHealth } from '../service/service-health.js';

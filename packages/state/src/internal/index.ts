@@ -18,3 +18,4 @@ export type { AuthMethodRow } from '../tables/auth-methods.js';
 export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';
 export type { ImportRecord } from '../tables/imports.js';
 export { IMPORT_RECORDS, importKey } from '../tables/imports.js';
+export { SERVICE_EXISTENCE } from '../tables/services.js';
