@@ -30,6 +30,8 @@ export class EngineGroupNetworks implements GroupNetworks {
   readonly #deps: EngineGroupNetworksDeps;
   /** Image ids by container name. */
   readonly #imagesInUse = new Map<string, string>();
+  /** Pending creations, by name. */
+  readonly #bridges = new Map<string, Promise<void>>();
   /** Names of the containers that could not be started again. They are retried periodically, but logged once. */
   readonly #failing = new Set<string>();
 
@@ -48,7 +50,7 @@ export class EngineGroupNetworks implements GroupNetworks {
       known.add(existing.id);
       return networkOf(existing, request);
     }
-    if (request.mode === 'bridge') await this.#makeBridge(request.bridge);
+    if (request.mode === 'bridge') await this.#requireBridge(request.bridge);
     const imageId = await this.#deps.images.requireInfra(request.signal);
     this.#deps.collector.use(imageId, name);
     this.#imagesInUse.set(name, imageId);
@@ -104,6 +106,14 @@ export class EngineGroupNetworks implements GroupNetworks {
     return engine.inspect(container.id);
   }
 
+  /** Docker refuses a second creation before it shows the network of the first, so concurrent groups share one. */
+  #requireBridge(bridge: GroupNetworkRequest['bridge']): Promise<void> {
+    const pending =
+      this.#bridges.get(bridge.name) ?? this.#makeBridge(bridge).finally(() => this.#bridges.delete(bridge.name));
+    this.#bridges.set(bridge.name, pending);
+    return pending;
+  }
+
   async #makeBridge({ name, subnet, gateway }: GroupNetworkRequest['bridge']): Promise<void> {
     const { engine } = this.#deps;
     if ((await engine.network(name)) !== undefined) return;
@@ -115,7 +125,7 @@ export class EngineGroupNetworks implements GroupNetworks {
         Options: { 'com.docker.network.bridge.name': name },
       });
     } catch (error) {
-      // Another group may have created it in the meantime.
+      // Another agent may have created it in the meantime.
       if ((await engine.network(name)) === undefined) throw error;
     }
   }
