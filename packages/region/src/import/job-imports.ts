@@ -1,5 +1,5 @@
 import type { Job, JobKey } from '@steppe/domain';
-import { isLaunchedOnly, newEvaluation, problemText } from '@steppe/domain';
+import { goQuote, isLaunchedOnly, newEvaluation, problemText } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, JOBS } from '@steppe/state';
@@ -13,13 +13,14 @@ import { checkJob, isUnchanged } from '../jobs/admit-job.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { checkJobWrite } from '../jobs/store-job.js';
+import { childrenOf } from '../launches/job-children.js';
 import { beginSchedule } from '../launches/launch-times.js';
 import { readJob, refreshJobStatus } from '../scheduling/job-rows.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 import type { ImportOptions, ImportResult } from './import-result.js';
 import type { ImportedVersion } from './imported-versions.js';
 import { putImportedVersion } from './imported-versions.js';
-import { IMPORT_DESCRIPTIONS } from './job-holds.js';
+import { IMPORT_DESCRIPTIONS, isHold } from './job-holds.js';
 import type { SourceJob } from './source-job.js';
 
 export interface JobImportsDeps extends WithAdmissions {
@@ -91,7 +92,8 @@ export class JobImports {
       const isEvaluated = !isLaunchedOnly(job) && !job.stop;
       if (isEvaluated) putEvaluations(tx, [newEvaluation(job, details)]);
       else refreshJobStatus(tx, key);
-      return { evalId: isEvaluated ? details.id : '', warnings: checkJob(tx, job, this.#settings).warnings };
+      const warnings = [...checkJob(tx, job, this.#settings).warnings, ...overlapWarnings(tx, job)];
+      return { evalId: isEvaluated ? details.id : '', warnings };
     });
     return value;
   }
@@ -168,4 +170,15 @@ function endHold(tx: StateTransaction, key: JobKey): Job | undefined {
   }
   tx.put(JOBS, row);
   return readJob(tx, key);
+}
+
+/** A launch that was running on Nomad counts as active until an import finds it finished. */
+function overlapWarnings(reader: StateReader, job: Job): readonly string[] {
+  if (job.periodic?.prohibitOverlap !== true) return [];
+  return [...childrenOf(reader, job)]
+    .filter(({ imported }) => isHold(imported))
+    .map(
+      ({ id }) =>
+        `prohibit_overlap skips launches while ${goQuote(id)} is held: repeat the import when it has finished on Nomad, or stop it here`,
+    );
 }

@@ -10,7 +10,7 @@ import { PeriodicLauncher } from '../launches/periodic-launcher.js';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { RegionFixture } from './region-fixture.js';
 
-const SETTINGS = {
+export const SETTINGS = {
   region: 'global',
   defaultPriority: 50,
   maxPriority: 100,

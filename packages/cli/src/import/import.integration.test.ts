@@ -1,0 +1,92 @@
+import { afterEach, expect, test } from '@jest/globals';
+import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+
+const agents: ScriptedAgent[] = [];
+afterEach(() => Promise.all(agents.splice(0).map((agent) => agent.stop())));
+
+async function start(script: Script): Promise<ScriptedAgent> {
+  const agent = await startScriptedAgent(script);
+  agents.push(agent);
+  return agent;
+}
+
+const variable = (Path: string) => ({ Namespace: 'default', Path, Items: { password: 'sesame' } });
+const NOMAD: Script = {
+  'GET /v1/acl/tokens': () => ({ status: 400, body: 'ACL support disabled' }),
+  'GET /v1/vars': ({ query }) =>
+    query['next_token'] === undefined
+      ? { body: [variable('a'), variable('deleted')], headers: { 'X-Nomad-NextToken': 'b' } }
+      : { body: [variable('b')] },
+  'GET /v1/var/a': variable('a'),
+  'GET /v1/var/b': variable('b'),
+};
+const STEPPE: Script = {
+  'GET /v1/operator/import/held': [],
+  'GET /v1/operator/import': ({ query }) => ({ body: query['kind'] === 'variables' ? ['a', 'old'] : [] }),
+  'PUT /v1/operator/import': ({ body }) => ({
+    body: (body as { Objects: { Path: string }[] }).Objects.map(({ Path }) => ({
+      Key: Path,
+      Outcome: 'created',
+      Reason: '',
+      Omissions: [],
+    })),
+  }),
+};
+
+async function importing(source: Script, destination: Script = STEPPE) {
+  const [nomad, steppe] = [await start(source), await start(destination)];
+  const environment = { NOMAD_ADDR: nomad.address, STEPPE_ADDR: steppe.address };
+  return { nomad, steppe, ...(await runInMemory(['import', 'nomad'], '', { environment })) };
+}
+
+test('an import pages through lists, skips what was deleted meanwhile, and names what Nomad no longer has', async () => {
+  const { code, out, nomad } = await importing(NOMAD);
+  expect(out).toMatch(/^Variables +2 created$/m);
+  expect(out).toContain('No longer in Nomad, and kept in Steppe:\n  variable old\n');
+  expect(out).not.toContain('sesame');
+  expect([code, [...new Set(nomad.requests.map(({ method }) => method))]]).toEqual([0, ['GET']]);
+});
+
+test('an object that Nomad cannot read is listed, and the others are copied', async () => {
+  const { code, out } = await importing({ ...NOMAD, 'GET /v1/var/a': () => ({ status: 500, body: 'key not found' }) });
+  expect(out).toMatch(/^Variables +1 created, 1 not copied$/m);
+  expect(out).toMatch(/Not copied:\n {2}variable default\/a: .*key not found/);
+  expect(out).not.toContain('No longer in Nomad');
+  expect(code).toBe(2);
+});
+
+test.each([
+  [
+    'needs a management token of Nomad',
+    { ...NOMAD, 'GET /v1/acl/tokens': () => ({ status: 403, body: 'no' }) },
+    STEPPE,
+  ],
+  ['is not a Nomad agent', {}, STEPPE],
+  ['is a Steppe agent', { ...NOMAD, ...STEPPE }, STEPPE],
+  ['That is Nomad', NOMAD, NOMAD],
+])('nothing is sent if the answer is that it %s', async (text, source, destination) => {
+  const { code, error, steppe } = await importing(source, destination);
+  expect([code, error]).toEqual([1, expect.stringContaining(text)]);
+  expect(steppe.requests.filter(({ method }) => method !== 'GET')).toEqual([]);
+});
+
+test('the release of a namespace leaves out batch jobs that may have finished', async () => {
+  const held = (ID: string, Type: string, Periodic = false) => ({ Namespace: 'shop', ID, Type, Periodic });
+  const steppe = await start({
+    'GET /v1/operator/import/held': [held('web', 'service'), held('once', 'batch'), held('nightly', 'batch', true)],
+    'PUT /v1/operator/import/release': [],
+  });
+  const { out } = await steppe.run('import release', ['-namespace=shop', '-all']);
+  expect(steppe.requests.at(-1)?.body).toMatchObject({ Jobs: [{ ID: 'web' }, { ID: 'nightly' }] });
+  expect(out).toMatch(/Still held.*\n {2}shop\/once\n/);
+});
+
+test.each([
+  ['import nomad -check -address=http://a', '-check reads only Nomad'],
+  ['import nomad -json', '-json needs -check'],
+  ['import release', 'either job IDs or -all'],
+  ['import release -all web', 'either job IDs or -all'],
+])('%s is a usage error', async (words, text) => {
+  expect(await runInMemory(words.split(' '))).toMatchObject({ code: 1, error: expect.stringContaining(text) });
+});

@@ -1,0 +1,37 @@
+import { expect, test } from '@jest/globals';
+import { jobSupport } from './job-support.js';
+
+const job = (task: object, group: object = {}) => ({
+  ID: 'web',
+  TaskGroups: [
+    { Name: 'app', Tasks: [{ Name: 'main', Driver: 'docker', Config: { image: 'web' }, ...task }], ...group },
+  ],
+});
+const template = (EmbeddedTmpl: string, more: object = {}) => ({
+  Templates: [{ EmbeddedTmpl, DestPath: 'local/a', ...more }],
+});
+
+test('a job with supported features has no findings', () => {
+  expect(jobSupport(job(template('{{ env "A" | toUpper }}')))).toEqual({ failures: [], ignored: [], needs: [] });
+});
+
+test.each([
+  ['failures', 'driver "java"', job({ Driver: 'java' })],
+  ['failures', 'has no setting "imag"', job({ Config: { imag: 'web' } })],
+  ['failures', 'isolation', job({ Config: { image: 'web', isolation: 'hyperv' } })],
+  ['failures', 'function "caLeaf"', job(template('[[ caLeaf "a" ]]', { LeftDelim: '[[', RightDelim: ']]' }))],
+  ['failures', 'function "plugin"', job(template('{{ plugin "a" }}'))],
+  ['failures', 'device (group "app")', job({ Resources: { Devices: [{ Name: 'gpu' }] } })],
+  ['failures', 'CSI volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'csi', Source: 'db' } } })],
+  ['failures', 'Job.Priority', { ...job({}), Priority: 'high' }],
+  ['ignored', 'cpuset_cpus', job({ Config: { image: 'web', cpuset_cpus: '0' } })],
+  ['ignored', 'Job.Novelty', { ...job({}), Novelty: true }],
+  ['needs', 'Vault', job({ Vault: {} })],
+  ['needs', 'Consul, for templates', job(template('{{ keyOrDefault "a" "b" }}'))],
+  ['needs', 'DNS', job({ Env: { DB: 'db.service.consul' } })],
+  ['needs', 'host volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'host', Source: 'db' } } })],
+] as const)('the %s name %s', (field, text, json) => {
+  const support = jobSupport(json);
+  expect(support[field]).toContainEqual(expect.stringContaining(text));
+  expect(support.failures.length > 0).toBe(field === 'failures');
+});
