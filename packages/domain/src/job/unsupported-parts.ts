@@ -63,13 +63,13 @@ const partsOf = <T extends { readonly name: string }>(job: Job, parts: readonly 
   parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
 
 /** The parts of a job that its tasks start without. */
-export const leftOutParts = (job: Job): readonly string[] =>
-  job.taskGroups
-    .filter((group) => unplaceableReason(job, group) === undefined)
-    .flatMap((group) => [
-      ...partsOf(job, LEFT_OUT_OF_GROUPS, group, 'group'),
-      ...group.tasks.flatMap((task) => partsOf(job, LEFT_OUT_OF_TASKS, task, 'task')),
-    ]);
+export function leftOutParts(job: Job): readonly string[] {
+  const placed = job.taskGroups.filter((group) => unplaceableReason(job, group) === undefined);
+  return placed.flatMap((group) => [
+    ...partsOf(job, LEFT_OUT_OF_GROUPS, group, 'group'),
+    ...group.tasks.flatMap((task) => partsOf(job, LEFT_OUT_OF_TASKS, task, 'task')),
+  ]);
+}
 
 /** The parts of a job that keep its groups from being placed, besides CSI. */
 export const essentialParts = (job: Job): readonly string[] =>
