@@ -47,6 +47,12 @@ test('a container holds the network of a group and publishes its ports', async (
   await expect(driver.groupNetworks.remove(EXAMPLE_ALLOC)).resolves.toBeUndefined();
 });
 
+test('groups that start together create the bridge once', async () => {
+  engine.plan('GET /networks/nomad', { status: 404 }, { status: 404 });
+  await Promise.all([EXAMPLE_ALLOC, 'other'].map((allocId) => driver.groupNetworks.create({ ...REQUEST, allocId })));
+  expect(engine.names.filter((call) => call.includes('/networks/create'))).toHaveLength(1);
+});
+
 test('the network of an earlier agent is used again, and replaced only if its container cannot be started', async () => {
   const before = await driver.groupNetworks.create(REQUEST);
   await expect(driver.groupNetworks.create(REQUEST, before)).resolves.toEqual(NETWORK);
