@@ -16,7 +16,8 @@ export async function invoke(entry: CommandEntry, words: readonly string[], io: 
     return 0;
   }
   // Only commands that send requests pay for being watched.
-  if (!Object.hasOwn(command.flags, 'address')) return run({ entry, command }, words, io);
+  if (!Object.hasOwn(command.flags, 'address') || command.hasOwnAdvice === true)
+    return run({ entry, command }, words, io);
   const causes = new FailureCauses(io);
   const code = await causes.watch(() => run({ entry, command }, words, causes.io));
   for (const line of await causes.lines()) io.writeError(`${line}\n`);

@@ -1,9 +1,12 @@
+import type { JobKey } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import { inOneLine } from './import-report.js';
+import type { JobSupport } from './job-support.js';
 import { jobSupport } from './job-support.js';
 import type { NomadReader } from './nomad-reader.js';
+import { UnreadableObject } from './nomad-reader.js';
 import { readAhead } from './read-ahead.js';
-import { listJobs } from './source-kinds.js';
+import { listJobs, readJob } from './source-jobs.js';
 
 /** One job in the output of `-check -json`. */
 export interface JobCheck {
@@ -21,17 +24,24 @@ export interface JobCheck {
 /** Checks every job that the token can read. A launched job is a copy of its parent, and is left out. */
 export async function checkJobs(nomad: NomadReader): Promise<readonly JobCheck[]> {
   const checks: JobCheck[] = [];
-  const jobs = readAhead(listJobs(nomad), async ({ Namespace: namespace, ID: id, ParentID }) =>
-    ParentID === '' ? nomad.find((api, options) => api.get('/v1/job/{id}', { namespace, id }, options)) : undefined,
-  );
-  for await (const job of jobs) {
-    if (job === undefined) continue;
-    const { Namespace, ID, Type, Status } = job;
-    const { failures, ignored, needs } = jobSupport(job);
-    const findings = { Failures: failures, Ignored: ignored, Needs: needs };
-    checks.push({ Namespace, ID, Type, Status, Runs: failures.length === 0, ...findings });
-  }
+  const found = readAhead(listJobs(nomad), async ({ Namespace, ID, Type, Status, ParentID }) => {
+    const support = ParentID === '' ? await supportOf(nomad, { namespace: Namespace, id: ID }) : undefined;
+    if (support === undefined) return [];
+    const { failures: Failures, ignored: Ignored, needs: Needs } = support;
+    return [{ Namespace, ID, Type, Status, Runs: Failures.length === 0, Failures, Ignored, Needs }];
+  });
+  for await (const check of found) checks.push(...check);
   return checks;
+}
+
+async function supportOf(nomad: NomadReader, key: JobKey): Promise<JobSupport | undefined> {
+  try {
+    const job = await readJob(nomad, key);
+    return job && jobSupport(job);
+  } catch (error) {
+    if (!(error instanceof UnreadableObject)) throw error;
+    return { failures: [`it cannot be checked or imported: ${error.message}`], ignored: [], needs: [] };
+  }
 }
 
 /** A table of all jobs, the findings of each, and the totals. */

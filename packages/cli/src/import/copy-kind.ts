@@ -27,6 +27,7 @@ export interface KindReport {
 
 interface ReadItem {
   readonly name: string;
+  readonly key: string;
   readonly object: unknown;
   readonly failure?: string;
 }
@@ -46,7 +47,7 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
     const results = await send(source, batch, options);
     for (const [at, result] of results.entries()) {
       counts[result.Outcome] += 1;
-      seen.add(result.Key);
+      seen.add(result.Key || (batch[at]?.key ?? ''));
       if (result.Reason !== '' || result.Omissions.length > 0)
         findings.push({ ...result, name: batch[at]?.name ?? '' });
     }
@@ -56,16 +57,15 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
   const imported = await toSteppe(steppe, (signal) =>
     steppe.client.get('/v1/operator/import', { kind: source.kind }, { signal }),
   );
-  // An object without a key could be any of the imported ones.
-  return { source, counts, findings, orphans: seen.has('') ? [] : imported.filter((key) => !seen.has(key)) };
+  return { source, counts, findings, orphans: imported.filter((key) => !seen.has(key)) };
 }
 
-async function readItem({ name, read }: SourceItem): Promise<ReadItem> {
+async function readItem({ name, key = name, read }: SourceItem): Promise<ReadItem> {
   try {
-    return { name, object: await read() };
+    return { name, key, object: await read() };
   } catch (error) {
     if (!(error instanceof UnreadableObject)) throw error;
-    return { name, object: undefined, failure: error.message };
+    return { name, key, object: undefined, failure: error.message };
   }
 }
 

@@ -30,7 +30,10 @@ export async function copyRegion({ io, ...peers }: RegionCopy): Promise<boolean>
   const reports: KindReport[] = [];
   try {
     for (const source of SOURCE_KINDS.filter(({ needsAcls }) => hasAcls || needsAcls !== true)) {
-      const report = await copyKind(source, { ...peers, onProgress: progress(source.title, io) });
+      const report = await unlessInterrupted(
+        io,
+        copyKind(source, { ...peers, onProgress: progress(source.title, io) }),
+      );
       io.writeOut(`${countsLine(report)}\n`);
       reports.push(report);
     }
@@ -76,9 +79,17 @@ async function heldJobs({ address, client }: Connection): Promise<number> {
     const advice =
       status === 403
         ? 'Set STEPPE_TOKEN or -token to a management token of Steppe.'
-        : `${status === 404 ? 'That is Nomad, or a Steppe without imports. ' : ''}STEPPE_ADDR or -address names the destination; NOMAD_ADDR names the source.`;
+        : `${status === 404 ? 'That is Nomad, or a Steppe without imports. ' : ''}STEPPE_ADDR or -address names the destination, and STEPPE_CACERT or -ca-cert its CA; NOMAD_ADDR names the source.`;
     throw new Error(`Error reading from Steppe at ${address}: ${errorMessage(error)}\n${advice}`, { cause: error });
   }
+}
+
+/** A pending write needs no cleanup, because the next import completes it. */
+function unlessInterrupted<T>(io: CliIo, work: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const stopListening = io.onInterrupt(() => reject(new Error('Interrupted.')));
+    void work.then(resolve, reject).finally(stopListening);
+  });
 }
 
 function progress(title: string, io: CliIo): (count: number) => void {

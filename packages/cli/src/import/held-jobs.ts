@@ -1,11 +1,11 @@
 import type { ApiClient, HeldJob } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
 import { DEFAULT_NAMESPACE, goQuote } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { steppeOnly } from '../shared/steppe-only.js';
 import { inOneLine, section } from './import-report.js';
 
 type JobName = Pick<HeldJob, 'Namespace' | 'ID'>;
@@ -13,7 +13,13 @@ type JobName = Pick<HeldJob, 'Namespace' | 'ID'>;
 const BATCH = 200;
 
 const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
-  withErrorPrefix(`Error ${action}: `, () => steppeOnly('imports', request));
+  withErrorPrefix(`Error ${action}: `, () =>
+    request().catch((error: unknown) => {
+      if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
+      const advice = 'If NOMAD_ADDR names Nomad, unset it: other commands would act on Nomad, too.';
+      throw new Error(`The agent is Nomad, or a Steppe without imports. ${advice}`, { cause: error });
+    }),
+  );
 
 const heldJobs = (client: ApiClient, namespace: string): Promise<readonly HeldJob[]> =>
   send('listing held jobs', () => client.get('/v1/operator/import/held', { namespace }));

@@ -27,6 +27,7 @@ const FINDINGS = 2;
 export const importNomad = defineCommand({
   flags: FLAGS,
   takes: '',
+  hasOwnAdvice: true,
   help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if a job would not run.',
   run: async ({ flags, io }) => {
     rejectIdleFlags(flags);

@@ -23,10 +23,10 @@ const NOMAD: Script = {
 };
 const STEPPE: Script = {
   'GET /v1/operator/import/held': [],
-  'GET /v1/operator/import': ({ query }) => ({ body: query['kind'] === 'variables' ? ['a', 'old'] : [] }),
+  'GET /v1/operator/import': ({ query }) => ({ body: query['kind'] === 'variables' ? ['default/a', 'old'] : [] }),
   'PUT /v1/operator/import': ({ body }) => ({
     body: (body as { Objects: { Path: string }[] }).Objects.map(({ Path }) => ({
-      Key: Path,
+      Key: `default/${Path}`,
       Outcome: 'created',
       Reason: '',
       Omissions: [],
@@ -52,8 +52,26 @@ test('an object that Nomad cannot read is listed, and the others are copied', as
   const { code, out } = await importing({ ...NOMAD, 'GET /v1/var/a': () => ({ status: 500, body: 'key not found' }) });
   expect(out).toMatch(/^Variables +1 created, 1 not copied$/m);
   expect(out).toMatch(/Not copied:\n {2}variable default\/a: .*key not found/);
-  expect(out).not.toContain('No longer in Nomad');
+  expect(out).toContain('kept in Steppe:\n  variable old\n');
   expect(code).toBe(2);
+});
+
+test.each(['..', 'web/versions', 'api/versions'])('a job with the ID %s is listed as not copied', async (ID) => {
+  const jobs = {
+    'GET /v1/jobs': [{ Namespace: 'default', ID, ParentID: '' }],
+    'GET /v1/job/web/versions': { Versions: [] },
+  };
+  const { code, out, nomad } = await importing({ ...NOMAD, ...jobs });
+  expect([code, out]).toEqual([2, expect.stringContaining(`Not copied:\n  job default/${ID}: `)]);
+  const checked = await runInMemory(['import', 'nomad', '-check', `-nomad-address=${nomad.address}`]);
+  expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('cannot be checked or imported') });
+});
+
+test('a refused token gets advice about the flags for Nomad', async () => {
+  const denied = () => ({ status: 403, body: 'Permission denied' });
+  const nomad = await start({ 'GET /v1/acl/tokens': denied, 'GET /v1/jobs': denied });
+  const { error } = await runInMemory(['import', 'nomad', '-check', `-nomad-address=${nomad.address}`]);
+  expect(error).toMatch(/Permission denied\)\nCheck NOMAD_TOKEN or -nomad-token\.\n$/);
 });
 
 test.each([

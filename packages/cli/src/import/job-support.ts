@@ -1,4 +1,4 @@
-import type { Job, Task } from '@steppe/domain';
+import type { Job, Task, TaskGroup } from '@steppe/domain';
 import { canonicalReadJob, goQuote, jobProblems } from '@steppe/domain';
 import {
   decodeNomadJob,
@@ -57,12 +57,22 @@ const jobNeeds = ({ taskGroups, priority }: Job, text: string): readonly string[
     .flatMap(({ volumes }) => Object.values(volumes))
     .filter(({ type }) => type === 'host')
     .map(({ source }) => `host volume ${goQuote(source)}`),
+  ...taskGroups
+    .flatMap(({ networks }) => networks)
+    .flatMap(({ reservedPorts, dynamicPorts }) => [...reservedPorts, ...dynamicPorts])
+    .flatMap(({ hostNetwork }) =>
+      ['', 'default'].includes(hostNetwork) ? [] : `host network ${goQuote(hostNetwork)}`,
+    ),
+  ...(taskGroups.some(hasConsulService) ? ['Consul, if a proxy or another program finds its services there'] : []),
   ...(text.includes('.service.consul') ? ['DNS for .service.consul, from Consul or the agents’ dns block'] : []),
   ...(priority > 100 ? [`a job_max_priority of at least ${priority}`] : []),
 ];
 
+const hasConsulService = ({ services, tasks }: TaskGroup): boolean =>
+  [services, ...tasks.map((task) => task.services)].flat().some(({ provider }) => provider === 'consul');
+
 function taskSupport(task: Task): JobSupport {
-  const { driver, config, vault, templates } = task;
+  const { driver, config, identities, vault, templates } = task;
   const name = `task ${goQuote(task.name)}`;
   const settings = (listed: readonly string[]): readonly string[] =>
     Object.keys(config).filter((key) => listed.includes(`${driver}.${key}`));
@@ -76,7 +86,12 @@ function taskSupport(task: Task): JobSupport {
       ...settings(REFUSED_SETTINGS).map((key) => `${name} has ${key} in its config, which is refused`),
       ...missing.map((each) => `a template of ${name} calls the function ${goQuote(each)}, which is not available`),
     ],
-    ignored: settings(IGNORED_SETTINGS).map((key) => `${name} has ${key} in its config, which is ignored`),
+    ignored: [
+      ...settings(IGNORED_SETTINGS).map((key) => `${name} has ${key} in its config, which is ignored`),
+      ...(identities.some((each) => each.name.startsWith('consul_'))
+        ? [`${name} has an identity for Consul, but gets no CONSUL_TOKEN; its templates use the node’s token`]
+        : []),
+    ],
     needs: [
       ...(vault === undefined ? [] : ['Vault, set up for Steppe’s workload identities']),
       ...(functions.some((each) => CONSUL_FUNCTIONS.test(each)) ? ['Consul, for templates'] : []),

@@ -1,5 +1,5 @@
 import type { ApiClient, Page } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/values';
 import type { Connection } from './connections.js';
 
@@ -14,6 +14,7 @@ interface PageQuery {
 
 const PAGE_SIZE = 500;
 const TIMEOUT_MS = 60_000;
+const CONNECTION_ADVICE = 'Check NOMAD_ADDR or -nomad-address, and for TLS, NOMAD_CACERT and NOMAD_CLIENT_CERT.';
 
 /** An error of one object. Others may still be readable. */
 export class UnreadableObject extends Error {}
@@ -28,18 +29,19 @@ export class NomadReader {
     this.#client = client;
   }
 
-  /** @returns `undefined` for the status 404. @throws UnreadableObject for an internal error of Nomad */
+  /** @returns `undefined` for the status 404. @throws UnreadableObject if other requests may succeed */
   async find<T>(request: (client: ApiClient, options: Options) => Promise<T>): Promise<T | undefined> {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     try {
       return await request(this.#client, { signal });
     } catch (error) {
-      const status = error instanceof UnexpectedResponse ? error.status : 0;
-      if (status === 404) return undefined;
+      if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
       const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
       const message = `Error reading from Nomad at ${this.address}: ${reason}`;
-      const isOfObject = status === 500 && !/No cluster leader|ACL token|Permission denied/.test(reason);
-      throw isOfObject ? new UnreadableObject(message, { cause: error }) : new Error(message, { cause: error });
+      const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
+      throw advice === undefined
+        ? new UnreadableObject(message, { cause: error })
+        : new Error(`${message}\n${advice}`, { cause: error });
     }
   }
 
@@ -78,4 +80,14 @@ export class NomadReader {
     if (access !== undefined) return access;
     throw new Error(`${this.address} is not a Nomad agent. Check -nomad-address or NOMAD_ADDR.`);
   }
+}
+
+/** `undefined` for an error that concerns only the requested object. */
+function adviceFor(error: unknown): string | undefined {
+  if (error instanceof ConnectionFailed) return CONNECTION_ADVICE;
+  if (!(error instanceof UnexpectedResponse)) return undefined;
+  if (error.status === 403 || /ACL token|Permission denied/.test(error.body))
+    return 'Check NOMAD_TOKEN or -nomad-token.';
+  if (/No cluster leader|No path to region/.test(error.body)) return 'Check Nomad’s servers, and -nomad-region.';
+  return error.status === 500 || error.status === 405 ? undefined : CONNECTION_ADVICE;
 }

@@ -1,12 +1,14 @@
 import type { ImportRequest } from '@steppe/api';
 import { BUILT_IN_NODE_POOLS } from '@steppe/domain';
 import type { NomadReader } from './nomad-reader.js';
-import { UnreadableObject } from './nomad-reader.js';
+import { jobWithHistory, listJobs } from './source-jobs.js';
 
 /** An object in one of Nomad's lists. */
 export interface SourceItem {
   /** For the report; has no secret. */
   readonly name: string;
+  /** Its key on Steppe, if that is not its name. */
+  readonly key?: string;
   /** @returns `undefined` if the object has been deleted since it was listed */
   readonly read: () => Promise<unknown>;
 }
@@ -21,7 +23,6 @@ export interface SourceKind {
 }
 
 const ALL = { namespace: '*' } as const;
-const MAX_JOB_READS = 5;
 
 const complete = (name: string, object: unknown): SourceItem => ({ name, read: async () => object });
 
@@ -88,7 +89,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
         const { AccessorID: accessor, Name, ExpirationTime } = token;
         if (typeof ExpirationTime === 'string' && Date.parse(ExpirationTime) < Date.now()) continue;
         const read = () => nomad.find((api, options) => api.get('/v1/acl/token/{accessor}', { accessor }, options));
-        yield { name: Name === '' ? accessor : `${accessor} (${Name})`, read };
+        yield { name: Name === '' ? accessor : `${accessor} (${Name})`, key: accessor, read };
       }
     },
   },
@@ -141,7 +142,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
       )) {
         const key = { namespace: stub.Namespace, id: stub.ID };
         const read = () => nomad.find((api, options) => api.get('/v1/volume/host/{id}', key, options));
-        yield { name: `${key.namespace}/${stub.Name} (${key.id})`, read };
+        yield { name: `${key.namespace}/${stub.Name} (${key.id})`, key: key.id, read };
       }
     },
   },
@@ -168,31 +169,3 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     },
   },
 ];
-
-export const listJobs = (nomad: NomadReader) =>
-  nomad.each((api, page, options) => api.page('/v1/jobs', { ...ALL, ...page }, options));
-
-/** Only the job itself has its current status, so it is read after its versions, and must match the newest. */
-async function jobWithHistory(
-  nomad: NomadReader,
-  key: { readonly namespace: string; readonly id: string },
-): Promise<object | undefined> {
-  for (let reads = 0; reads < MAX_JOB_READS; reads += 1) {
-    const history = await nomad.find((api, options) => api.get('/v1/job/{id}/versions', key, options));
-    const versions = history?.Versions ?? [];
-    const sources = [];
-    for (const { Version: version } of versions) {
-      sources.push(
-        await nomad.find((api, options) => api.get('/v1/job/{id}/submission', { ...key, version }, options)),
-      );
-    }
-    const job = await nomad.find((api, options) => api.get('/v1/job/{id}', key, options));
-    if (job === undefined) return undefined;
-    if (!versions.some(({ Version, SubmitTime }) => Version === job.Version && SubmitTime === job.SubmitTime)) continue;
-    return {
-      Versions: versions.map((each) => (each.Version === job.Version ? { ...each, Status: job.Status } : each)),
-      Submissions: sources.filter((each) => each !== undefined),
-    };
-  }
-  throw new UnreadableObject('it kept changing while it was read');
-}

@@ -15,6 +15,8 @@ export interface Command<Flags extends FlagTable = FlagTable> {
   readonly help: string;
   /** Whether the arguments are the command line of another program, whose flags are not ours. */
   readonly hasTrailingCommand?: boolean;
+  /** Whether its errors name their own remedies, because the usual ones about the connection flags do not apply. */
+  readonly hasOwnAdvice?: boolean;
   /** Exit code when `run` throws; default 1. */
   readonly failure?: number;
   /** @returns the exit code. Errors that it throws are printed. */

@@ -143,6 +143,19 @@ describe('a repeated import', () => {
     expect(region.state.snapshot().index).toBe(index);
   });
 
+  test('brings back a purged job with its volume claim', async () => {
+    const ID = region.random.uuid();
+    await region.import('host-volumes', { ID, Name: 'db', Namespace: 'default', NodeID: 'alder', HostPath: '/srv/db' });
+    const claim = { Namespace: 'default', JobID: 'nightly', TaskGroupName: 'run', VolumeID: ID, VolumeName: 'db' };
+    const outcomes = async () => [
+      (await load(version(0))).outcome,
+      (await region.import('volume-claims', claim)).outcome,
+    ];
+    await outcomes();
+    await region.jobs.deregister(region.key, { purge: true, evalPriority: 0, noShutdownDelay: false });
+    expect(await outcomes()).toEqual(['created', 'created']);
+  });
+
   test('never replaces a released job', async () => {
     await load(version(0));
     await release();

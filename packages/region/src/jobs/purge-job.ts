@@ -1,11 +1,11 @@
 import type { Evaluation, JobKey } from '@steppe/domain';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { DEPLOYMENTS, EVALUATIONS, VOLUME_CLAIMS } from '@steppe/state';
+import { DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
-import { claimsOfJob } from '../volumes/volume-claims.js';
+import { claimsOfJob, purgeClaim } from '../volumes/volume-claims.js';
 
 /** A purge of more rows would block the event loop for too long. */
 const MAX_ROWS_AT_ONCE = 500;
@@ -21,7 +21,7 @@ interface JobPart {
 const PARTS: readonly JobPart[] = [
   { rows: deploymentsOfJob, remove: (tx, id) => tx.delete(DEPLOYMENTS, id) },
   { rows: allocationsOfJob, remove: (tx, id) => deleteAllocations(tx, [{ id }]) },
-  { rows: claimsOfJob, remove: (tx, id) => tx.delete(VOLUME_CLAIMS, id) },
+  { rows: claimsOfJob, remove: purgeClaim },
   {
     rows: (reader, key) => waitingEvaluations(reader, key, 'pending'),
     remove: (tx, id, nowMs) => complete(tx, tx.get(EVALUATIONS, id), nowMs),

@@ -3,6 +3,7 @@ import type { SchedulingState } from '@steppe/scheduler';
 import { groupFinder } from '@steppe/scheduler';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state';
+import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 
 /** Claims the sticky volumes of new allocations for their groups. Existing claims are kept. */
@@ -33,7 +34,13 @@ export const claimsOfJob = (reader: StateReader, key: JobKey): Iterable<VolumeCl
   reader.find(VOLUME_CLAIMS, 'job', jobKey(key));
 
 export function deleteClaimsOfJob(tx: StateTransaction, key: JobKey): void {
-  for (const { id } of claimsOfJob(tx, key)) tx.delete(VOLUME_CLAIMS, id);
+  for (const { id } of claimsOfJob(tx, key)) purgeClaim(tx, id);
+}
+
+/** Deletes a claim of a purged job. An import that brings the job back must also bring the claim. */
+export function purgeClaim(tx: StateTransaction, id: string): void {
+  tx.delete(VOLUME_CLAIMS, id);
+  tx.delete(IMPORT_RECORDS, importKey({ kind: 'volume-claims', key: id }));
 }
 
 /** Deletes a volume that is not in use. Groups that have claimed it may then claim others. */

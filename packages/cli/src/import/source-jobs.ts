@@ -1,0 +1,44 @@
+import type { Job } from '@steppe/api';
+import type { JobKey } from '@steppe/domain';
+import type { NomadReader } from './nomad-reader.js';
+import { UnreadableObject } from './nomad-reader.js';
+
+const MAX_JOB_READS = 5;
+
+export const listJobs = (nomad: NomadReader) =>
+  nomad.each((api, page, options) => api.page('/v1/jobs', { namespace: '*', ...page }, options));
+
+/** @returns `undefined` if the job has been deleted. @throws UnreadableObject */
+export async function readJob(nomad: NomadReader, key: JobKey): Promise<Job | undefined> {
+  const { namespace, id } = key;
+  const job = await nomad.find((api, options) => api.get('/v1/job/{id}', { namespace, id }, options));
+  if (job?.ID === id) return job;
+  // An ID such as `web/versions` names another route.
+  const listed = await nomad.find((api, options) =>
+    api.get('/v1/jobs', { namespace, prefix: id, per_page: 1 }, options),
+  );
+  if (listed?.some(({ ID }) => ID === id) !== true) return undefined;
+  throw new UnreadableObject('Nomad’s API cannot return a job with this ID');
+}
+
+/** Only the job itself has its current status, so it is read after its versions, and must match the newest. */
+export async function jobWithHistory(nomad: NomadReader, key: JobKey): Promise<object | undefined> {
+  for (let reads = 0; reads < MAX_JOB_READS; reads += 1) {
+    const history = await nomad.find((api, options) => api.get('/v1/job/{id}/versions', { ...key }, options));
+    const versions = history?.Versions ?? [];
+    const sources = [];
+    for (const { Version: version } of versions) {
+      sources.push(
+        await nomad.find((api, options) => api.get('/v1/job/{id}/submission', { ...key, version }, options)),
+      );
+    }
+    const job = await readJob(nomad, key);
+    if (job === undefined) return undefined;
+    if (!versions.some(({ Version, SubmitTime }) => Version === job.Version && SubmitTime === job.SubmitTime)) continue;
+    return {
+      Versions: versions.map((each) => (each.Version === job.Version ? { ...each, Status: job.Status } : each)),
+      Submissions: sources.filter((each) => each !== undefined),
+    };
+  }
+  throw new UnreadableObject('it kept changing while it was read');
+}
