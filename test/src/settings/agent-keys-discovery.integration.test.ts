@@ -110,6 +110,23 @@ test('only_healthy hides instances that are starting or failing from requests th
   await soon(async () => expect(await lookUp(dns, 'web.service.consul')).toBe('ENOTFOUND'));
 });
 
+test('instances stay healthy through a restart of their agent, before their checks have run again', async () => {
+  const server = await agents.server(INSECURE);
+  const { agent, host } = await agents.worker(clientOf(server));
+  const health = async () =>
+    (await server.json<Instance[]>('/v1/service/web?healthy=false')).map(({ Health }) => Health);
+  statuses.set('/0', 200).set('/1', 200);
+  await server.json('/v1/jobs', WEB);
+  await soon(async () => expect(await health()).toEqual(['passing', 'passing']));
+  statuses.clear();
+  await agent.stop();
+  await agents.worker(clientOf(server), { host });
+  // The node reports this service after it has got the servers' version of its other allocations.
+  await server.json('/v1/jobs', jobWith('later', { Services: [{ Name: 'later', Provider: 'nomad' }] }));
+  await soon(async () => expect(await server.json('/v1/service/later')).toHaveLength(1));
+  expect(await health()).toEqual(['passing', 'passing']);
+});
+
 test('dns answers for its domains and namespaces, on a client agent only with a token', async () => {
   const [serverHost, host] = [ownLoopbackHost(), ownLoopbackHost()];
   const acl = 'acl { enabled = true }';

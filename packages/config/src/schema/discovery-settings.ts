@@ -11,7 +11,7 @@ export const SERVICE_DISCOVERY_SETTINGS = {
 export const DNS_SETTINGS = {
   enabled: bool(),
   address: string('127.0.0.1'),
-  port: int(8_600, { min: 1, max: 65_535 }),
+  port: int(8_600, { min: 1, max: 65_535, zeroCounts: true }),
   domains: strings('replace', { default: ['consul', 'nomad'] }),
   /** In the order in which they are searched. */
   namespaces: strings('replace', { default: ['default'] }),

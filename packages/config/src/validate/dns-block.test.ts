@@ -10,6 +10,7 @@ test.each([
   [{ domains: ['consul', '.'] }, 'dns.domains: "." is not a domain name'],
   [{ namespaces: ['*'] }, 'dns.namespaces: "*" is not the name of a namespace'],
   [{ recursors: ['10.0.0.2:0'] }, 'dns.recursors: "10.0.0.2:0" is not an IP address with an optional port'],
+  [{ port: 0 }, 'dns.port: "0" is not a port from 1 to 65535'],
   [{ ttlMs: 500 }, 'dns.ttl must be a whole number of seconds, and at most 24h'],
   [{ address: '::', domains: ['dc.example.'], recursors: ['fd00::2'] }, undefined],
 ])('%j', (dns, problem) => {

@@ -16,9 +16,10 @@ export function parseRecursor(text: string): { readonly host: string; readonly p
 }
 
 export function dnsProblem(config: AgentConfig): readonly [key: string, message: string] | undefined {
-  const { address, domains, namespaces, recursors, ttlMs } = dnsServerSettings(config);
+  const { address, port, domains, namespaces, recursors, ttlMs } = dnsServerSettings(config);
   const rules = [
     ['address', isIP(address) === 0 ? address : undefined, 'an IP address'],
+    ['port', port === 0 ? '0' : undefined, 'a port from 1 to 65535'],
     ['domains', domains.find((domain) => !DOMAIN.test(domain)), 'a domain name'],
     ['namespaces', namespaces.find((name) => !NAMESPACE.test(name)), 'the name of a namespace'],
     ['recursors', recursors.find((text) => parseRecursor(text) === undefined), 'an IP address with an optional port'],

@@ -29,7 +29,9 @@ const MISTAKES: ReadonlySet<string> = new Set([
 
 /** Conditions that pass, as during a start or an election, or whose cause is logged where it occurs. */
 const CONDITIONS: ReadonlySet<string> = new Set([
+  'ACL_SERVERS_UNREACHABLE',
   'AGENT_NOT_RUNNING',
+  'CLIENT_SERVERS_UNKNOWN',
   'KEY_ROTATION_STOPPED',
   'KEYRING_OPERATION_FAILED',
   'LEADER_UNREACHABLE',

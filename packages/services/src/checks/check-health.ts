@@ -52,6 +52,12 @@ export class CheckHealth {
     }
   }
 
+  /** A check that was only scheduled anew keeps its pass. Otherwise all instances of a service would lose theirs at once. */
+  forgetRemoved(stopped: readonly KnownCheck[], running: readonly KnownCheck[]): void {
+    const kept = new Set(running.map(keyOf));
+    for (const check of stopped) if (!kept.has(keyOf(check))) this.forget(check);
+  }
+
   forget(check: KnownCheck): void {
     if (this.#passed.delete(keyOf(check))) this.#store();
   }

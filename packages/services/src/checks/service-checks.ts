@@ -80,10 +80,11 @@ class AllocationChecks implements FollowedServices {
     }
     const own = services.filter((offered) => this.#deps.holds(offered));
     const wanted = new Map(own.flatMap(checksOf).map((placed) => [placed.key, placed]));
+    const removed: ScheduledCheck[] = [];
     for (const [key, check] of this.#checks) {
       if (wanted.has(key)) continue;
+      removed.push(check);
       this.#stop(check);
-      this.#health.forget(check);
       this.#checks.delete(key);
       this.#states.delete(key);
     }
@@ -98,6 +99,7 @@ class AllocationChecks implements FollowedServices {
       this.#checks.set(key, scheduled);
       scheduled.start();
     }
+    this.#health.forgetRemoved(removed, this.running);
     this.#restarts.watch(this.running);
   }
 
