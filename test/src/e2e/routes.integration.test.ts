@@ -72,6 +72,23 @@ const rows: readonly Row[] = [
     type: TEXT,
     shows: /./,
   },
+  {
+    method: 'PUT',
+    path: '/v1/operator/import',
+    body: '{"Kind":"acl-policies","Objects":[{"Name":"read"}]}',
+    type: JSON_TYPE,
+    shows: [{ Key: 'read', Outcome: 'refused', Reason: 'ACLs are disabled on Steppe' }],
+  },
+  { path: '/v1/operator/import?kind=jobs', type: JSON_TYPE, shows: [] },
+  { path: '/v1/operator/import?kind=nodes', status: 400, type: TEXT, shows: 'kind must be one of node-pools' },
+  { path: '/v1/operator/import/held', type: JSON_TYPE, shows: [] },
+  {
+    method: 'PUT',
+    path: '/v1/operator/import/release',
+    body: '{"Jobs":[{"Namespace":"default","ID":"none"}]}',
+    type: JSON_TYPE,
+    shows: [{ ID: 'none', Outcome: 'refused', Reason: 'job not found' }],
+  },
   { path: '/v1/agent/log-level', type: JSON_TYPE, shows: { Level: 'DEBUG', Loggers: [] } },
   {
     method: 'PUT',
