@@ -21,7 +21,7 @@ export async function readJob(nomad: NomadReader, key: JobKey): Promise<Job | un
   throw new UnreadableObject('Nomad’s API cannot return a job with this ID');
 }
 
-/** Only the job itself has its current status, so it is read after its versions, and must match the newest. */
+/** Only the job itself has its current status, so it is read after its versions, and must match one of them. */
 export async function jobWithHistory(nomad: NomadReader, key: JobKey): Promise<object | undefined> {
   for (let reads = 0; reads < MAX_JOB_READS; reads += 1) {
     const history = await nomad.find((api, options) => api.get('/v1/job/{id}/versions', { ...key }, options));
@@ -36,7 +36,15 @@ export async function jobWithHistory(nomad: NomadReader, key: JobKey): Promise<o
     if (job === undefined) return undefined;
     if (!versions.some(({ Version, SubmitTime }) => Version === job.Version && SubmitTime === job.SubmitTime)) continue;
     return {
-      Versions: versions.map((each) => (each.Version === job.Version ? { ...each, Status: job.Status } : each)),
+      Versions: versions
+        // Setting the stability of an earlier version makes it Nomad's current one.
+        .filter(({ Version }) => Version <= job.Version)
+        // The list of versions has the payload in compressed form.
+        .map((each) => ({
+          ...each,
+          Payload: job.Payload,
+          ...(each.Version === job.Version && { Status: job.Status }),
+        })),
       Submissions: sources.filter((each) => each !== undefined),
     };
   }

@@ -37,7 +37,7 @@ function preparedMethod(reader: StateReader, given: AuthMethodChange, context: I
     throw requestInvalid('binding rules of a deleted method of this name remain: delete them first');
   }
   const { config, omissions } = withoutRedacted(given.config, stored?.config);
-  const method = prepareMethod({ ...given, config }, { ...context, reader });
+  const method = prepareMethod({ ...given, config }, { ...context, reader, nowNs: given.modifyTimeNs });
   return {
     isSame: method === undefined,
     omissions,
