@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { bytes, defineRoute } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
-import { eventually, ownLoopbackHost, programOnPath } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { build } from 'esbuild';
 import { ContainerModule } from 'inversify';
 import { execFile, spawn } from 'node:child_process';
@@ -87,7 +87,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the example in the README o
   });
 });
 
-const NOMAD = programOnPath('nomad');
+const NOMAD = process.env['STEPPE_TEST_NOMAD'];
 describeWith(NOMAD, 'STEPPE_TEST_NOMAD is not set')(
   'the example in the README of @steppe/api, with a Nomad agent',
   () => {

@@ -1,0 +1,84 @@
+import { Program, programOnPath } from '@steppe/testing';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const NOMAD = process.env['STEPPE_TEST_NOMAD'] ?? programOnPath('nomad');
+
+/**
+ * Without a network, Nomad cannot reach metadata services or Consul. The PID namespace ends its executors and tasks
+ * with it, also if the test is killed.
+ */
+const ISOLATION = ['--pdeathsig=KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+/** Hides the cgroups, because Nomad would manage those of the Steppe agents in other tests. */
+const PREPARE = 'PATH=$PATH:/usr/sbin; ip link set lo up; umount -R -l /sys/fs/cgroup; exec "$@"';
+const IN_NAMESPACES = [...ISOLATION, 'sh', '-ec', PREPARE, 'sh'];
+
+/** The first process of the namespace: runs Nomad, and relays a Unix socket to its HTTP port. */
+const RELAY = `
+const [socket, nomad, config] = process.argv.slice(1);
+const net = require('node:net');
+net.createServer((outer) => {
+  const inner = net.connect({ host: '127.0.0.1', port: 4646, noDelay: true });
+  require('node:stream').pipeline(outer, inner, outer, () => {});
+}).listen(socket, () => {
+  require('node:child_process').spawn(nomad, ['agent', '-config', config], { stdio: 'inherit' }).on('exit', process.exit);
+});`;
+
+const configuration = (dataDir: string): string => `
+name       = "alder"
+region     = "one"
+data_dir   = "${dataDir}"
+bind_addr  = "127.0.0.1"
+advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
+acl { enabled = true token_min_expiration_ttl = "1ms" }
+server { enabled = true bootstrap_expect = 1 min_heartbeat_ttl = "10m" }
+plugin "raw_exec" { config { enabled = true } }
+
+# Nothing outside of the agent is contacted.
+disable_update_check        = true
+disable_anonymous_signature = true
+consul { auto_advertise = false server_auto_join = false client_auto_join = false }
+plugin "docker" { config { endpoint = "unix://${dataDir}/no-engine.sock" } }
+client {
+  enabled           = true
+  network_interface = "lo"
+  cpu_total_compute = 4000
+  options {
+    "driver.allowlist"     = "raw_exec"
+    "fingerprint.denylist" = "consul,env_aws,env_azure,env_digitalocean,env_gce"
+  }
+}`;
+
+/** Why Nomad cannot run here, if so. */
+export function nomadObstacle(): string | undefined {
+  if (NOMAD === undefined) return 'nomad is not installed';
+  return spawnSync('setpriv', [...IN_NAMESPACES, 'true']).status === 0 ? undefined : 'cannot create network namespaces';
+}
+
+/** A Nomad agent with a server, a client and ACLs, in namespaces of its own. */
+export class IsolatedNomad {
+  readonly dataDir: string;
+  /** Leads to the HTTP API. */
+  readonly socketPath: string;
+  readonly #program: Program;
+
+  constructor(folder: string) {
+    this.dataDir = join(folder, 'nomad');
+    this.socketPath = join(folder, 'nomad.sock');
+    const config = join(folder, 'nomad.hcl');
+    mkdirSync(this.dataDir);
+    writeFileSync(config, configuration(this.dataDir));
+    const relay = [process.execPath, '-e', RELAY, this.socketPath, NOMAD ?? '', config];
+    this.#program = new Program('setpriv', [...IN_NAMESPACES, ...relay], { runner: [] });
+  }
+
+  started(): Promise<void> {
+    return this.#program.waitFor('node registration complete');
+  }
+
+  async kill(): Promise<void> {
+    this.#program.kill('SIGKILL');
+    await this.#program.exit;
+  }
+}
