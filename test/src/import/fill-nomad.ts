@@ -34,8 +34,7 @@ export async function fillNomad(nomad: Api): Promise<Filled> {
   await fillSettings(nomad);
   const tokens = await fillAcls(nomad);
   const jwt = await fillAuthMethods(nomad);
-  await fillVariables(nomad);
-  const volume = await createVolume(nomad);
+  const [volume] = await Promise.all([createVolume(nomad), fillVariables(nomad)]);
   return { tokens, jwt, volume, dispatchedId: await fillJobs(nomad) };
 }
 
@@ -119,6 +118,8 @@ async function fillVariables(nomad: Api): Promise<void> {
 
 async function createVolume(nomad: Api): Promise<Volume> {
   const RequestedCapabilities = [{ AccessMode: 'single-node-writer', AttachmentMode: 'file-system' }];
+  // A volume that is created while its node initializes may stay pending forever.
+  await eventually(60_000, async () => expect(await read(nomad, '/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
   const { Volume: volume } = await eventually(30_000, () =>
     write<{ readonly Volume: Volume }>(nomad, '/v1/volume/host/create?namespace=shop', {
       Volume: { Name: 'data', Namespace: 'shop', PluginID: 'mkdir', RequestedCapabilities },
