@@ -124,9 +124,10 @@ skipUnless(
     const { code, text } = await importInto(main);
     expect(text).toMatch(/^Variables +511 created$/m);
     expect(text).toMatch(/^Jobs +10 created$/m);
-    expect(text.split('Not copied:\n')[1]?.match(/^ {2}[^,]+/gm)).toEqual([
+    expect(text.split('Not copied:\n')[1]?.match(/^ {2}[^,\n]+/gm)).toEqual([
       '  auth method staff lacks OIDCClientSecret',
       '  variable default/leader lacks its lock',
+      "  job default/convert lacks version 1: Nomad's current version is 0",
     ]);
     expect(code).toBe(2);
     expect(nomadProxy.requests).toContainEqual(expect.stringMatching(/^GET \/v1\/vars\?.*next_token=/));

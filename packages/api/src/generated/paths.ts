@@ -1574,7 +1574,7 @@ export interface ImportRequest {
     | 'host-volumes'
     | 'jobs'
     | 'volume-claims';
-  /** As Nomad's API returns them. A job is an object with its `Versions`, the newest with the job's `Status`, and their `Submissions`. */
+  /** As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`. */
   Objects: readonly unknown[];
   /** Resolve conflicts in favour of these objects, except for jobs that run. */
   Overwrite?: boolean;

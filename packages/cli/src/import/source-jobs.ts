@@ -36,15 +36,9 @@ export async function jobWithHistory(nomad: NomadReader, key: JobKey): Promise<o
     if (job === undefined) return undefined;
     if (!versions.some(({ Version, SubmitTime }) => Version === job.Version && SubmitTime === job.SubmitTime)) continue;
     return {
-      Versions: versions
-        // Setting the stability of an earlier version makes it Nomad's current one.
-        .filter(({ Version }) => Version <= job.Version)
-        // The list of versions has the payload in compressed form.
-        .map((each) => ({
-          ...each,
-          Payload: job.Payload,
-          ...(each.Version === job.Version && { Status: job.Status }),
-        })),
+      Version: job.Version,
+      // The list of versions has the payload in compressed form.
+      Versions: versions.map((each) => ({ ...each, Payload: job.Payload, Status: job.Status })),
       Submissions: sources.filter((each) => each !== undefined),
     };
   }

@@ -29,7 +29,7 @@ export const IMPORT_REQUEST = named(
       Objects: {
         ...listOf(ANYTHING),
         description:
-          "As Nomad's API returns them. A job is an object with its `Versions`, the newest with the job's `Status`, and their `Submissions`.",
+          "As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`.",
       },
     },
     { Overwrite: { ...FLAG, description: 'Resolve conflicts in favour of these objects, except for jobs that run.' } },

@@ -113,6 +113,14 @@ describe('an imported job', () => {
     expect(region.job()?.taskGroups[0]?.constraints.map(({ right }) => right)).toEqual(['>= 1.15.0']);
   });
 
+  test('has the current version of Nomad, and names later ones', async () => {
+    const { omissions } = await region.import('jobs', { Version: 1, Versions: [0, 1, 2].map((n) => version(n)) });
+    expect([omissions, history().map((each) => each.version)]).toEqual([
+      ["version 2: Nomad's current version is 1"],
+      [1, 0],
+    ]);
+  });
+
   test('omits an earlier version that is not valid, and says so each time', async () => {
     const omissions = [expect.stringMatching(/^version 0: .*node pool/)];
     const versions = [version(0, { NodePool: 'gone' }), version(1)];

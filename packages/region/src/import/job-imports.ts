@@ -121,7 +121,7 @@ export class JobImports {
   /** An earlier version that is not valid here is omitted, so that no deployment can revert to it. */
   async #admit(
     reader: StateReader,
-    { current, earlier, sources, hasEnded }: SourceJob,
+    { current, earlier, later, sources, hasEnded }: SourceJob,
     author: JobAuthor,
   ): Promise<{ readonly versions: readonly ImportedVersion[]; readonly omissions: readonly string[] }> {
     const { job: valid, problems } = checkJob(reader, current, this.#settings);
@@ -130,7 +130,7 @@ export class JobImports {
     const admitted = hasEnded
       ? valid
       : await withReview(this.#deps, author, (review) => requireAdmitted(review(reader, valid, 'register')).job);
-    const omissions: string[] = [];
+    const omissions = later.map(({ version }) => `version ${version}: Nomad's current version is ${current.version}`);
     const history = earlier.flatMap((given) => {
       const {
         job,

@@ -11,6 +11,8 @@ export interface SourceJob {
   readonly current: Job;
   /** The oldest first. */
   readonly earlier: readonly Job[];
+  /** Setting the stability of an earlier version makes it Nomad's current one. */
+  readonly later: readonly Job[];
   readonly sources: ReadonlyMap<number, JobSubmission>;
   /** Whether it is stopped, or has finished its work. */
   readonly hasEnded: boolean;
@@ -27,15 +29,17 @@ function listIn(json: unknown, name: string): readonly unknown[] {
 }
 
 /**
- * @param json - `Versions` as Nomad returns them, with the job's `Status` in the newest, and their `Submissions`
+ * @param json - `Versions` as Nomad returns them, with the job's `Status`; their `Submissions`; and the current
+ * `Version`, by default the newest
  * @throws FIELD_INVALID, JOB_INVALID
  */
 export function decodeSourceJob(json: unknown): SourceJob {
   const versions = listIn(json, 'Versions')
     .map(decodeNomadJob)
     .toSorted((a, b) => a.version - b.version);
-  const current = versions.at(-1);
-  if (current === undefined) throw regionError('JOB_INVALID', 'a job needs at least one version');
+  const named: unknown = Reflect.get(Object(json), 'Version');
+  const current = versions.findLast(({ version }) => named === undefined || version === named);
+  if (current === undefined) throw regionError('JOB_INVALID', 'a job needs at least one version, the current one');
   const key = jobKey(current);
   if (versions.some((each, at) => jobKey(each) !== key || each.version <= (versions[at - 1]?.version ?? -1))) {
     throw regionError('JOB_INVALID', `the versions of job ${goQuote(key)} must have its ID, and distinct numbers`);
@@ -55,6 +59,14 @@ export function decodeSourceJob(json: unknown): SourceJob {
     versionTag,
     sources.has(version),
   ]);
-  const revision = hash('sha256', JSON.stringify([current.jobModifyIndex, hasEnded, marks]), 'base64');
-  return { key, current, earlier: versions.slice(0, -1), sources, hasEnded, revision };
+  const revision = hash('sha256', JSON.stringify([current.version, current.jobModifyIndex, hasEnded, marks]), 'base64');
+  return {
+    key,
+    current,
+    earlier: versions.filter(({ version }) => version < current.version),
+    later: versions.filter(({ version }) => version > current.version),
+    sources,
+    hasEnded,
+    revision,
+  };
 }
