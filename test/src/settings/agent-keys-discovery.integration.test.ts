@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { shellTask } from '../api/running-job.js';
+import { killTasksIn } from '../e2e/kill-tasks.js';
 import type { ConfiguredAgent } from './configured-agents.js';
 import { ConfiguredAgents, soon } from './configured-agents.js';
 
@@ -125,6 +126,19 @@ test('instances stay healthy through a restart of their agent, before their chec
   await server.json('/v1/jobs', jobWith('later', { Services: [{ Name: 'later', Provider: 'nomad' }] }));
   await soon(async () => expect(await server.json('/v1/service/later')).toHaveLength(1));
   expect(await health()).toEqual(['passing', 'passing']);
+});
+
+test('the service of a task that has died while its agent was down is removed before the task restarts', async () => {
+  const server = await agents.server(INSECURE);
+  const { agent, host, dataDir } = await agents.worker(clientOf(server));
+  const task = shellTask('main', 'exec sleep 600', { Services: [{ Name: 'lost', Provider: 'nomad' }] });
+  const RestartPolicy = { Attempts: 1, Delay: 600e9, Interval: 1_800e9, Mode: 'delay' };
+  await server.json('/v1/jobs', jobWith('lost', { Tasks: [task], RestartPolicy }));
+  await soon(async () => expect(await server.json('/v1/service/lost')).toHaveLength(1));
+  await agent.stop();
+  killTasksIn(dataDir);
+  await agents.worker(clientOf(server), { host });
+  await soon(async () => expect(await server.json('/v1/service/lost')).toEqual([]));
 });
 
 test('dns answers for its domains and namespaces, on a client agent only with a token', async () => {

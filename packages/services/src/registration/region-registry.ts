@@ -45,8 +45,10 @@ export class RegionRegistry implements ServiceFollower {
         // Recovery of running tasks must not wait for the servers.
         allocation.changed();
       },
-      report: (): Partial<AllocReport> =>
-        services === undefined ? {} : { services: this.#withStatus(services, allocation.id) },
+      report: (): Partial<AllocReport> => {
+        if (services !== undefined) return { services: this.#withStatus(services, allocation.id) };
+        return hasLostServices(allocation) ? { services: [] } : {};
+      },
     };
   }
 
@@ -68,6 +70,13 @@ export class RegionRegistry implements ServiceFollower {
       return { ...service, health: HEALTH[worst.health] ?? 'pending', ...(consul && { consul }) };
     });
   }
+}
+
+/** Whether all tasks with services have ended while the agent was down. No hook is called for that. */
+function hasLostServices(allocation: AllocHookContext): boolean {
+  if (!allocation.isRestored || allocation.current().group.services.length > 0) return false;
+  const owners = allocation.tasks().filter((task) => task.task().services.length > 0);
+  return owners.length > 0 && owners.every((task) => task.state().state !== 'running');
 }
 
 function reported({ id, address, port, service }: OfferedService, allocation: AllocHookContext): ReportedService {
