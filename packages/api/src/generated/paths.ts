@@ -1584,7 +1584,7 @@ export interface ImportResult {
   /** Identifies the object among those of its kind. */ Key: string;
   Omissions: readonly string[];
   Outcome: 'created' | 'updated' | 'unchanged' | 'conflict' | 'refused';
-  /** Of a conflict or a refusal. */
+  /** The cause of a conflict or a refusal. */
   Reason: string;
 }
 
@@ -2647,7 +2647,7 @@ export interface ReleaseResult {
   ID: string;
   Namespace: string;
   Outcome: 'released' | 'unchanged' | 'refused';
-  /** Of a refusal. */
+  /** The cause of a refusal. */
   Reason: string;
   Warnings: readonly string[];
 }

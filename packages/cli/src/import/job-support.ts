@@ -16,7 +16,7 @@ export interface JobSupport {
   readonly failures: readonly string[];
   /** Settings that it would run without. */
   readonly ignored: readonly string[];
-  /** What the cluster must provide. */
+  /** Prerequisites that the cluster must provide. */
   readonly needs: readonly string[];
 }
 

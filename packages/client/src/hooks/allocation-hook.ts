@@ -79,7 +79,7 @@ export interface AttachedHook {
   report?(): Partial<AllocReport>;
   /** The latest results of the health checks that the hook runs. */
   checks?(): readonly CheckResult[];
-  /** What the checks of the allocation's services say now, whoever runs them. Rolling restarts wait for `passing`. */
+  /** The current state of the allocation's service checks, whoever runs them. Rolling restarts wait for `passing`. */
   servicesHealth?(): ServicesHealth;
   /** @returns `undefined` if there is nothing to do for this task; it is then asked again when the job changes in place */
   forTask?(task: TaskHookContext): TaskHook | undefined;

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import type { TaskHookContext } from '../hooks/allocation-hook.js';
 import type { UntimedEvent } from '../task-events.js';
 
-/** What a restart waits for: a holder that restarts, one that has failed, or the servers. */
+/** The cause of a wait: a holder that restarts, one that has failed, or the servers. */
 type WaitKind = 'restarting' | 'failed' | 'servers';
 
 /** Minimum time between events of one kind. A task keeps only its latest ten, and the holder changes often. */

@@ -42,7 +42,7 @@ export const IMPORT_RESULT = named(
     Key: described('Identifies the object among those of its kind.'),
     Omissions: listOf(described('A part of the object that was not copied.')),
     Outcome: oneOf('created', 'updated', 'unchanged', 'conflict', 'refused'),
-    Reason: described('Of a conflict or a refusal.'),
+    Reason: described('The cause of a conflict or a refusal.'),
   }),
 );
 
@@ -66,7 +66,7 @@ export const RELEASE_RESULT = named(
     ...JOB_KEY,
     EvalID: TEXT,
     Outcome: oneOf('released', 'unchanged', 'refused'),
-    Reason: described('Of a refusal.'),
+    Reason: described('The cause of a refusal.'),
     Warnings: listOf(TEXT),
   }),
 );

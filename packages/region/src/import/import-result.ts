@@ -4,7 +4,7 @@ export interface ImportResult {
   readonly key: string;
   /** `conflict`: the region has another version, which is kept. `refused`: the object is not valid here. */
   readonly outcome: 'created' | 'updated' | 'unchanged' | 'conflict' | 'refused';
-  /** Of a conflict or a refusal. */
+  /** The cause of a conflict or a refusal. */
   readonly reason?: string;
   /** The parts of the object that were not copied. */
   readonly omissions?: readonly string[];
