@@ -89,6 +89,10 @@ importers:
         version: 3.11.1(preact@10.29.6)
 
   apps/server:
+    dependencies:
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../../packages/values
     devDependencies:
       '@steppe/agent':
         specifier: workspace:*
@@ -570,6 +574,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       aws4fetch:
         specifier: 1.0.20
         version: 1.0.20
@@ -701,6 +708,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       mime-types:
         specifier: 3.0.2
         version: 3.0.2
@@ -763,6 +773,9 @@ importers:
       '@steppe/services':
         specifier: workspace:*
         version: link:../services
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -788,6 +801,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -819,6 +835,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       dns-packet:
         specifier: 5.6.1
         version: 5.6.1
@@ -958,6 +977,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
@@ -1063,6 +1085,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       jose:
         specifier: 6.2.18
         version: 6.2.18
@@ -1112,6 +1137,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       https-proxy-agent:
         specifier: 7.0.6
         version: 7.0.6(supports-color@8.1.1)
@@ -1167,6 +1195,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1179,6 +1210,10 @@ importers:
         version: 0.2.2
 
   packages/runtime:
+    dependencies:
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
     devDependencies:
       inversify:
         specifier: 8.2.3
@@ -1256,6 +1291,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -1284,6 +1322,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1325,6 +1366,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
@@ -1387,6 +1431,9 @@ importers:
       '@steppe/template':
         specifier: workspace:*
         version: link:../template
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1424,6 +1471,9 @@ importers:
 
   packages/values:
     dependencies:
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
       re2js:
         specifier: 2.10.0
         version: 2.10.0
@@ -1445,6 +1495,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -4496,8 +4549,8 @@ packages:
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
 
-  lru-cache@11.5.3:
-    resolution: {integrity: sha512-U4N8FgzmWxc8k1VH8Kr6lQg18U7Fjvby6wXHVRX/ZZ7IwWbRMgrRbP0Wrb5q5NVinryp4SQampHKdvtecItxUg==}
+  lru-cache@11.6.8:
+    resolution: {integrity: sha512-i5hM0ZXY5JtjWdztpdosleuUR+K6aeGoSVFH/Z7lDjIqUnnBtE/2HtDUvlunLvWM1o/iGRUmjzV6mN1iDgtCyA==}
     engines: {node: 20 || >=22}
 
   lru-cache@5.1.1:
@@ -5351,7 +5404,7 @@ snapshots:
       '@loaderkit/resolve': 1.0.6
       cjs-module-lexer: 1.4.3
       fflate: 0.8.4
-      lru-cache: 11.5.3
+      lru-cache: 11.6.8
       semver: 7.8.6
       typescript: 5.6.1-rc
       validate-npm-package-name: 5.0.1
@@ -8195,7 +8248,7 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lru-cache@11.5.3: {}
+  lru-cache@11.6.8: {}
 
   lru-cache@5.1.1:
     dependencies:
@@ -8463,7 +8516,7 @@ snapshots:
 
   path-scurry@2.0.2:
     dependencies:
-      lru-cache: 11.5.3
+      lru-cache: 11.6.8
       minipass: 7.1.3
 
   path-to-regexp@8.4.2: {}

@@ -4,8 +4,8 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
-const BASE = ['@steppe/runtime', '@steppe/values', 're2js'];
-const HCL = ['@steppe/hcl', '@steppe/values', 'bcryptjs', 'ipaddr.js', 'picomatch', 're2js', 'yaml'];
+const BASE = ['@steppe/runtime', '@steppe/values', 'lru-cache', 're2js'];
+const HCL = ['@steppe/hcl', '@steppe/values', 'bcryptjs', 'ipaddr.js', 'lru-cache', 'picomatch', 're2js', 'yaml'];
 
 /** What installing a package installs besides. A new entry costs every user of that package. */
 const INSTALLED: Readonly<Record<string, readonly string[]>> = {

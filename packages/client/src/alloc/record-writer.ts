@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { CoalescingRunner } from '@steppe/runtime/internal';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
-import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 
 export interface RecordWriterDeps {
   readonly store: Pick<AllocStore, 'save'>;

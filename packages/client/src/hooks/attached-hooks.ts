@@ -1,6 +1,7 @@
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import type { Redaction } from '../task/redaction.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type {
@@ -11,7 +12,6 @@ import type {
   TaskHookContext,
 } from './allocation-hook.js';
 import { hookFailure, isHookFailure } from './hook-failure.js';
-import { SerialQueue } from '../concurrency/serial-queue.js';
 import { TaskHooks } from './task-hooks.js';
 
 export interface AttachedHooksDeps {

@@ -1,13 +1,13 @@
 import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
 import { errorMessage, identitiesOf, isServerTerminal } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { IdentityName, TaskTokensOptions } from '../identity/task-tokens.js';
 import { TaskTokens } from '../identity/task-tokens.js';
 import { tokenFile, tokenVariable } from '../identity/token-destinations.js';
 import type { AttachedHook, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
-import { SerialQueue } from '../concurrency/serial-queue.js';
 
 /** Requests new identity tokens for an allocation's tasks. */
 export type SignIdentities = (

@@ -1,9 +1,9 @@
 import { errorMessage, identitiesOf } from '@steppe/domain';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { tokenVariable } from '../identity/token-destinations.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
 import { asHookFailure } from './hook-failure.js';
-import { SerialQueue } from '../concurrency/serial-queue.js';
 
 export interface TaskHookSource {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { errorMessage } from '@steppe/domain';
 import type { HeldIdentity } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
+import { CoalescingRunner } from '@steppe/runtime/internal';
 import { readFile } from 'node:fs/promises';
-import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 import { writeRecordFile } from '../host/record-file.js';
 
 export type IdentityClaims = Readonly<Record<string, unknown>>;

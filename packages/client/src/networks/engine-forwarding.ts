@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { isIPv6 } from 'node:net';
-import { SerialQueue } from '../concurrency/serial-queue.js';
 import type { BridgeSettings, GroupNetworkRequest } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { BridgeDevice } from './bridge-device.js';

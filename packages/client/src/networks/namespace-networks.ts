@@ -1,8 +1,8 @@
 import type { AllocatedPort } from '@steppe/domain';
 import { errorMessage, isUuid } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { isIPv6 } from 'node:net';
-import { SerialQueue } from '../concurrency/serial-queue.js';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
 import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';

@@ -2,8 +2,8 @@ import type { Allocation, AllocationIndexes, HeartbeatReply } from '@steppe/doma
 import type { RegionStamp } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { CoalescingRunner } from '@steppe/runtime/internal';
 import { once } from 'node:events';
-import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
 import type { RegionRecord, RegionRecordStore } from './region-record.js';

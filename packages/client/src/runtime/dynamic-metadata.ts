@@ -1,6 +1,6 @@
 import { errorMessage, goQuote } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { SerialQueue } from '../concurrency/serial-queue.js';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
 import { keepUnreadable, readRecordFile, writeRecordFile } from '../host/record-file.js';
 

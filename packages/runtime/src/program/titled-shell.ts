@@ -1,3 +1,5 @@
+import { shellQuote } from './shell-quote.js';
+
 // Shells that process lists show with a title instead of their script and arguments. These travel in the environment,
 // which is a private copy like the command line: there is no file that a task could change or an upgrade remove.
 
@@ -52,9 +54,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 export ${SCRIPT}="set --$steppe_restore; unset ${SCRIPT}$steppe_forget; $${SCRIPT}"
-exec ${[...through, ...SHELL].map(shellWord).join(' ')} "$0"`,
+exec ${[...through, ...SHELL].map(shellQuote).join(' ')} "$0"`,
   title,
   through.length === 0 ? `${RENAME}; ${script}` : script,
 ];
-
-const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

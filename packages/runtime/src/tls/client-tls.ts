@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import tls from 'node:tls';
 import { UNKNOWN_CA } from './certificate-fault.js';
@@ -15,13 +16,13 @@ interface ClientTlsSettings {
   readonly verify?: boolean;
 }
 
-type ClientTlsOptions = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
+export type ClientTlsOptions = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
 
 interface SystemTrust extends TrustedCas {
   /** The values of the variables when the CAs were read. */
   readonly variables: string;
-  /** By client certificate and key, oldest first. */
-  readonly contexts: Map<string, SecureContext>;
+  /** By client certificate and key. */
+  readonly contexts: LRUCache<string, SecureContext>;
 }
 
 /** Each context holds a copy of all CAs, and rotated client certificates leave theirs behind. */
@@ -48,8 +49,9 @@ export const proxyTls = (proxy: URL): ClientTlsOptions => (proxy.protocol === 'h
 /** If a server's CA is unknown and some of the system's could not be read, returns an error that says both. */
 export function withTrustProblems(error: Error): Error {
   const problems = system?.problems ?? [];
-  if (problems.length === 0 || !UNKNOWN_CA.test((error as NodeJS.ErrnoException).code ?? '')) return error;
-  return new Error([error.message, ...problems].join('; '), { cause: error });
+  const { code = '' } = error as NodeJS.ErrnoException;
+  if (problems.length === 0 || !UNKNOWN_CA.test(code)) return error;
+  return Object.assign(new Error([error.message, ...problems].join('; '), { cause: error }), { code });
 }
 
 /** Makes `fetch` and other clients of this process trust the system's CAs, if Node.js can (22.19, 24.5). */
@@ -67,16 +69,18 @@ function systemContext(own: Pick<ConnectionOptions, 'cert' | 'key'>): SecureCont
   const { certificates, contexts } = systemTrust();
   const id = JSON.stringify([own.cert, own.key]);
   const context = contexts.get(id) ?? tls.createSecureContext({ ...own, ca: [...certificates] });
-  contexts.delete(id);
   contexts.set(id, context);
-  for (const oldest of [...contexts.keys()].slice(0, -MAX_CONTEXTS)) contexts.delete(oldest);
   return context;
 }
 
 function systemTrust(): SystemTrust {
   const variables = TRUST_VARIABLES.map((name) => process.env[name]).join('\0');
   if (system?.variables === variables) return system;
-  system = { ...readTrustedCas({ environment: process.env }), variables, contexts: new Map() };
+  system = {
+    ...readTrustedCas({ environment: process.env }),
+    variables,
+    contexts: new LRUCache({ max: MAX_CONTEXTS }),
+  };
   // The other CAs stay in use: a stale variable must not break connections that do not depend on it.
   for (const problem of system.problems) warn(problem);
   return system;

@@ -9,6 +9,16 @@ export interface BackoffOptions {
   readonly spread?: readonly [from: number, to: number];
 }
 
+/**
+ * The delay after a number of consecutive failures, from 1, for callers that keep the count themselves.
+ * @param jitter - a random number from 0 to 1. Without it, the delay is exact.
+ */
+export function backoffMs(options: BackoffOptions, failures: number, jitter?: number): number {
+  const { baseMs, maxMs, spread: [from, to] = [0.5, 1] } = options;
+  const wholeMs = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 30));
+  return jitter === undefined ? wholeMs : wholeMs * (from + jitter * (to - from));
+}
+
 /** Exponential backoff: the delay doubles with each consecutive failure. */
 export class Backoff {
   readonly #options: BackoffOptions;
@@ -28,10 +38,8 @@ export class Backoff {
 
   /** Counts another failure. @returns the delay before the next attempt, in milliseconds */
   next(): number {
-    const { baseMs, maxMs, spread: [from, to] = [0.5, 1] } = this.#options;
-    const wholeMs = Math.min(maxMs, baseMs * 2 ** Math.min(this.#failures, 30));
     this.#failures += 1;
-    return this.#random === undefined ? wholeMs : wholeMs * (from + this.#random.next() * (to - from));
+    return backoffMs(this.#options, this.#failures, this.#random?.next());
   }
 
   /** Resets the delay after a success. */

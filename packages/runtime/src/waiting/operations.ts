@@ -1,6 +1,8 @@
+import { AbortScope } from './abort-scope.js';
+
 /** The running operations of a service, which end when it closes. */
 export class Operations {
-  readonly #running = new Map<AbortController, Promise<unknown>>();
+  readonly #running = new Map<AbortScope, Promise<unknown>>();
   #closedWith: Error | undefined;
 
   /**
@@ -10,24 +12,21 @@ export class Operations {
   async run<T>(signal: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     if (this.#closedWith !== undefined) throw this.#closedWith;
     signal?.throwIfAborted();
-    // Not `AbortSignal.any`, which in Node.js 20 keeps an entry for each operation on a long-lived signal.
-    const controller = new AbortController();
-    const abort = (): void => controller.abort(signal?.reason);
-    signal?.addEventListener('abort', abort, { once: true });
+    const scope = new AbortScope({ signals: [signal] });
     try {
-      const result = work(controller.signal);
-      this.#running.set(controller, result);
+      const result = work(scope.signal);
+      this.#running.set(scope, result);
       return await result;
     } finally {
-      this.#running.delete(controller);
-      signal?.removeEventListener('abort', abort);
+      this.#running.delete(scope);
+      scope.release();
     }
   }
 
   /** Aborts all operations and refuses new ones. Resolves when they have ended. */
   async close(reason: Error): Promise<void> {
     this.#closedWith ??= reason;
-    for (const controller of this.#running.keys()) controller.abort(reason);
+    for (const scope of this.#running.keys()) scope.abort(reason);
     await Promise.allSettled(this.#running.values());
   }
 }

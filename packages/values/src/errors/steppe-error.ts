@@ -39,6 +39,14 @@ export function isSteppeError(error: unknown, code?: string): boolean {
 
 /** Returns the message of any thrown value, including errors from another realm (a `vm` context or a worker). */
 export function errorMessage(error: unknown): string {
+  const message = ownMessage(error);
+  if (message !== '' || typeof error !== 'object') return message;
+  // A connection to a host with several addresses fails with an `AggregateError` that has no message.
+  const { errors, cause, code } = error as Partial<Record<'errors' | 'cause' | 'code', unknown>>;
+  return (Array.isArray(errors) ? errors : [cause ?? code ?? '']).map(ownMessage).join('; ');
+}
+
+function ownMessage(error: unknown): string {
   const message = typeof error === 'object' && error !== null && 'message' in error ? error.message : undefined;
   return typeof message === 'string' ? message : String(error);
 }

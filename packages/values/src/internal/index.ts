@@ -7,3 +7,7 @@ export { REDACTED } from '../secret/secret.js';
 export { escapeHtml } from '../text/escape-html.js';
 export { patternSize } from '../pattern/pattern-size.js';
 export { checkOptions } from '../options/check-options.js';
+export { bracketHost, joinHostPort } from '../addresses/host-port.js';
+export { formatDurationMs } from '../time/go-duration.js';
+export { isObject } from '../types/is-object.js';
+export { LRUCache } from '../cache/lru-cache.js';

@@ -79,3 +79,6 @@ export function msToNanoseconds(ms: number): bigint {
   const whole = Math.floor(ms);
   return BigInt(whole) * 1_000_000n + BigInt(Math.round((ms - whole) * 1_000_000));
 }
+
+/** Formats milliseconds like {@link formatGoDuration}. */
+export const formatDurationMs = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

@@ -1,12 +1,12 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import type { Clock } from '../clock/clock.js';
+import { sleep } from '../clock/clock.js';
 
 export interface Rate {
   readonly burst: number;
   readonly perSecond: number;
 }
 
-/** Limits the rate of work whose cost is only known afterwards: the balance may become negative. */
+/** Limits the rate of work. */
 export class TokenBucket {
   readonly #clock: Clock;
   readonly #rate: Rate;
@@ -20,6 +20,15 @@ export class TokenBucket {
     this.#updatedMs = clock.monotonic();
   }
 
+  /** Pays for work in advance. @returns false, without paying, if the balance is too low */
+  tryTake(cost = 1): boolean {
+    this.charge(0);
+    if (this.#balance < cost) return false;
+    this.#balance -= cost;
+    return true;
+  }
+
+  /** Pays for work whose cost is only known afterwards: the balance may become negative. */
   charge(cost: number): void {
     const nowMs = this.#clock.monotonic();
     const earned = ((nowMs - this.#updatedMs) / 1_000) * this.#rate.perSecond;

@@ -1,6 +1,8 @@
+const ignore = (): void => undefined;
+
 /** Runs asynchronous work one at a time, in the order of the calls. */
 export class SerialQueue {
-  #last: Promise<unknown> = Promise.resolve();
+  #last: Promise<void> = Promise.resolve();
   #pending = 0;
 
   get isBusy(): boolean {
@@ -17,7 +19,7 @@ export class SerialQueue {
     const done = this.#last.then(work).finally(() => {
       this.#pending -= 1;
     });
-    this.#last = done.catch(() => undefined);
+    this.#last = done.then(ignore, ignore);
     return done;
   }
 }

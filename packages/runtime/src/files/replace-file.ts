@@ -1,0 +1,145 @@
+import {
+  closeSync,
+  fchmodSync,
+  fsync,
+  fsyncSync,
+  linkSync,
+  openSync,
+  renameSync,
+  unlinkSync,
+  writeFile,
+  writeFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { Writable } from 'node:stream';
+import { promisify } from 'node:util';
+import { syncDirectory, syncDirectorySync } from './sync-directory.js';
+
+/** Below this size, the thread pool costs more than a write to the page cache. */
+const MAX_BLOCKING_BYTES = 256 * 1_024;
+
+type Bytes = string | Uint8Array;
+
+interface ReplaceOptions {
+  /** Applied regardless of the umask; default `0o600`. */
+  readonly mode?: number;
+  /**
+   * The guarantee after a power cut. `directory`, the default: the new content. `file`: the old or the new content.
+   * `none`: no guarantee, for files that mean nothing after a reboot.
+   */
+  readonly flush?: 'directory' | 'file' | 'none';
+  /** Path of the temporary file; default `PATH.new`, so that crashes leave at most one. Concurrent writers each need their own. */
+  readonly temporary?: string;
+  /** Called with the written file before it gets its mode and name, for example to change its owner. */
+  readonly prepare?: (descriptor: number) => void;
+}
+
+/**
+ * Replaces a file atomically and durably. A symlink in its place is replaced, not followed. A failed write leaves the old
+ * file, and no temporary one.
+ * @param content - the bytes, or a function that resolves when the stream has taken them all
+ */
+export async function replaceFile(
+  path: string,
+  content: Bytes | AsyncIterable<Uint8Array> | ((out: Writable) => Promise<unknown>),
+  options: ReplaceOptions = {},
+): Promise<void> {
+  const { flush = 'directory', temporary = `${path}.new` } = options;
+  const descriptor = createTemporary(temporary);
+  try {
+    try {
+      if (typeof content === 'function') await writeFromStream(descriptor, content);
+      else if (typeof content !== 'string' && !ArrayBuffer.isView(content)) {
+        for await (const chunk of content) await append(descriptor, chunk);
+      } else if (content.length > MAX_BLOCKING_BYTES) await append(descriptor, content);
+      else writeFileSync(descriptor, content);
+      setAttributes(descriptor, options);
+      if (flush !== 'none') await promisify(fsync)(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    renameSync(temporary, path);
+  } catch (error) {
+    discard(temporary);
+    throw error;
+  }
+  if (flush === 'directory') await syncDirectory(dirname(path));
+}
+
+/** The blocking form of {@link replaceFile}. */
+export function replaceFileSync(path: string, content: Bytes, options: ReplaceOptions = {}): void {
+  publishSync(path, content, options, renameSync);
+}
+
+/** Like {@link replaceFileSync}, but never replaces a file. @throws EEXIST */
+export function createFileSync(path: string, content: Bytes, options: ReplaceOptions = {}): void {
+  publishSync(path, content, options, (temporary) => {
+    linkSync(temporary, path);
+    unlinkSync(temporary);
+  });
+}
+
+function publishSync(
+  path: string,
+  content: Bytes,
+  options: ReplaceOptions,
+  move: (from: string, to: string) => void,
+): void {
+  const { flush = 'directory', temporary = `${path}.new` } = options;
+  const descriptor = createTemporary(temporary);
+  try {
+    try {
+      writeFileSync(descriptor, content);
+      setAttributes(descriptor, options);
+      if (flush !== 'none') fsyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    move(temporary, path);
+  } catch (error) {
+    discard(temporary);
+    throw error;
+  }
+  if (flush === 'directory') syncDirectorySync(dirname(path));
+}
+
+/** Never reuses a leftover, which may be a symlink or be open in another process. */
+function createTemporary(path: string): number {
+  try {
+    return openSync(path, 'wx', 0o600);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    unlinkSync(path);
+    return openSync(path, 'wx', 0o600);
+  }
+}
+
+const append = (descriptor: number, chunk: Bytes): Promise<void> => promisify(writeFile)(descriptor, chunk);
+
+async function writeFromStream(descriptor: number, produce: (out: Writable) => Promise<unknown>): Promise<void> {
+  let writing: Promise<void> | undefined;
+  const out = new Writable({
+    write: (chunk: Buffer, _encoding, settle) =>
+      void (writing = append(descriptor, chunk).then(() => settle(), settle)),
+  });
+  try {
+    await produce(out);
+  } finally {
+    // A late write must not reach another file that reuses the descriptor.
+    out.destroy();
+    await writing;
+  }
+}
+
+function setAttributes(descriptor: number, { mode, prepare }: ReplaceOptions): void {
+  prepare?.(descriptor);
+  if (mode !== undefined) fchmodSync(descriptor, mode);
+}
+
+function discard(temporary: string): void {
+  try {
+    unlinkSync(temporary);
+  } catch {
+    // The error of the write says more.
+  }
+}
