@@ -23,7 +23,7 @@ export { withoutServiceVariables } from '../program/service-variables.js';
 export { titledShell, titledShellPrefix } from '../program/titled-shell.js';
 export { withoutOomProtection } from '../program/oom-protection.js';
 export { REDACTION_MARK, redactValues } from '../redaction/redact-values.js';
-export { abortable, AbortScope, onAbort, withDeadline, withSignals } from '../waiting/abort-scope.js';
+export { abortable, AbortScope, onAbort, raceDeadline, withDeadline, withSignals } from '../waiting/abort-scope.js';
 export type { Deadline } from '../waiting/abort-scope.js';
 export { backoffMs } from '../waiting/backoff.js';
 export { retry } from '../waiting/retry.js';

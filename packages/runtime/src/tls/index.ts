@@ -1,5 +1,5 @@
 /**
- * The CAs that Steppe's TLS clients trust. Not a public API. A separate entry, because `@steppe/api` bundles it.
+ * The CAs that Steppe's TLS clients trust. Not a public API. A separate entry, because it loads `node:tls`.
  * @packageDocumentation
  */
 export { certificateFault, expiredOn, timestamp } from './certificate-fault.js';

@@ -75,12 +75,16 @@ export class AbortScope {
 
   /** Replaces the deadline, counting from now. */
   setDeadline({ clock, timeoutMs, reason }: Omit<Deadline, 'signals'>): void {
-    this.#timer?.cancel();
+    this.clearDeadline();
     if (this.signal.aborted || timeoutMs === Number.POSITIVE_INFINITY) return;
     this.#timer = clock.setTimer(Math.max(timeoutMs, 0), () => {
       this.#isExpired = true;
       this.abort(reason?.() ?? new TimeoutError(`timed out after ${Math.round(timeoutMs)} ms`));
     });
+  }
+
+  clearDeadline(): void {
+    this.#timer?.cancel();
   }
 
   abort(reason?: unknown): void {
@@ -90,7 +94,7 @@ export class AbortScope {
 
   /** Cancels the deadline and stops following the signals, without aborting. */
   release(): void {
-    this.#timer?.cancel();
+    this.clearDeadline();
     for (const unsubscribe of this.#subscriptions.splice(0)) unsubscribe();
   }
 }
@@ -101,9 +105,16 @@ class TimeoutError extends Error {
 
 type ScopedWork<T> = (signal: AbortSignal, scope: AbortScope) => T | PromiseLike<T>;
 
-/** Runs `work` with a signal that aborts at the deadline, and waits for it. See {@link abortable} for work that may ignore it. */
+/** Runs `work` with a signal that aborts at the deadline, and waits for it. See {@link raceDeadline} for work that may ignore it. */
 export const withDeadline = <T>(deadline: Deadline, work: ScopedWork<T>): Promise<T> =>
   runInScope(new AbortScope(deadline), work);
+
+/** Like {@link withDeadline}, but rejects with the abort reason at once, and does not start `work` after an abort. */
+export const raceDeadline = <T>(deadline: Deadline, work: ScopedWork<T>): Promise<T> =>
+  withDeadline(deadline, (signal, scope) => {
+    signal.throwIfAborted();
+    return abortable(work(signal, scope), signal);
+  });
 
 /** Runs `work` with a signal that aborts with any of `signals`, and waits for it. */
 export const withSignals = <T>(signals: Signals, work: ScopedWork<T>): Promise<T> =>
