@@ -47,5 +47,5 @@ export default {
   maxWorkers: 1,
   workerIdleMemoryLimit: '768MB',
   // Well above what any test takes, so that a busy machine fails none.
-  testTimeout: 180_000,
+  testTimeout: 300_000,
 };

@@ -6,8 +6,6 @@ import { CONCURRENCY } from '../scripts/test-tiers.mjs';
 export default {
   ...preset,
   maxWorkers: CONCURRENCY[process.env.STEPPE_TEST_TIER]?.workers ?? 1,
-  // Several times what the longest of them take, because all share the processor.
-  testTimeout: 120_000,
   setupFiles: [fileURLToPath(new URL('src/openapi/check-responses.ts', import.meta.url))],
   testSequencer: fileURLToPath(new URL('sequencer.mjs', import.meta.url)),
 };

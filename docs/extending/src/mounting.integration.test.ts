@@ -104,7 +104,7 @@ describe.each([
     expect(first.status).toBe(200);
     expect((await open()).status).toBe(429);
     leave.abort();
-    const second = await eventually(10_000, async () => {
+    const second = await eventually(async () => {
       const reply = await open();
       expect(reply.status).toBe(200);
       return reply;

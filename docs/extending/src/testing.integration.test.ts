@@ -8,7 +8,7 @@ let agent: TestAgent;
 beforeAll(async () => {
   const extensions = [{ extension: greeting, config: { greeting: 'hello' } }];
   agent = await startTestAgent({ extensions, settings: { acl: { enabled: true } } });
-}, 60_000);
+});
 
 afterAll(() => agent.stop());
 

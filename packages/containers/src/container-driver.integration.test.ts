@@ -41,7 +41,7 @@ const output = (stream = 'stdout'): string =>
 test('the last lines of a container are kept even if the engine ends its stream before them', async () => {
   const started = await newDriver().start(task());
   engine.print('container1', 'stdout', 'first\n');
-  await eventually(5_000, () => expect(output()).toBe('first\n'));
+  await eventually(() => expect(output()).toBe('first\n'));
   engine.end('container1', 0);
   engine.print('container1', 'stdout', 'last\n', '2026-12-18T05:00:01Z');
   await started.exit;
@@ -75,7 +75,7 @@ describe('a container after a restart of the agent', () => {
   test('repeats only the latest part of its output, even if it has never complained', async () => {
     const started = await newDriver().start(task());
     engine.print('container1', 'stdout', 'one\n', '2026-12-18T05:00:07Z');
-    await eventually(5_000, () => expect(output()).toBe('one\n'));
+    await eventually(() => expect(output()).toBe('one\n'));
     await started.detach();
     const found = await newDriver().recover(started.handle, task());
     engine.print('container1', 'stderr', 'problem\n', '2026-12-18T05:00:08Z');
@@ -130,18 +130,18 @@ test('a container stays until its end has been recorded or can no longer be', as
   await expect(started.exit).resolves.toMatchObject({ exitCode: 4 });
   expect(engine.containers.size).toBe(1);
   await driver.fingerprint({ id: 'n1' });
-  await eventually(5_000, () => expect(engine.containers.size).toBe(0));
+  await eventually(() => expect(engine.containers.size).toBe(0));
 });
 
 describe('while the engine is away', () => {
   test('containers keep running, and their output is complete afterwards', async () => {
     const started = await newDriver().start(task());
     engine.print('container1', 'stdout', 'one\n', '2026-12-18T05:00:01Z');
-    await eventually(5_000, () => expect(output()).toBe('one\n'));
+    await eventually(() => expect(output()).toBe('one\n'));
     engine.disconnect();
     engine.print('container1', 'stdout', 'two\n', '2026-12-18T05:00:02Z');
-    await eventually(5_000, () => expect(output()).toBe('one\ntwo\n'));
-    await eventually(5_000, () => expect(count('POST /containers/container1/wait')).toBe(2));
+    await eventually(() => expect(output()).toBe('one\ntwo\n'));
+    await eventually(() => expect(count('POST /containers/container1/wait')).toBe(2));
     engine.end('container1', 0);
     await expect(started.exit).resolves.toMatchObject({ exitCode: 0 });
   });
@@ -176,7 +176,7 @@ test('an engine that answers, but is too busy to describe itself, stays healthy'
   const before = await driver.fingerprint();
   engine.plan('GET /version', { status: undefined });
   const checked = driver.fingerprint();
-  await eventually(5_000, () => expect(count('GET /version')).toBe(2));
+  await eventually(() => expect(count('GET /version')).toBe(2));
   await clock.advance(5_000);
   await expect(checked).resolves.toEqual(before);
 });
@@ -207,22 +207,22 @@ test('a pull ends when no task needs the image any more, but not before', async 
     const started = driver.start(task({ image: 'r.example/app:1' }, { taskName, signal: stop.signal }));
     return { stop, started };
   });
-  await eventually(5_000, () => expect(count('GET /images/')).toBe(2));
-  await eventually(5_000, () => expect(count('POST /images/create')).toBe(1));
+  await eventually(() => expect(count('GET /images/')).toBe(2));
+  await eventually(() => expect(count('POST /images/create')).toBe(1));
   const pull = engine.calls.find(({ call }) => call.startsWith('POST /images/create'));
   for (const [index, { stop, started }] of users.entries()) {
     expect([index, pull?.answer.destroyed]).toEqual([index, false]);
     stop.abort(new Error('stopped'));
     await expect(started).rejects.toThrow('stopped');
   }
-  await eventually(5_000, () => expect(pull?.answer.destroyed).toBe(true));
+  await eventually(() => expect(pull?.answer.destroyed).toBe(true));
 });
 
 test('a pull that breaks off says so', async () => {
   engine.plan('GET /images/r.example/app:1/json', { status: 404, answer: { message: 'No such image' } });
   engine.plan('POST /images/create?fromImage=r.example%2Fapp&tag=1', { status: undefined });
   const started = newDriver().start(task({ image: 'r.example/app:1' }));
-  await eventually(5_000, () => expect(count('POST /images/create')).toBe(1));
+  await eventually(() => expect(count('POST /images/create')).toBe(1));
   const pull = engine.calls.find(({ call }) => call.startsWith('POST /images/create'));
   pull?.answer.write('{"status":"Pulling"}\n', () => pull.answer.destroy());
   await expect(started).rejects.toThrow(
@@ -333,11 +333,11 @@ test('removes running containers of unknown allocations of this node, but no oth
   expect(count('GET /containers/json')).toBe(0);
   await clock.advance(2_000);
   await driver.fingerprint({ id: 'other' });
-  await eventually(5_000, () => expect(count('GET /containers/json')).toBe(1));
+  await eventually(() => expect(count('GET /containers/json')).toBe(1));
   expect(engine.containers.size).toBe(3);
   await clock.advance(300_000);
   await driver.fingerprint({ id: 'n1' });
-  await eventually(5_000, () => expect([...engine.containers.keys()]).toEqual(['container1']));
+  await eventually(() => expect([...engine.containers.keys()]).toEqual(['container1']));
   for (const started of [known, foreign, lost]) await started.detach();
 });
 
@@ -353,9 +353,9 @@ test('keeps containers on the cores that are left, except those with cores of th
   // The engine is away for the first change.
   engine.plan(update, { status: 500, answer: { message: 'busy' } }, { status: 200 });
   driver.shareCores([0, 2, 3]);
-  await eventually(5_000, () => expect(count(update)).toBe(1));
+  await eventually(() => expect(count(update)).toBe(1));
   await driver.fingerprint({ id: 'n1' });
-  await eventually(5_000, () => expect(count(update)).toBe(2));
+  await eventually(() => expect(count(update)).toBe(2));
   expect(engine.calls.find(({ call }) => call === update)?.body).toEqual({ CpusetCpus: '0,2-3' });
   expect(engine.names.filter((name) => name.endsWith('/update'))).toHaveLength(2);
   for (const started of [shared, own]) await started.detach();
@@ -377,7 +377,7 @@ test('uses the API of Podman if the engine cannot change cores otherwise', async
   const started = await driver.start(task());
   driver.shareCores([1]);
   const update = 'POST /libpod/containers/container1/update';
-  await eventually(5_000, () => expect(count(update)).toBe(1));
+  await eventually(() => expect(count(update)).toBe(1));
   expect(engine.calls.find(({ call }) => call === update)?.body).toEqual({ cpu: { cpus: '1' } });
   await started.detach();
 });
@@ -416,7 +416,7 @@ test('returns the latest usage while the engine hangs', async () => {
   const asked = [started.usage(), started.usage()];
   await clock.advance(2_000);
   for (const usage of await Promise.all(asked)) expect(usage.memoryBytes).toBe(3_000);
-  await eventually(5_000, () => expect(count('GET /containers/container1/stats')).toBe(2));
+  await eventually(() => expect(count('GET /containers/container1/stats')).toBe(2));
   await started.detach();
 });
 
@@ -429,7 +429,7 @@ test('removes an image some time after its last task', async () => {
   await clock.advance(4_999);
   expect(count('DELETE /images')).toBe(0);
   await clock.advance(1);
-  await eventually(5_000, () => expect(engine.names.at(-1)).toBe('DELETE /images/sha256:1a2b3c?force=1&noprune=1'));
+  await eventually(() => expect(engine.names.at(-1)).toBe('DELETE /images/sha256:1a2b3c?force=1&noprune=1'));
 });
 
 test('refuses invalid settings of the plugin', () => {

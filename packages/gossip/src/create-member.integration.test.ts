@@ -1,11 +1,9 @@
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { CreateMemberOptions } from './create-member.js';
 import { createMember } from './create-member.js';
 import type { PoolMember } from './membership/pool-member.js';
 
-jest.setTimeout(180_000);
-const WITHIN_MS = 60_000;
 const keyOf = (byte: number): string => Buffer.alloc(32, byte).toString('base64');
 
 const members: PoolMember[] = [];
@@ -30,10 +28,10 @@ test('members join with a key, exchange events and tags, and leave', async () =>
   // On a busy machine the wait for the broadcast can time out, although the tags spread.
   await second.setTags({ role: 'cache' }).catch(() => undefined);
   const seen = () => first.members().find(({ name }) => name === second.name);
-  await eventually(WITHIN_MS, () => expect([heard, seen()?.tags]).toEqual([['hello'], { role: 'cache' }]));
+  await eventually(() => expect([heard, seen()?.tags]).toEqual([['hello'], { role: 'cache' }]));
   await Promise.all([second.leave(), second.leave()]);
   await second.leave();
-  await eventually(WITHIN_MS, () => expect(changes).toContain('member-leave'));
+  await eventually(() => expect(changes).toContain('member-leave'));
 });
 
 test('a burst is reported as missed', async () => {
@@ -42,7 +40,7 @@ test('a burst is reported as missed', async () => {
   let missed = 0;
   second.onMissedEvents(({ count }) => (missed += count));
   for (let i = 0; i < 2_000; i += 1) first.send('invalidate', `${i}`);
-  await eventually(WITHIN_MS, () => expect(missed).toBeGreaterThan(0));
+  await eventually(() => expect(missed).toBeGreaterThan(0));
 });
 
 test('a join with the wrong key fails and names the address', async () => {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import express from 'express';
 import { once } from 'node:events';
@@ -7,9 +7,6 @@ import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { LogStream, LogStreamOptions } from './create-log-stream.js';
 import { createLogStream } from './create-log-stream.js';
-
-jest.setTimeout(120_000);
-const WITHIN_MS = 60_000;
 
 const servers: Server[] = [];
 
@@ -48,12 +45,10 @@ test('each reader has its own level and format, and is removed when it leaves', 
   for (const reader of [text, objects]) reader.read();
   log.logger.debug('cart read');
   log.logger.info('order placed', { id: 7 });
-  await eventually(WITHIN_MS, () => expect(text.text).toMatch(/^\S+ \[INFO\] {2}shop: order placed: id=7\n$/));
-  await eventually(WITHIN_MS, () =>
-    expect(objects.text).toMatch(/"cart read".*\n(\{\}\n)*.*"order placed".*"@seq":\d+/),
-  );
+  await eventually(() => expect(text.text).toMatch(/^\S+ \[INFO\] {2}shop: order placed: id=7\n$/));
+  await eventually(() => expect(objects.text).toMatch(/"cart read".*\n(\{\}\n)*.*"order placed".*"@seq":\d+/));
   for (const { response } of [text, objects]) response.destroy();
-  await eventually(WITHIN_MS, () => expect(log.hub.subscribers).toBe(0));
+  await eventually(() => expect(log.hub.subscribers).toBe(0));
 });
 
 test('server-sent events resume after Last-Event-ID', async () => {
@@ -62,7 +57,7 @@ test('server-sent events resume after Last-Event-ID', async () => {
   const reader = await open('format=events&tail=5', { 'last-event-id': `${first}` });
   reader.read();
   log.logger.info('three');
-  await eventually(WITHIN_MS, () => expect(reader.text.match(/(?<=shop: )\w+/g)).toEqual(['two', 'three']));
+  await eventually(() => expect(reader.text.match(/(?<=shop: )\w+/g)).toEqual(['two', 'three']));
   expect(reader.text).toContain(`id: ${first + 1}\n`);
   expect(reader.response.headers['content-type']).toBe('text/event-stream; charset=utf-8');
 });
@@ -82,7 +77,7 @@ test('a slow reader is told what it has lost', async () => {
   flood();
   log.logger.info('last');
   reader.read();
-  await eventually(WITHIN_MS, () => expect(reader.text.includes('"last"')).toBe(true));
+  await eventually(() => expect(reader.text.includes('"last"')).toBe(true));
   const lost = Array.from(reader.text.matchAll(/"lost":(\d+)/g), ([, count]) => Number(count));
   expect(lost).not.toEqual([]);
   expect(lost.reduce((sum, count) => sum + count, reader.text.match(/"@seq"/g)?.length ?? 0)).toBe(20_001);

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { eventually, RecordingLogger } from '@steppe/testing';
 import express from 'express';
 import { once } from 'node:events';
@@ -8,9 +8,6 @@ import type { AddressInfo } from 'node:net';
 import type { StandaloneProfiler } from './create-profiler.js';
 import { createProfiler } from './create-profiler.js';
 import { decodePprof } from './stack/pprof-decoder.js';
-
-jest.setTimeout(120_000);
-const WITHIN_MS = 60_000;
 
 const servers: Server[] = [];
 
@@ -44,7 +41,7 @@ async function startCapture(signal: AbortSignal | null = null) {
     requests += 1;
   });
   const result = answer(`${url}/profile?seconds=600`, { signal }).catch(() => undefined);
-  await eventually(WITHIN_MS, () => expect(requests).toBe(1));
+  await eventually(() => expect(requests).toBe(1));
   return { url, result };
 }
 
@@ -99,7 +96,7 @@ test('a second capture is refused until the first client leaves', async () => {
   const { url } = await startCapture(leave.signal);
   expect(await answer(`${url}/profile?seconds=0.05`)).toEqual([409, 'cpu profiling already in use\n']);
   leave.abort();
-  await eventually(WITHIN_MS, async () => expect((await answer(`${url}/profile?seconds=0.05`))[0]).toBe(200));
+  await eventually(async () => expect((await answer(`${url}/profile?seconds=0.05`))[0]).toBe(200));
 });
 
 test('close ends a running capture and refuses later ones', async () => {

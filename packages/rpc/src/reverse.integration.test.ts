@@ -84,7 +84,7 @@ describe('reverse calls to a client agent', () => {
     await expect(session?.call(Name, null)).resolves.toBe('a');
     expect(agents.count(RPC_METRICS.accepted)).toBe(1);
     expect(agents.count(RPC_METRICS.reset)).toBe(0);
-  }, 60_000);
+  });
 
   test('the newest session of a node wins, and listeners are notified of every change', async () => {
     const server = await agents.server([]);
@@ -157,7 +157,7 @@ describe('reverse calls to a client agent', () => {
     await clock.advance(60_000);
     await expect(session?.call(Name, null)).resolves.toBe('a');
     await stream?.return?.();
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       await clock.advance(15_000);
       expect(old.reverseSessions.get('node-1')).toBeUndefined();
     });

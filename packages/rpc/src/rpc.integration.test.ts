@@ -148,7 +148,7 @@ describe('calls between agents', () => {
     expect(agents.count(RPC_METRICS.reset)).toBe(0);
     expect(agents.gauge(RPC_METRICS.serving, { side: 'listener' })).toBe(0);
     expect(agents.gauge(RPC_METRICS.calling, { side: 'dialler' })).toBe(0);
-  }, 30_000);
+  });
 
   test('refuses a request or reply beyond the size limit, and keeps the session open', async () => {
     const tooLarge = { code: 'RPC_MESSAGE_TOO_LARGE' };

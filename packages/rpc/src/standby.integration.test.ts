@@ -111,7 +111,7 @@ describe.each([
       await link.stop();
     }
     await until(() => agents.gauge(RPC_METRICS.sessions, { side: 'listener', direction: 'reverse' }) === 0);
-  }, 60_000);
+  });
 
   test('exchanges single bytes until WAKE, and passes on the bytes after AWAKE', async () => {
     const clock = new SimClock();

@@ -9,7 +9,6 @@ import { programOnPath } from './program-on-path.js';
 import { removeDirectory } from './remove-directory.js';
 
 const CONSUL = programOnPath('consul');
-const START_MS = 120_000;
 
 /** Whether Consul is on the path. */
 export const hasConsul = CONSUL !== undefined;
@@ -59,7 +58,7 @@ export class ConsulServer {
   /** Creates a token with a policy of its own. @returns its secret */
   async token(rules: string): Promise<string> {
     const policy = { Name: randomUUID(), Rules: rules };
-    const { ID } = await eventually(START_MS, () => this.request<{ ID: string }>('PUT', 'acl/policy', policy));
+    const { ID } = await eventually(() => this.request<{ ID: string }>('PUT', 'acl/policy', policy));
     return (await this.request<{ SecretID: string }>('PUT', 'acl/token', { Policies: [{ ID }] })).SecretID;
   }
 
@@ -100,7 +99,7 @@ export class ConsulServer {
       environment,
     });
     await this.#program.waitFor('Consul agent running');
-    await eventually(START_MS, async () => {
+    await eventually(async () => {
       if ((await this.request<unknown[]>('GET', 'catalog/nodes')).length === 0) throw new Error('Consul lists no node');
     });
   }

@@ -12,7 +12,6 @@ import { programOnPath } from './program-on-path.js';
 
 const run = promisify(execFile);
 
-const START_MS = 60_000;
 const PROGRAMS = { podman, docker, 'rootless podman': rootlessPodman };
 
 interface EngineOptions extends ProgramSettings {
@@ -90,7 +89,7 @@ export class ContainerEngine {
   async serve(): Promise<void> {
     const service = this.#program.serve();
     this.#service = service;
-    await eventually(START_MS, () => (service.exitCode === null ? ping(this.socket) : undefined));
+    await eventually(() => (service.exitCode === null ? ping(this.socket) : undefined));
     if (service.exitCode !== null) throw new Error(`the engine exited with code ${service.exitCode}`);
   }
 

@@ -8,7 +8,6 @@ import { programOnPath } from './program-on-path.js';
 import { removeDirectory } from './remove-directory.js';
 
 const VAULT = programOnPath('vault');
-const START_MS = 120_000;
 
 /** Whether Vault is on the path. */
 export const hasVault = VAULT !== undefined;
@@ -35,7 +34,7 @@ export class VaultServer {
     await vault.unseal();
     await vault.request('PUT', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } });
     // The mount refuses requests while it upgrades its storage.
-    await eventually(START_MS, () => vault.request('GET', 'secret/config'));
+    await eventually(() => vault.request('GET', 'secret/config'));
     return vault;
   }
 
@@ -61,7 +60,7 @@ export class VaultServer {
 
   async unseal(): Promise<void> {
     await this.request('PUT', 'sys/unseal', { key: this.#unsealKey });
-    await eventually(START_MS, () => this.request('GET', 'sys/mounts'));
+    await eventually(() => this.request('GET', 'sys/mounts'));
   }
 
   /** Kills the process, and keeps its storage. */
@@ -94,6 +93,6 @@ export class VaultServer {
     const environment = { HOME: this.#directory, DBUS_SESSION_BUS_ADDRESS: '/dev/null' };
     this.#program = new Program(VAULT ?? 'vault', ['server', `-config=${file}`], { runner: [], environment });
     await this.#program.waitFor('Vault server started');
-    await eventually(START_MS, () => this.request('GET', 'sys/seal-status'));
+    await eventually(() => this.request('GET', 'sys/seal-status'));
   }
 }

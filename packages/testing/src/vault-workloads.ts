@@ -3,7 +3,6 @@ import type { VaultServer } from './vault-server.js';
 
 const MOUNT = 'jwt-nomad';
 const NAME = 'nomad-workloads';
-const KEYS_MS = 60_000;
 
 export interface VaultWorkloadOptions {
   /** Default: the default role, `nomad-workloads`. */
@@ -27,7 +26,7 @@ export async function trustWorkloads(
   await vault.request('PUT', `sys/auth/${MOUNT}`, { type: 'jwt' });
   const config = { jwks_url: jwksUrl, jwt_supported_algs: ['EdDSA', 'RS256'], default_role: options.name ?? NAME };
   // Vault fetches the keys at once, and a new leader may not have made one yet.
-  await eventually(KEYS_MS, () => vault.request('PUT', `auth/${MOUNT}/config`, config));
+  await eventually(() => vault.request('PUT', `auth/${MOUNT}/config`, config));
   await addWorkloadRole(vault, options);
 }
 

@@ -21,7 +21,7 @@ beforeAll(async () => {
       acl: { enabled: true, replicationToken: new Secret(secretOf('root')) },
     },
   });
-}, 60_000);
+});
 afterAll(() => Promise.all([north.stop(), south.stop()]));
 
 const GROUP = { Name: 'front', Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } }] };
@@ -41,7 +41,7 @@ test('policies, roles and global tokens of the authoritative region work in the 
       AccessorID: string;
     };
   const [everywhere, here] = [await make({ Global: true }), await make({ Global: false })];
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await send(south, 'GET', '/v1/agent/self', undefined, everywhere.SecretID)).status).toBe(200);
   });
   expect((await send(north, 'GET', '/v1/agent/self', undefined, here.SecretID)).status).toBe(200);
@@ -57,7 +57,7 @@ test('policies, roles and global tokens of the authoritative region work in the 
   expect(relayed.status).toBe(200);
 
   await send(north, 'DELETE', `/v1/acl/token/${everywhere.AccessorID}`);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await send(south, 'GET', '/v1/agent/self', undefined, everywhere.SecretID)).status).toBe(403);
   });
 });
@@ -75,7 +75,7 @@ test('policies and global tokens are written in the authoritative region, whiche
   expect((await send(north, 'GET', `/v1/acl/token/${local.AccessorID}`)).status).toBe(404);
   expect((await send(south, 'GET', `/v1/acl/token/${local.AccessorID}`)).status).toBe(200);
   expect((await send(south, 'DELETE', `/v1/acl/token/${local.AccessorID}`)).status).toBe(200);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await send(south, 'GET', '/v1/acl/policies')).text).toContain('made-in-south');
   });
 });
@@ -95,29 +95,29 @@ test.each([
   const one = list === path ? '/v1/node/pool/shared' : '/v1/namespace/shared';
   expect((await send(south, 'PUT', path, { Name: 'shared', Description: 'a' })).status).toBe(200);
   expect(await namesIn(north, list)).toEqual([...builtIn, 'shared']);
-  await eventually(20_000, async () => expect(await namesIn(south, list)).toEqual([...builtIn, 'shared']));
+  await eventually(async () => expect(await namesIn(south, list)).toEqual([...builtIn, 'shared']));
   expect((await send(south, 'PUT', `${one}?region=south`, { Name: 'shared', Description: 'b' })).status).toBe(200);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await send(south, 'GET', one)).json()).toMatchObject({ Description: 'b' });
   });
   expect((await send(south, 'DELETE', one)).status).toBe(200);
   expect((await send(north, 'GET', one)).status).toBe(404);
-  await eventually(20_000, async () => expect(await namesIn(south, list)).toEqual(builtIn));
+  await eventually(async () => expect(await namesIn(south, list)).toEqual(builtIn));
 });
 
 test('a namespace deleted in the authoritative region stays while a local job needs it', async () => {
   await send(north, 'PUT', '/v1/namespace', { Name: 'needed' });
   const job = { ID: 'web', Namespace: 'needed', Datacenters: ['*'], TaskGroups: [GROUP] };
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await send(south, 'PUT', '/v1/jobs', { Job: job })).status).toBe(200);
   });
   expect((await send(north, 'DELETE', '/v1/namespace/needed')).status).toBe(200);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect(south.log.join('')).toContain('kept rows still used in this region');
   });
   expect(await namesIn(south, '/v1/namespaces')).toEqual(['default', 'needed']);
   expect((await send(south, 'DELETE', '/v1/job/web?namespace=needed&purge=true')).status).toBe(200);
   // The next write there triggers another comparison of the lists.
   await send(north, 'PUT', '/v1/namespace', { Name: 'next' });
-  await eventually(20_000, async () => expect(await namesIn(south, '/v1/namespaces')).toEqual(['default', 'next']));
+  await eventually(async () => expect(await namesIn(south, '/v1/namespaces')).toEqual(['default', 'next']));
 });

@@ -90,7 +90,7 @@ test('a task without its artifact does not start, and its event hides secrets', 
     TaskGroups: [{ Name: 'g', ReschedulePolicy: { Attempts: 0, Unlimited: false }, Tasks: [task] }],
   });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body: JSON.stringify({ Job }) });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const [alloc] = (await get('/v1/job/lost/allocations')).json() as readonly RunningAlloc[];
     const shown = `${address.replace('//', '//<redacted>@')}/missing?token=<redacted>`;
     expect(alloc?.TaskStates['main']?.Events).toContainEqual(

@@ -71,8 +71,8 @@ beforeAll(async () => {
   });
   south = await startOtherRegion('south', 'root');
   // The root key, which encrypts secrets, is created after the start.
-  await eventually(60_000, async () => expect((await putMethod('base')).status).toBe(200));
-}, 120_000);
+  await eventually(async () => expect((await putMethod('base')).status).toBe(200));
+});
 afterAll(async () => {
   await Promise.all([north.stop(), south.stop()]);
   rmSync(directory, { recursive: true, force: true });
@@ -206,7 +206,7 @@ test('secrets are in no reply, event, log, audit record or snapshot, and survive
     'AuthMethod ACLAuthMethodUpserted ACLBindingRule ACLBindingRuleUpserted ' +
       'ACLBindingRule ACLBindingRuleDeleted AuthMethod ACLAuthMethodDeleted',
   );
-  await eventually(60_000, () => expect(readFileSync(auditPath, 'utf8')).toContain('/v1/acl/auth-method/kept'));
+  await eventually(() => expect(readFileSync(auditPath, 'utf8')).toContain('/v1/acl/auth-method/kept'));
   const stored = gunzipSync(snapshot).toString('latin1');
   expect(stored).toContain('idp.test');
   for (const text of [
@@ -228,11 +228,11 @@ test('secrets are in no reply, event, log, audit record or snapshot, and survive
 
 test('other regions get methods with their secrets, rules, and the global tokens of logins', async () => {
   const [here, there] = [logins.get('north')!, logins.get('south')!];
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect((await send('PUT', '/v1/acl/auth-method', { ...METHOD, Name: 'shared' }, south)).status).toBe(200);
   });
   const ID = idOf(await putRule({ AuthMethod: 'shared' }));
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect((await send('GET', `/v1/acl/binding-rule/${ID}`, undefined, south)).status).toBe(200);
     expect((await send('GET', '/v1/acl/policy/agent-read', undefined, south)).status).toBe(200);
   });
@@ -244,22 +244,22 @@ test('other regions get methods with their secrets, rules, and the global tokens
 
   await putMethod('shared', { TokenLocality: 'global' });
   const { value: global } = await here.issue(here.method('shared')!, {});
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect([there.isGlobal('shared'), await statusOf(south, global.secretId)]).toEqual([true, 200]);
   });
   await send('DELETE', '/v1/acl/auth-method/shared', undefined, south);
-  await eventually(60_000, () => expect(there.method('shared')).toBeUndefined());
-}, 180_000);
+  await eventually(() => expect(there.method('shared')).toBeUndefined());
+});
 
 test('a region whose replication token is no management token gets no methods', async () => {
   const west = await startOtherRegion('west', 'agent-write');
   try {
-    await eventually(60_000, () => expect(west.log.join('')).toMatch(/what="auth methods" error="Permission denied"/));
+    await eventually(() => expect(west.log.join('')).toMatch(/what="auth methods" error="Permission denied"/));
     expect(logins.get('west')?.method('base')).toBeUndefined();
   } finally {
     await west.stop();
   }
-}, 120_000);
+});
 
 test('the command line writes, shows and deletes methods and rules', async () => {
   const run = async (words: string, ...args: readonly string[]): Promise<string> =>
@@ -289,4 +289,4 @@ test('the command line writes, shows and deletes methods and rules', async () =>
   expect(await run('binding-rule list')).toMatch(new RegExp(`^${id} +d +cli$`, 'm'));
   expect(await run('auth-method delete', 'cli')).toBe('ACL auth method cli successfully deleted\n');
   expect(await run('binding-rule delete', id)).toBe(`ACL binding rule ${id} successfully deleted\n`);
-}, 180_000);
+});

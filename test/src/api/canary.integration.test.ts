@@ -109,7 +109,7 @@ test('no reply or log line contains a secret of the configuration, the environme
   expect(seen.filter((text) => text.includes(CANARY) || text.includes(encryptKey))).toEqual([]);
   expect(seen.some((text) => text.includes('"SHOWN":"yes"'))).toBe(true);
   expect(agent.log.length).toBeGreaterThan(paths.length);
-}, 180_000);
+});
 
 test('shows no secret of a configuration that contains all of them', async () => {
   const files = { ...diskFiles, isFolder: () => false, readFile: () => CONFIGURATION };
@@ -158,4 +158,4 @@ test('token secrets and policy texts appear only in the API routes that return t
   for (const secret of [...secrets, CANARY]) expect(seen.filter((text) => text.includes(secret))).toEqual([]);
   expect(list.text).toContain('AccessorID');
   expect(seen.at(-1)).toContain('"Path":"/v1/acl/policy/hidden"');
-}, 180_000);
+});

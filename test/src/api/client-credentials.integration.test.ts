@@ -29,7 +29,7 @@ const relay = (url: string, authToken: string) =>
   node.send(AgentApi, { id: 'a', method: 'GET', url, authToken, hops: 1 });
 
 const connected = (name: string): Promise<string> =>
-  eventually(20_000, async () => {
+  eventually(async () => {
     const nodes = (await server.request('/v1/nodes', { token: 'root' })).json() as { ID: string; Name: string }[];
     const id = nodes.find(({ Name }) => Name === name)?.ID ?? 'none';
     expect((await hostOf(id)).status).toBe(200);
@@ -121,9 +121,9 @@ test('a reload gives a worker the key of a rotated keyring', async () => {
   try {
     const body = JSON.stringify({ Key: NEXT_KEY.reveal() });
     expect((await server.request('/v1/agent/keyring/rotate', { method: 'PUT', token: 'root', body })).status).toBe(200);
-    await eventually(20_000, async () => expect(late.log.join('')).toContain('the client key of this agent'));
+    await eventually(async () => expect(late.log.join('')).toContain('the client key of this agent'));
     await late.agent.reload();
-    await eventually(20_000, async () => expect((await late.request('/v1/nodes', { token: 'root' })).status).toBe(200));
+    await eventually(async () => expect((await late.request('/v1/nodes', { token: 'root' })).status).toBe(200));
   } finally {
     await late.stop();
   }

@@ -25,7 +25,7 @@ beforeAll(async () => {
   });
   const alloc = await runJob(agent, 'files', [shellTask('main', 'echo begun > local/begun; exec sleep 600')]);
   id = alloc.ID;
-}, 60_000);
+});
 afterAll(async () => {
   await agent.stop();
   rmSync(allocDir, { recursive: true, force: true });

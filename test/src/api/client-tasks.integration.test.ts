@@ -40,8 +40,8 @@ beforeAll(async () => {
     shellTask('init', 'echo begun', { Lifecycle: { Hook: 'prestart' } }),
   ];
   alloc = await runJob(server, 'keeps', tasks, { RestartPolicy: policy });
-  await eventually(20_000, async () => expect(await logOf('main')).toBe('begun\n'));
-}, 60_000);
+  await eventually(async () => expect(await logOf('main')).toBe('begun\n'));
+});
 afterAll(async () => {
   await worker.stop();
   await server.stop();
@@ -73,7 +73,7 @@ const nodeId = async (): Promise<string> => {
 test('an allocation is pending while its task waits for the next start', async () => {
   const policy = { Attempts: 1, Mode: 'delay', Interval: 3_600_000_000_000, Delay: 1_800_000_000_000 };
   const { ID } = await runJob(server, 'crashing', [shellTask('main', 'sleep 0.5; exit 1')], { RestartPolicy: policy });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await server.request(`/v1/allocation/${ID}`, { token: 'root' })).json()).toMatchObject({
       ClientStatus: 'pending',
       ClientDescription: 'No tasks have started',
@@ -201,7 +201,7 @@ describe('requests from other origins', () => {
 describe('signaling a task', () => {
   test('works through a server and adds a task event', async () => {
     expect(await put('signal', { Task: 'main', Signal: 'SIGHUP' })).toMatchObject({ status: 200, text: '{"Index":0}' });
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       expect(await logOf('main')).toBe('begun\nhang-up\n');
       const { main, other } = await taskStates();
       expect(main?.Events.at(-1)).toMatchObject({
@@ -233,7 +233,7 @@ describe('restarting tasks', () => {
     const before = await taskStates();
     const written = await logOf('main');
     expect(await put('restart', { TaskName: 'main' })).toMatchObject({ status: 200, text: '{"Index":0}' });
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       const { main, other } = await taskStates();
       expect(main).toMatchObject({ State: 'running', Restarts: (before['main']?.Restarts ?? 0) + 1 });
       expect(main?.Events.slice(-4).map(({ Type }) => Type)).toEqual([
@@ -250,7 +250,7 @@ describe('restarting tasks', () => {
   test('also restarts completed tasks if all are requested', async () => {
     const before = await taskStates();
     expect((await put('restart', { AllTasks: true })).status).toBe(200);
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       const after = await taskStates();
       for (const task of ['init', 'main', 'other']) {
         expect(after[task]?.Restarts).toBe((before[task]?.Restarts ?? 0) + 1);
@@ -275,7 +275,7 @@ describe('restarting tasks', () => {
 
   test('is rejected for a stopped allocation', async () => {
     await server.request('/v1/job/keeps', { method: 'DELETE', token: 'root' });
-    await eventually(10_000, async () => expect((await taskStates())['main']?.State).toBe('dead'));
+    await eventually(async () => expect((await taskStates())['main']?.State).toBe('dead'));
     expect(await put('restart', '')).toMatchObject({
       status: 400,
       text: `Allocation "${alloc.ID}" is not running`,
@@ -291,7 +291,7 @@ describe('the data of an allocation', () => {
   test('is removed on request after the allocation has ended', async () => {
     expect(existsSync(directory(alloc.ID))).toBe(true);
     expect(await put('gc', '', { token: 'reader' })).toMatchObject({ status: 403, text: 'Permission denied' });
-    await eventually(10_000, async () =>
+    await eventually(async () =>
       expect(await put('gc', '', { token: 'submitter' })).toMatchObject({ status: 200, text: '{}' }),
     );
     expect(existsSync(directory(alloc.ID))).toBe(false);
@@ -313,7 +313,7 @@ describe('the data of an allocation', () => {
       text: `Allocation "${running.ID}" is not terminal, or the servers have not acknowledged its final status`,
     });
     await server.request('/v1/job/ends', { method: 'DELETE', token: 'root' });
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       expect(await collectAll()).toMatchObject({ status: 200, text: '' });
       expect(existsSync(directory(ended.ID))).toBe(false);
     });

@@ -33,15 +33,15 @@ beforeAll(async () => {
   };
   const client = { enabled: true, servers: Servers.map(({ Address }) => Address) };
   worker = await startWorkerAgent({ settings: { name: 'late', client }, modules: [skewedClock] });
-}, 120_000);
+});
 afterAll(async () => {
   await worker.stop();
   await server.stop();
-}, 120_000);
+});
 
 test('a node whose clock is off says so, stays healthy, and is found by steppe doctor', async () => {
   const warning = new RegExp(`the clock of node late is ${ABOUT_AN_HOUR} behind the majority of the servers`);
-  await eventually(90_000, async () => {
+  await eventually(async () => {
     expect(await worker.request('/v1/agent/health')).toMatchObject({
       status: 200,
       text: expect.stringMatching(warning),
@@ -59,4 +59,4 @@ test('a node whose clock is off says so, stays healthy, and is found by steppe d
 
   offsetMs = 0;
   expect((await worker.request('/v1/agent/health')).text).not.toMatch(warning);
-}, 240_000);
+});

@@ -32,14 +32,14 @@ test('a node with Consul registers services there, whose checks can restart task
   expect(await get('/v1/services')).toEqual([]);
 
   // Checks are critical until something answers.
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const { TaskStates } = await get<RunningAlloc>(`/v1/allocation/${ID}`);
     const texts = TaskStates['main']?.Events.map(({ DisplayMessage }) => DisplayMessage);
     expect(texts).toContain('healthcheck: check "up" unhealthy');
   });
 
   await agent.request('/v1/job/shop', { method: 'DELETE' });
-  await eventually(20_000, () => expect(consul.services.size).toBe(0));
+  await eventually(() => expect(consul.services.size).toBe(0));
 });
 
 test('services of the provider nomad stay in the own registry', async () => {

@@ -47,7 +47,7 @@ interface MembersWire {
 }
 
 test('a node creates its node pool', async () => {
-  await eventually(20_000, async () => expect(await get('/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
+  await eventually(async () => expect(await get('/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
   expect(await get('/v1/node/pool/dev/nodes')).toMatchObject([{ NodePool: 'dev' }]);
 });
 
@@ -424,7 +424,7 @@ describe('nodes', () => {
     const left = agent.request('/v1/nodes?index=98765&wait=60s', { signal: leave.signal });
     setTimeout(() => leave.abort(), 50);
     await expect(left).rejects.toThrow();
-    await eventually(10_000, () => expect(agent.log.join('')).toMatch(/request complete: .*index=98765/));
+    await eventually(() => expect(agent.log.join('')).toMatch(/request complete: .*index=98765/));
     expect(agent.log.join('')).not.toContain('request failed: error="the caller disconnected"');
   });
 
@@ -597,7 +597,7 @@ describe('metrics', () => {
     expect(text).toMatch(
       /^# HELP nomad_runtime_sys_bytes .+\n# TYPE nomad_runtime_sys_bytes gauge\nnomad_runtime_sys_bytes\{host="[^"]+"\} \d+$/m,
     );
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       const { text: later } = await agent.request('/v1/metrics?format=prometheus');
       expect(later).toMatch(/^nomad_http_request_seconds_count\{host="[^"]+",route="\/v1\/metrics"\} \d+$/m);
     });

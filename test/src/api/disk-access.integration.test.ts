@@ -34,7 +34,7 @@ async function place(ID: string, node: UntrustedNode, EphemeralDisk: object): Pr
   const Constraints = [{ LTarget: '${node.unique.id}', Operand: '=', RTarget: node.id }];
   const TaskGroups = [{ Name: 'g', Tasks, EphemeralDisk, Update: { MaxParallel: 0 } }];
   expect((await put('/v1/jobs', { Job: { ID, Constraints, TaskGroups } })).text).toContain('EvalID');
-  return eventually(20_000, async () => {
+  return eventually(async () => {
     const all = (await server.request(`/v1/job/${ID}/allocations`)).json() as { ID: string; NodeID: string }[];
     const found = all.find(({ NodeID }) => NodeID === node.id);
     if (found === undefined) throw new Error(`${ID} is not placed`);
@@ -74,7 +74,7 @@ test('a disk can be read once all tasks of the predecessor are dead, and is need
   const waiting = predecessors(60_000);
   await report(source, old, 'failed', ['dead', 'dead']);
   expect(await waiting).toMatchObject({ predecessors: [{ id: old, isRunning: false }] });
-  const order = JSON.parse(String(await eventually(20_000, () => read(target, fresh, old)))) as unknown;
+  const order = JSON.parse(String(await eventually(() => read(target, fresh, old)))) as unknown;
   expect(order).toEqual({ nodeId: source.id, allocId: old, tasks: ['t0', 't1'], wasSetUp: true });
 
   expect(await call(source, 'Disk.GetDemands', { ids: [old] })).toEqual({ demands: { [old]: 'fetch' } });
@@ -88,7 +88,7 @@ test('only the node of a live successor with migrate may read a disk', async () 
   const [stickyOld, stickyFresh] = await move('sticky', { Sticky: true });
   for (const id of [old, stickyOld]) await report(source, id, 'complete', ['dead', 'dead']);
   const own = await place('thief', stranger, { Migrate: true });
-  await eventually(20_000, () => read(target, fresh, old));
+  await eventually(() => read(target, fresh, old));
 
   const refusal = (message: string) => ({ code: 'HANDOVER_REFUSED', message: expect.stringContaining(message) });
   await expect(read(stranger, fresh, old)).rejects.toMatchObject(refusal('not on this node'));

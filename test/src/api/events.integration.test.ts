@@ -141,7 +141,7 @@ test('limits the streams per token and agent, and frees a place when a reader di
   const open = (token: string) => openStream(agent, `${PATH}?topic=Job`, { token });
   const streams: OpenStream[] = [];
   for (const token of ['reader', 'reader', 'reader', 'both', 'root']) {
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       const stream = await open(token);
       expect(stream.response.status).toBe(200);
       streams.push(stream);
@@ -158,7 +158,7 @@ test('limits the streams per token and agent, and frees a place when a reader di
     text: 'the agent has reached its limit of 5 open event streams',
   });
   streams.pop()?.leave();
-  await eventually(5_000, async () => {
+  await eventually(async () => {
     const stream = await open('root');
     expect(stream.response.status).toBe(200);
     streams.push(stream);

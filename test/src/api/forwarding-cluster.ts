@@ -94,7 +94,7 @@ export async function startCluster({
     await start(startWorkerAgent, 'w1', NORTH, 'client', client),
     await start(startWorkerAgent, 'w2', NORTH, 'client', client),
   ] as const;
-  const nodeIds = await eventually(20_000, async () => {
+  const nodeIds = await eventually(async () => {
     const nodes = (await north.request('/v1/nodes', { token: 'root' })).json() as { ID: string; Name: string }[];
     const ids = ['w1', 'w2'].map((name) => nodes.find(({ Name }) => Name === name)?.ID ?? '');
     // An empty id would be answered by north itself.
@@ -107,7 +107,7 @@ export async function startCluster({
   });
   // Waits until new leaders have finished their own writes.
   for (const server of [north, south]) {
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const { keys } = (await server.request('/.well-known/jwks.json')).json() as { readonly keys: readonly unknown[] };
       if (keys.length === 0) throw new Error('there is no key yet to sign with');
     });

@@ -91,7 +91,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ security });
-  }, 60_000);
+  });
   afterAll(() => cluster.stop());
 
   const ask = (agent: TestAgent, path: string) => agent.request(path);
@@ -185,7 +185,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     };
     expect((await parse(1.5 * 1024 * 1024)).json()).toMatchObject({ ID: 'large' });
     expect(await parse(2 * 1024 * 1024)).toMatchObject({ status: 413, text: expect.stringContaining('2 MiB') });
-  }, 30_000);
+  });
 
   test('snapshots are taken from and restored to the named region', async () => {
     const { south, workers } = cluster;
@@ -222,7 +222,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     expect(nodes.map(({ Name }) => Name)).toEqual(['node 1']);
     // Restores the original state for the other tests.
     expect((await workers[1].request(path, { method: 'PUT', body: new Uint8Array(before.body) })).status).toBe(200);
-  }, 30_000);
+  });
 
   test('an invalid body is rejected before its end, even if it never ends', async () => {
     const { workers } = cluster;
@@ -312,7 +312,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
       },
     );
     await link.start();
-    await eventually(5_000, () =>
+    await eventually(() =>
       expect(logger.messages('warn')[0]).toContain(`it does not prove that it is node "${nodeIds[0]}"`),
     );
     await link.stop();
@@ -343,7 +343,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
       expect(await stream.readUntil(line)).toMatch(/\[WARN\] {2}test: for /);
       expect(await served()).toBeGreaterThan(before);
       stream.leave();
-      await eventually(5_000, async () => expect(await served()).toBeLessThanOrEqual(before));
+      await eventually(async () => expect(await served()).toBeLessThanOrEqual(before));
     }
   });
 
@@ -378,7 +378,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
   test('a node reports as unreachable as soon as its worker has stopped', async () => {
     const { north, workers, nodeIds } = cluster;
     await workers[1].stop();
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       expect(await ask(north, `/v1/agent/host?node_id=${nodeIds[1]}`)).toMatchObject({
         status: 404,
         text: 'No path to node',
@@ -417,7 +417,7 @@ describe('a region without a leader', () => {
     const stale = await ask('/v1/nodes?stale');
     expect([stale.status, stale.headers.get('x-nomad-knownleader'), stale.text]).toEqual([200, 'false', '[]']);
     await lonely.stop();
-  }, 20_000);
+  });
 });
 
 describe('settings of the answering agent', () => {
@@ -431,7 +431,7 @@ describe('settings of the answering agent', () => {
       expect((await agent.request('/v1/agent/host?region=global&server_id=leader')).status).toBe(200);
     }
     await cluster.stop();
-  }, 60_000);
+  });
 });
 
 describe.each(['none', 'certificates'] as const)(
@@ -440,7 +440,7 @@ describe.each(['none', 'certificates'] as const)(
     let cluster: Cluster;
     beforeAll(async () => {
       cluster = await startCluster({ tokens: SPEC_TOKENS, security });
-    }, 60_000);
+    });
     afterAll(() => cluster.stop());
 
     test.each([

@@ -51,7 +51,7 @@ describe('two servers of different regions', () => {
     const [north, south] = [await start('north'), await start('south')];
     expect(await join(north, south)).toMatchObject({ error: '', num_joined: 1 });
     for (const agent of [north, south]) {
-      await eventually(5_000, async () =>
+      await eventually(async () =>
         expect(await statuses(agent)).toEqual({ 'alder.north': 'alive', 'alder.south': 'alive' }),
       );
       expect((await agent.request('/v1/regions')).json()).toEqual(['north', 'south']);
@@ -66,10 +66,10 @@ describe('two servers of different regions', () => {
       text: 'member alder.south is alive: only failed and left members can be pruned',
     });
     expect((await put(north, '/v1/agent/force-leave?node=alder.south')).status).toBe(200);
-    await eventually(5_000, async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'alive' }));
+    await eventually(async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'alive' }));
 
     await running.splice(running.indexOf(south), 1)[0]?.stop();
-    await eventually(20_000, async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'failed' }));
+    await eventually(async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'failed' }));
     const { Members } = (await north.request('/v1/agent/gossip?node=alder.south')).json() as {
       Members: { Suspicions: { Accusers: { Name: string }[]; Outcome: string }[] }[];
     };
@@ -85,7 +85,7 @@ describe('two servers of different regions', () => {
   test('show a graceful leave as left, never as failed', async () => {
     const [north, south] = [await start('north'), await start('south')];
     await join(north, south);
-    await eventually(5_000, async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
+    await eventually(async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
     await running.splice(running.indexOf(south), 1)[0]?.agent.leave();
     expect(await statuses(north)).toEqual({ 'alder.north': 'alive', 'alder.south': 'left' });
   });
@@ -93,7 +93,7 @@ describe('two servers of different regions', () => {
   test('estimate round-trip times after some probes', async () => {
     const [north, south] = [await start('north'), await start('south')];
     await join(north, south);
-    await eventually(15_000, async () => {
+    await eventually(async () => {
       const { Members } = (await north.request('/v1/agent/gossip')).json() as {
         Members: { Name: string; RTT: number | null }[];
       };
@@ -141,7 +141,7 @@ describe('gossip keys of the whole pool', () => {
     const encrypted = { encrypt: new Secret(k1) };
     const [north, south] = [await start('north', encrypted), await start('south', encrypted)];
     await join(north, south);
-    await eventually(5_000, async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
+    await eventually(async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
     expect(await keys(south)).toEqual({ [k1]: 2 });
     expect((await put(north, '/v1/agent/keyring/rotate', { Key: k2 })).json()).toMatchObject({
       Keys: { [k2]: 2 },
@@ -158,9 +158,9 @@ describe('gossip keys of the whole pool', () => {
     const encrypted = { encrypt: new Secret(k1) };
     const [north, south] = [await start('north', encrypted), await start('south', encrypted)];
     await join(north, south);
-    await eventually(5_000, async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
+    await eventually(async () => expect(Object.keys(await statuses(south))).toHaveLength(2));
     await running.splice(running.indexOf(south), 1)[0]?.stop();
-    await eventually(20_000, async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'failed' }));
+    await eventually(async () => expect(await statuses(north)).toMatchObject({ 'alder.south': 'failed' }));
     const reply = await put(north, '/v1/agent/keyring/rotate', { Key: k2 });
     expect(reply).toMatchObject({
       status: 500,

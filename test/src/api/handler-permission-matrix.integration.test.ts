@@ -42,8 +42,8 @@ beforeAll(async () => {
   const root = { token: 'root' };
   deployment = (await agent.request('/v1/job/shop/deployment', root)).json()['ID'];
   await agent.request('/v1/var/shop-key', { ...root, method: 'PUT', body: '{"Items":{"a":"b"}}' });
-  await eventually(10_000, async () => expect((await agent.request('/v1/services', root)).text).toContain('shop'));
-}, 60_000);
+  await eventually(async () => expect((await agent.request('/v1/services', root)).text).toContain('shop'));
+});
 afterAll(() => agent.stop());
 
 /** One case for each route that leaves its checks to the handler. Those that end something come last. */
@@ -136,7 +136,7 @@ test('each of them serves the owner, and nobody else', async () => {
     }
   }
   expect(wrong).toEqual([]);
-}, 60_000);
+});
 
 test.each([
   '/v1/volumes',

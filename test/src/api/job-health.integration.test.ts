@@ -29,12 +29,10 @@ beforeAll(async () => {
   await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { meta: { rack: 'hidden-rack' } })));
   await agent.put('/v1/namespace/other', { Name: 'other' }, 'root');
   await agent.put('/v1/jobs', { Job: jobOf('hidden-job', { Namespace: 'other', ...PORT }) }, 'root');
-  await eventually(30_000, async () =>
-    expect(await agent.get('/v1/allocations?namespace=other', 'root')).toHaveLength(1),
-  );
+  await eventually(async () => expect(await agent.get('/v1/allocations?namespace=other', 'root')).toHaveLength(1));
   for (const Job of [jobOf('clash', PORT), PICKY]) await agent.put('/v1/jobs', { Job }, 'root');
-  await eventually(30_000, async () => expect(await ids('status=blocked')).toEqual(['clash', 'picky']));
-}, 90_000);
+  await eventually(async () => expect(await ids('status=blocked')).toEqual(['clash', 'picky']));
+});
 afterAll(() => agent.stop());
 
 test('lists health by namespace, status, prefix and page', async () => {
@@ -58,7 +56,7 @@ test('counts the jobs that the caller may list by health, and a parent for its l
   const Job = { ...PICKY, Namespace: 'launches', Type: 'batch', ParameterizedJob: {} };
   await agent.put('/v1/jobs', { Job }, 'root');
   await agent.put('/v1/job/picky/dispatch?namespace=launches', {}, 'root');
-  await eventually(30_000, async () =>
+  await eventually(async () =>
     expect(await counts('by=health&namespace=launches')).toEqual([{ Status: 'blocked', Count: 1 }]),
   );
 });

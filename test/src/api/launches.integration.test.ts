@@ -145,10 +145,10 @@ test('the task of a dispatched job gets the payload as a file, and the metadata 
     (await dev.request(path, { method: 'PUT', body: JSON.stringify(body) })).json();
   await put('/v1/jobs', { Job });
   const { DispatchedJobID } = await put('/v1/job/import/dispatch', { Payload: 'aGVsbG8K', Meta: { who: 'me' } });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const [alloc] = (await dev.request(`/v1/job/${DispatchedJobID}/allocations`)).json() as { ID: string }[];
     const { text } = await dev.request(`/v1/client/fs/logs/${alloc?.ID}?task=main&type=stdout&plain=true`);
     expect(text).toBe('hello\nwho=me WHY=of the parent import\n');
   });
   await dev.stop();
-}, 60_000);
+});

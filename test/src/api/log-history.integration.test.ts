@@ -220,7 +220,7 @@ describe('an agent without stored logs', () => {
     const [a] = eventsOf(await stream.readUntil('a\n\n'));
     stream.leave();
     // The agent logs the end of the request, which takes a number too.
-    await eventually(10_000, () => expect(agent.log.at(-1)).toContain('monitor?logger=test'));
+    await eventually(() => expect(agent.log.at(-1)).toContain('monitor?logger=test'));
     log.info('b');
     const again = await openStream(agent, '/v1/agent/monitor?logger=test', {
       headers: { ...EVENTS, 'Last-Event-ID': `${a?.id}` },
@@ -273,7 +273,7 @@ describe('the level of a logger', () => {
     log.named('below').debug('seen, too');
     expect(agent.log.join('')).toMatch(/test: seen\n.*test\.below: seen, too\n/);
     expect(agent.log.join('')).not.toContain('unseen');
-    await eventually(5_000, async () => expect(await get()).toEqual({ Level: 'WARN', Loggers: [] }));
+    await eventually(async () => expect(await get()).toEqual({ Level: 'WARN', Loggers: [] }));
     log.debug('over');
     expect(agent.log.join('')).not.toContain('over');
   });

@@ -121,7 +121,7 @@ describe('limits on the number of streams', () => {
     });
     expect(hub.subscribers).toBe(5);
     for (const stream of streams.splice(0)) stream.leave();
-    await eventually(10_000, async () => expect(hub.subscribers).toBe(0));
+    await eventually(async () => expect(hub.subscribers).toBe(0));
     expect(await open('agent-read')).toBe(200);
   });
 
@@ -171,7 +171,7 @@ describe('a stalled reader', () => {
       expect(hub.subscribers).toBe(1);
       reader.leave(how);
       if (how === 'fin') reader.resume();
-      await eventually(1_000, async () => expect(hub.subscribers).toBe(0));
+      await eventually(async () => expect(hub.subscribers).toBe(0));
     },
   );
 
@@ -183,21 +183,21 @@ describe('a stalled reader', () => {
     for (let round = 1; round <= 5; round += 1) {
       burst(400, 8_000);
       // Healthy readers keep up.
-      await eventually(5_000, async () => expect([healthy.lines, events.lines]).toEqual([round * 400, round * 400]));
+      await eventually(async () => expect([healthy.lines, events.lines]).toEqual([round * 400, round * 400]));
     }
     expect([healthy.lost, events.gaps]).toEqual([0, 0]);
     stalled.resume();
-    await eventually(5_000, async () => expect(stalled.lines + stalled.lost).toBe(2_000));
+    await eventually(async () => expect(stalled.lines + stalled.lost).toBe(2_000));
     expect(stalled.lost).toBeGreaterThan(0);
     for (const reader of [stalled, healthy, events]) reader.leave('reset');
-  }, 30_000);
+  });
 });
 
 describe('streams between agents', () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ settings: { logLevel: 'OFF', ...NO_RING } });
-  }, 60_000);
+  });
   afterAll(() => cluster.stop());
 
   test.each(['plain=true', 'plain=true&logger=burst'])(
@@ -218,13 +218,12 @@ describe('streams between agents', () => {
         if (i % 50 === 0) await new Promise((resolve) => setTimeout(resolve, 2));
       }
       reader.resume();
-      await eventually(15_000, async () => expect(reader.lines + reader.lost).toBe(sent));
+      await eventually(async () => expect(reader.lines + reader.lost).toBe(sent));
       expect(reader.lost).toBeGreaterThan(0);
       // 48 MB were logged. Only the content of the buffers of three agents and their connections arrived.
       expect(reader.bytes).toBeLessThan(24e6);
       reader.leave('reset');
     },
-    40_000,
   );
 
   test('numbered events come from the named agent and can be resumed', async () => {

@@ -95,11 +95,11 @@ describe('metrics for Prometheus', () => {
     const Tasks = [shellTask('main', 'true', { Resources: { CPU: 1, MemoryMB: 100_000_000 } })];
     const body = JSON.stringify({ Job: jobOf('large', { TaskGroups: [{ Name: 'g', Count: 1, Tasks }] }) });
     expect((await agent.request('/v1/jobs', { method: 'PUT', body })).status).toBe(200);
-  }, 60_000);
+  });
   afterAll(() => agent.stop());
 
   test('have the names, types and labels of Nomad’s', async () => {
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const found = await families(agent);
       const shown = EXPECTED.flatMap(([names]) => expand(names)).map((name) => {
         const { type, labels = [] } = found.get(`nomad_${name}`) ?? {};
@@ -113,7 +113,7 @@ describe('metrics for Prometheus', () => {
   });
 
   test('show what runs, what is free, and what blocked jobs wait for', async () => {
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const found = await families(agent);
       expect(valuesOf(found, 'client_allocated_memory')).toEqual(['10']);
       expect(valuesOf(found, 'client_tasks_running')).toEqual(['1']);
@@ -125,16 +125,14 @@ describe('metrics for Prometheus', () => {
 
   test('forget a job with it', async () => {
     await agent.request('/v1/job/large?purge=true', { method: 'DELETE' });
-    await eventually(20_000, async () =>
-      expect(valuesOf(await families(agent), 'nomad_job_summary_running')).toEqual(['1']),
-    );
+    await eventually(async () => expect(valuesOf(await families(agent), 'nomad_job_summary_running')).toEqual(['1']));
   });
 });
 
 test('there is no series for each allocation unless that is configured', async () => {
   const agent = await startDevAgent({ modules: [realTasksModule] });
   await runJob(agent, 'web', [shellTask('main', 'sleep 1000')]);
-  const text = await eventually(60_000, async () => {
+  const text = await eventually(async () => {
     const reply = await agent.request('/v1/metrics?format=prometheus');
     expect(reply.text).toMatch(/^nomad_nomad_job_summary_running\{.* 1$/m);
     return reply.text;

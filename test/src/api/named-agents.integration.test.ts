@@ -10,7 +10,7 @@ const STRANGER = '0b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a71';
 let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster({ tokens: TOKENS });
-}, 60_000);
+});
 afterAll(() => cluster.stop());
 
 const ask = (agent: TestAgent, path: string, method = 'GET', token = 'root') =>

@@ -58,7 +58,7 @@ beforeAll(async () => {
   });
   const servers = [(await server.request('/v1/status/leader')).json()];
   worker = await startWorkerAgent({ tokens: {}, modules: [contracts], settings: { client: { servers } } });
-  await eventually(30_000, async () => expect((await worker.request('/v1/regions')).status).toBe(200));
+  await eventually(async () => expect((await worker.request('/v1/regions')).status).toBe(200));
   index = (await worker.request('/v1/rack/r1', { method: 'PUT', token: 'root' })).json();
 });
 afterAll(() => Promise.all([worker.stop(), server.stop()]));

@@ -8,7 +8,6 @@ import type { TestAgent } from './test-agent.js';
 import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from './test-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
-const WAIT_MS = 30_000;
 const TOKEN_PATH = '/v1/acl/identity/client-introduction-token';
 
 let server: TestAgent;
@@ -19,8 +18,8 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'introduction-'));
   const clientIntroduction = { enforcement: 'strict', defaultIdentityTtlMs: 600_000, maxIdentityTtlMs: 1_200_000 };
   server = await startDevAgent({ tokens: SPEC_TOKENS, settings: { name: 'own', server: { clientIntroduction } } });
-  await eventually(WAIT_MS, () => mint({}));
-}, 60_000);
+  await eventually(() => mint({}));
+});
 afterAll(async () => {
   await Promise.all(workers.map((worker) => worker.stop()));
   await server.stop();
@@ -44,7 +43,7 @@ async function startWorker(name: string, client: object): Promise<TestAgent> {
 /** The ID of a node, once it is ready and servers can reach it. */
 async function readyNode(name: string): Promise<string> {
   let id = '';
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     const nodes = await read<{ ID: string; Name: string; Status: string }[]>('/v1/nodes');
     id = nodes.find(({ Name, Status }) => Name === name && Status === 'ready')?.ID ?? 'none';
     expect((await server.request(`/v1/client/metadata?node_id=${id}`, { token: 'root' })).status).toBe(200);
@@ -73,14 +72,14 @@ test('the node of a server needs no token, and a client agent cannot pose as one
   const request = { node: stranger.registration, secretId: stranger.proof.secretId, isOfServer: true };
   await expect(stranger.send({ name: 'Node.Register', kind: 'unary' }, request)).rejects.toThrow('Permission denied');
   await stranger.stop();
-}, 60_000);
+});
 
 test('under strict, a refused agent says why, and registers once its file has a token', async () => {
   const worker = await startWorker('birch', { stateDir: directory });
   const file = join(directory, 'intro_token.jwt');
-  const logs = (text: string) => eventually(WAIT_MS, () => expect(worker.log.join('')).toContain(text));
+  const logs = (text: string) => eventually(() => expect(worker.log.join('')).toContain(text));
   const isHealth = (status: number, text: string) =>
-    eventually(WAIT_MS, async () => {
+    eventually(async () => {
       expect(await worker.request('/v1/agent/health')).toMatchObject({ status, text: expect.stringContaining(text) });
     });
   await logs('it has no introduction token');
@@ -95,7 +94,7 @@ test('under strict, a refused agent says why, and registers once its file has a 
   await logs('the node was purged, and its introduction token is older');
   await isHealth(500, 'the servers no longer admit this node');
   expect([...worker.log, ...server.log].join('')).not.toContain((await readFile(file, 'utf8')).trim());
-}, 120_000);
+});
 
 test('a configured token admits a node, is not shown, and is no ACL token', async () => {
   const token = await mint({});
@@ -103,29 +102,29 @@ test('a configured token admits a node, is not shown, and is no ACL token', asyn
   await readyNode('oak');
   expect((await worker.request('/v1/agent/self', { token: 'root' })).text).not.toContain(token);
   for (const agent of [server, worker]) expect((await agent.request('/v1/nodes', { token })).status).toBe(403);
-}, 60_000);
+});
 
 test('the identity of a node shows its claims, and is renewed on request', async () => {
   const id = await readyNode('oak');
   const claims = async () => (await read<{ Claims: { jti: string } }>(`/v1/client/identity?node_id=${id}`)).Claims;
-  await eventually(WAIT_MS, claims);
+  await eventually(claims);
   const first = await claims();
   expect(first).toMatchObject({ sub: `node:global:default:${id}:default`, nomad_node_datacenter: 'dc1' });
   expect(first).not.toHaveProperty('nomad_node_class');
   expect((await post('/v1/client/identity/renew', { NodeID: id })).text).toBe('{}');
-  await eventually(WAIT_MS, async () => expect((await claims()).jti).not.toBe(first.jti));
+  await eventually(async () => expect((await claims()).jti).not.toBe(first.jti));
   expect(await read(`/v1/node/${id}`)).toMatchObject({ IdentitySigningKeyID: expect.stringMatching(/^[\da-f-]{36}$/) });
-}, 90_000);
+});
 
 test('metadata is changed on the node that the body names, and reaches the servers', async () => {
   const id = await readyNode('oak');
   const reply = await post('/v1/client/metadata', { NodeID: id, Meta: { rack: null, ['__proto__']: 'p' } });
   expect(reply.text).toBe('{"Dynamic":{"__proto__":"p","rack":null},"Meta":{"__proto__":"p"},"Static":{"rack":"1"}}');
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     expect(JSON.stringify((await read<{ Meta: object }>(`/v1/node/${id}`)).Meta)).toBe('{"__proto__":"p"}');
   });
   expect(await read('/v1/client/metadata')).toMatchObject({ Dynamic: {} });
-}, 90_000);
+});
 
 test('metadata is refused if it is invalid or too large, or names an unknown node', async () => {
   const bodies = [

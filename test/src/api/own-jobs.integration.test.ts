@@ -7,7 +7,7 @@ import { startDevAgent } from './test-agent.js';
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({ modules: [realTasksModule] });
-}, 60_000);
+});
 afterAll(() => agent.stop());
 
 const outputOf = async (id: string): Promise<string> =>
@@ -18,7 +18,7 @@ const TELL = 'echo "$0 $*"; id -u; pwd; echo "$KEPT$DENIED"; exec sleep 600';
 
 test('a node reports the attributes that jobs require implicitly', async () => {
   let id = '';
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     const nodes = (await agent.request('/v1/nodes')).json() as { ID: string }[];
     expect(nodes).toHaveLength(1);
     id = nodes[0]?.ID ?? '';
@@ -55,6 +55,6 @@ test('a job with signals, services, checks, identities and every setting of raw_
     Services: [{ Name: 'web', Provider: 'nomad', PortLabel: 'http', Checks: checks }],
   });
   const user = isRoot ? 65_534 : process.getuid?.();
-  await eventually(10_000, async () => expect(await outputOf(alloc.ID)).toBe(`-p 8080 true 1.5\n${user}\n/\nkept\n`));
+  await eventually(async () => expect(await outputOf(alloc.ID)).toBe(`-p 8080 true 1.5\n${user}\n/\nkept\n`));
   expect(alloc.TaskStates['main']?.Events.filter(({ Type }) => Type === 'Driver')).toHaveLength(2);
-}, 60_000);
+});

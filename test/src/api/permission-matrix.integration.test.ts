@@ -52,11 +52,11 @@ beforeAll(async () => {
     agents.set(kind, agent);
   }
   agents.set('another region’s server', south);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await south.request('/v1/regions')).json()).toEqual(['north', 'south']);
     expect((await worker.request('/v1/nodes', { token: 'root' })).status).toBe(200);
   });
-}, 60_000);
+});
 afterAll(() => Promise.all(Array.from(agents.values(), (agent) => agent.stop())));
 
 const checkOf = (requirement: Requirement): AclCheck => {
@@ -154,7 +154,7 @@ describe.each(KINDS)('requests to a %s', (kind, search) => {
       }
     }
     expect(wrong).toEqual([]);
-  }, 60_000);
+  });
 });
 
 test('routes without a required permission are listed and do not reject invalid credentials', async () => {

@@ -18,7 +18,7 @@ test('a rule from a plain module steers placement', async () => {
       for (let n = 0; n < 10; n += 1) tx.put(NODES, nodeOf(uuidOf(n)));
     });
     await agent.put('/v1/jobs', { Job: jobOf('web') });
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       expect(await agent.get('/v1/job/web/allocations')).toMatchObject([{ NodeID: uuidOf(7) }, { NodeID: uuidOf(7) }]);
     });
   } finally {

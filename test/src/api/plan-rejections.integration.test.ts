@@ -66,7 +66,7 @@ afterAll(() => agent.stop());
 /** Causes another rejected plan. */
 async function register(id: string): Promise<void> {
   const { EvalID } = (await agent.put('/v1/jobs', { Job: jobOf(id) })).json() as { EvalID: string };
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     expect(await agent.get(`/v1/evaluation/${EvalID}`)).toMatchObject({ Status: 'complete' });
   });
 }
@@ -83,7 +83,7 @@ test('a node that rejects many plans becomes ineligible and shows the reason', a
   await register('first');
   expect(await agent.get(`/v1/node/${NODE}`)).toMatchObject({ SchedulingEligibility: 'eligible' });
   await register('second');
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     expect(await agent.get(`/v1/node/${NODE}`)).toMatchObject({
       SchedulingEligibility: 'ineligible',
       Events: [{ Message: 'Node marked as ineligible for scheduling due to multiple plan rejections' }],

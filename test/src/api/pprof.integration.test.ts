@@ -94,7 +94,7 @@ describe('/debug/pprof', () => {
       }
     };
     const first = capture();
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       expect(await agent.request('/debug/pprof/profile?seconds=1')).toMatchObject({
         status: 500,
         text: 'Could not enable CPU profiling: cpu profiling already in use\n',
@@ -109,7 +109,7 @@ test('file names in frames are relative to the installation path', async () => {
   const root = fileURLToPath(new URL('../../../', import.meta.url));
   // Sampling is random, and only sees what is still alive: one allocation per half megabyte on average.
   const kept: object[] = [];
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     kept.push(Array.from({ length: 100_000 }, (_, n) => ({ n })));
     const { profile } = await profileOf('/v1/agent/pprof/heap');
     const files = profile.samples.flatMap(({ stack }) => stack).map(({ file }) => file);
@@ -228,7 +228,7 @@ test('without ACLs, the enable_debug setting of the profiled agent applies, not 
       };
       const servers = [`127.0.0.1:${Members[0]?.Tags.port}`];
       await started(startWorkerAgent({ settings: { enableDebug: profiled, client: { enabled: true, servers } } }));
-      await eventually(20_000, async () => {
+      await eventually(async () => {
         const [node] = (await server.request('/v1/nodes')).json() as { ID: string }[];
         const reply = await server.request(`/v1/agent/pprof/cmdline?node_id=${node?.ID}`);
         expect(reply).toMatchObject({ status, ...(status === 403 ? { text: 'Permission denied' } : {}) });

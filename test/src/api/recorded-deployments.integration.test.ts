@@ -23,12 +23,8 @@ describe('on real agents, deployments take the recorded course', () => {
   });
   afterAll(() => stage.stop());
 
-  test.each(AGENT_SCENARIOS)(
-    '%s',
-    async (name) => {
-      const error = await replays.get(name);
-      if (error !== undefined) throw error;
-    },
-    120_000,
-  );
+  test.each(AGENT_SCENARIOS)('%s', async (name) => {
+    const error = await replays.get(name);
+    if (error !== undefined) throw error;
+  });
 });

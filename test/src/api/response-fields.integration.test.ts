@@ -11,7 +11,7 @@ beforeAll(async () => {
   const hostVolume = [{ name: 'data', settings: { path: '/srv/data', readOnly: true } }];
   agent = await startDevAgent({ settings: { client: { hostVolume } }, modules: [realTasksModule] });
   allocId = (await runJob(agent, 'web', [shellTask('main', 'sleep 1000')])).ID;
-}, 60_000);
+});
 afterAll(() => agent.stop());
 
 const get = async <T = Wire>(path: string): Promise<T> => (await agent.request(path)).json();

@@ -116,7 +116,7 @@ describe('an agent without the server role', () => {
   test('is not healthy until it has registered, and says why', async () => {
     const address = await closedPort();
     const worker = await started(startWorkerAgent({ settings: { client: { servers: [address] } } }));
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const { status, text } = await worker.request('/v1/agent/health');
       expect([status, text]).toEqual([500, expect.stringMatching(/the node is not registered: .*connection refused/)]);
     });
@@ -185,7 +185,7 @@ describe('an agent without the server role', () => {
     const worker = await started(startWorkerAgent({ settings: { client: { servers: [await rpcAddress(server)] } } }));
     const node = await nodeOf(server);
     await worker.stop();
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect(await server.request(`/v1/agent/host?node_id=${node}`)).toMatchObject({
         status: 404,
         text: 'No path to node',

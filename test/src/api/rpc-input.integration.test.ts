@@ -35,7 +35,7 @@ async function place(ID: string, { id }: UntrustedNode): Promise<string> {
   const group = { Name: 'g', Tasks, Services: [{ Name: ID, Provider: 'nomad' }], Update: { MaxParallel: 0 } };
   const Constraints = [{ LTarget: '${node.unique.id}', Operand: '=', RTarget: id }];
   expect((await call('/v1/jobs', { Job: { ID, Constraints, TaskGroups: [group] } })).text).toContain('EvalID');
-  return eventually(20_000, async () => {
+  return eventually(async () => {
     const [allocation] = state.snapshot().find(ALLOCATIONS, 'node', id);
     if (allocation === undefined) throw new Error(`${ID} is not placed`);
     return allocation.id;
@@ -60,7 +60,7 @@ beforeAll(async () => {
   drained = new UntrustedNode(address);
   await Promise.all([node.register(), victim.register(), drained.register()]);
   [allocId, victimAllocId] = await Promise.all([place('own', node), place('bank', victim)]);
-  await eventually(20_000, async () => expect((await call('/.well-known/jwks.json')).text).toContain('kid'));
+  await eventually(async () => expect((await call('/.well-known/jwks.json')).text).toContain('kid'));
   await call(`/v1/node/${node.id}/eligibility`, { NodeID: node.id, Eligibility: 'ineligible' });
 });
 afterAll(async () => {
@@ -253,7 +253,7 @@ test('no request changes or reveals what is not the node’s own, fails without 
       }).toEqual({ context, crashed: false, leaked: false, broken: [], state: before });
     }
   }
-}, 120_000);
+});
 
 test.each([
   ['a row that servers could no longer write', { meta: { a: 'x'.repeat(300_000), b: 'x'.repeat(300_000) } }, 'larger'],

@@ -56,7 +56,7 @@ export async function runJob(
   const reply = await agent.request('/v1/jobs', { method: 'PUT', token, body: JSON.stringify({ Job }) });
   if (reply.status !== 200) throw new Error(`job ${id}: ${reply.status} ${reply.text}`);
   let alloc: RunningAlloc | undefined;
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const allocs = (await agent.request(`/v1/job/${id}/allocations`, { token })).json() as RunningAlloc[];
     alloc = allocs.find(({ ClientStatus }) => ClientStatus === 'running');
     if (alloc === undefined)

@@ -28,7 +28,7 @@ afterAll(() => agent.stop());
 
 const processed = async (EvalID: string): Promise<Eval> => {
   let evaluation: Eval | undefined;
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     evaluation = await agent.get<Eval>(`/v1/evaluation/${EvalID}`);
     expect(evaluation.Status).not.toBe('pending');
   });
@@ -64,7 +64,7 @@ test('a job is placed, shown, stopped and garbage-collected', async () => {
   expect(await processed(stopped.EvalID)).toMatchObject({ Status: 'complete' });
   expect(agent.state.snapshot().count(ALLOCATIONS)).toBe(0);
   await agent.put('/v1/system/gc');
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     expect(agent.state.snapshot().count(EVALUATIONS)).toBe(0);
   });
 });

@@ -210,11 +210,11 @@ test('without workers, evaluations stay ready until workers are added', async ()
     Promise.all(
       evaluations.map(async (id) => (await agent.get<{ readonly Status: string }>(`/v1/evaluation/${id}`)).Status),
     );
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     expect((await agent.request('/v1/metrics?format=prometheus')).text).toMatch(/^\w*broker_total_ready\S* 2$/m);
   });
   expect(await statuses()).toEqual(['pending', 'pending']);
   expect((await put(body(2))).status).toBe(200);
-  await eventually(10_000, async () => expect(await statuses()).toEqual(['complete', 'complete']));
+  await eventually(async () => expect(await statuses()).toEqual(['complete', 'complete']));
   await agent.stop();
 });

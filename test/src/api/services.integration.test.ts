@@ -93,7 +93,7 @@ test('checks report what they see, and decide about the health of their allocati
     Networks: [{ DynamicPorts: [{ Label: 'empty' }] }],
     Services: [{ Name: 'agent', Address: '127.0.0.1', PortLabel: port, Provider: 'nomad', Checks: checks }],
   });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const found = (await get(`/v1/allocation/${ID}/checks`)).json() as Readonly<Record<string, object>>;
     expect(Object.values(found)).toEqual(
       expect.arrayContaining([
@@ -110,7 +110,7 @@ test('checks report what they see, and decide about the health of their allocati
       ]),
     );
   });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const alloc = (await get(`/v1/allocation/${ID}`)).json();
     expect(alloc).toMatchObject({ DeploymentStatus: { Healthy: true } });
   });
@@ -130,7 +130,7 @@ test('scripts check a service as soon as its task runs, however long their inter
   const { ID } = await runJob(agent, 'scripts', [main], {
     Services: [{ Name: 'shared', TaskName: 'main', Checks: [script('group')] }],
   });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const found = (await get(`/v1/client/allocation/${ID}/checks`)).json() as Readonly<Record<string, object>>;
     const result = { Status: 'success', Output: 'seen by main\n' };
     expect(Object.values(found)).toEqual([expect.objectContaining(result), expect.objectContaining(result)]);
@@ -148,7 +148,7 @@ test('a service without a usable port fails its allocation with the reason', asy
   };
   const body = JSON.stringify({ Job: jobOf('lost', { TaskGroups: [group] }) });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body });
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const [alloc] = (await get('/v1/job/lost/allocations')).json() as readonly RunningAlloc[];
     expect(alloc?.TaskStates['main']?.Events.at(-1)).toMatchObject({
       Type: 'Setup Failure',

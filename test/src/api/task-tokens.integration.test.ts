@@ -12,7 +12,7 @@ async function statusesAtSocket(agent: TestAgent, id: string, tokens: readonly s
   const task = shellTask('main', script, { Identity: { Env: true } });
   const { ID } = await runJob(agent, id, [task], { Services: [{ Name: id, Provider: 'nomad' }] });
   let words: string[] = [];
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     const { text } = await agent.request(`/v1/client/fs/cat/${ID}?path=main/local/out`, { token: 'root' });
     expect(text).toMatch(/\.\n$/);
     words = text.slice(0, -2).split(' ');
@@ -31,8 +31,8 @@ describe('without ACLs', () => {
     const [address] = (await server.request('/v1/status/peers')).json() as string[];
     const client = { enabled: true, servers: [address] };
     worker = await startWorkerAgent({ modules: [realTasksModule], settings: { client } });
-    await eventually(20_000, async () => expect((await worker.request('/v1/nodes')).text).toContain('ready'));
-  }, 60_000);
+    await eventually(async () => expect((await worker.request('/v1/nodes')).text).toContain('ready'));
+  });
   afterAll(async () => {
     await worker.stop();
     await server.stop();
@@ -42,14 +42,14 @@ describe('without ACLs', () => {
     const first = await statusesAtSocket(worker, 'first', ['$NOMAD_TOKEN', '', 'x', secretOf('x'), FORGED]);
     expect(first.statuses).toEqual([200, 401, 403, 403, 403]);
     await server.request('/v1/job/first', { method: 'DELETE' });
-    await eventually(20_000, async () =>
+    await eventually(async () =>
       expect((await server.request(`/v1/allocation/${first.allocId}`)).json()).toMatchObject({
         ClientStatus: 'complete',
       }),
     );
     await server.request('/v1/operator/keyring/rotate?now=true', { method: 'PUT' });
     expect((await statusesAtSocket(worker, 'second', ['$NOMAD_TOKEN', first.token])).statuses).toEqual([200, 403]);
-  }, 60_000);
+  });
 });
 
 describe('with ACLs', () => {
@@ -58,7 +58,7 @@ describe('with ACLs', () => {
   beforeAll(async () => {
     agent = await startDevAgent({ modules: [realTasksModule], tokens: {} });
     task = await statusesAtSocket(agent, 'shop', ['$NOMAD_TOKEN', secretOf('root'), 'x', secretOf('x'), FORGED]);
-  }, 60_000);
+  });
   afterAll(() => agent.stop());
 
   test('the socket requires a valid token for open routes, too', () => {
@@ -67,9 +67,7 @@ describe('with ACLs', () => {
 
   test('a task sees services only in a namespace that it names', async () => {
     const { token } = task;
-    await eventually(10_000, async () =>
-      expect((await agent.request('/v1/services', { token })).text).toContain('shop'),
-    );
+    await eventually(async () => expect((await agent.request('/v1/services', { token })).text).toContain('shop'));
     expect((await agent.request('/v1/services?namespace=*', { token })).json()).toEqual([]);
     expect((await agent.request('/v1/service/shop?namespace=*', { token })).json()).toEqual([]);
   });

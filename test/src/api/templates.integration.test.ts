@@ -41,7 +41,7 @@ async function eventOf(id: string, tasks: readonly object[], text: string): Prom
   const Job = jobOf(id, { TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: tasks }] });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body: JSON.stringify({ Job }) });
   let found = '';
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const allocs: RunningAlloc[] = (await agent.request(`/v1/job/${id}/allocations`, { token: 'root' })).json();
     const events = allocs.flatMap(({ TaskStates }) => Object.values(TaskStates ?? {}).flatMap(({ Events }) => Events));
     found = events.map(({ DisplayMessage }) => DisplayMessage).find((message) => message.includes(text)) ?? '';
@@ -70,13 +70,13 @@ test('a task starts with its files, and restarts when a variable changes', async
   );
   const alloc = await runJob(agent, 'shop', [main]);
   expect(await read(alloc, 'main/local/static')).toBe('main on r1, ${NOMAD_TASK_NAME}');
-  await eventually(10_000, async () => expect(await read(alloc, 'main/local/seen')).toBe('db from the job\n'));
+  await eventually(async () => expect(await read(alloc, 'main/local/seen')).toBe('db from the job\n'));
   expect(await read(alloc, 'main/local/pw')).toBe('pw=first\n');
 
   await write('nomad/jobs/shop', { password: 'second', host: 'db2' });
-  await eventually(20_000, async () => expect(await read(alloc, 'main/local/seen')).toBe('db2 from the job\n'));
+  await eventually(async () => expect(await read(alloc, 'main/local/seen')).toBe('db2 from the job\n'));
   expect(await read(alloc, 'main/local/pw')).toBe('pw=second\n');
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     const { Events } = (await state(alloc)).TaskStates['main'] ?? {};
     const messages = Events?.map(({ DisplayMessage }) => DisplayMessage);
     expect(messages).toContain('Template with change_mode restart re-rendered');
@@ -97,8 +97,8 @@ test('a signal, a script or nothing tells a task that a file has changed', async
   });
   const alloc = await runJob(agent, 'news', [main]);
   await write('nomad/jobs/news', { text: 'two' });
-  await eventually(20_000, async () => expect(await read(alloc, 'main/local/log')).toBe('two'));
-  await eventually(20_000, async () => expect(await read(alloc, 'main/local/told')).toBe('two'));
+  await eventually(async () => expect(await read(alloc, 'main/local/log')).toBe('two'));
+  await eventually(async () => expect(await read(alloc, 'main/local/told')).toBe('two'));
   expect(await read(alloc, 'main/local/quiet')).toBe('two');
   expect((await state(alloc)).TaskStates['main']?.Restarts).toBe(0);
 });
@@ -114,7 +114,7 @@ test('files follow the services of the region', async () => {
   });
   const instances: { Port: number }[] = (await agent.request('/v1/service/api', { token: 'root' })).json();
   expect(api.ClientStatus).toBe('running');
-  await eventually(20_000, async () => expect(await read(alloc, 'main/local/api')).toBe(`${instances[0]?.Port},`));
+  await eventually(async () => expect(await read(alloc, 'main/local/api')).toBe(`${instances[0]?.Port},`));
 });
 
 test('a task waits for its data, and says which is missing', async () => {
@@ -145,7 +145,7 @@ test('a task reaches the API through a socket in its directory, with its token',
     ${ask('', '/v1/status/leader')} > local/anonymous; exec sleep 600`;
   await write('nomad/jobs/own', { key: 'value' });
   const alloc = await runJob(agent, 'own', [shellTask('main', script, { Identity: { Env: true } })]);
-  await eventually(10_000, async () => expect(await read(alloc, 'main/local/anonymous')).toBe('Unauthorized 401'));
+  await eventually(async () => expect(await read(alloc, 'main/local/anonymous')).toBe('Unauthorized 401'));
   expect(await read(alloc, 'main/local/own')).toMatch(/"key":"value".* 200$/s);
 });
 

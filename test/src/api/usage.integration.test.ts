@@ -32,7 +32,7 @@ beforeAll(async () => {
   }
   const tasks = { main: { cpu: { cpuShares: 100 }, memory: { memoryMb: 64, memoryMaxMb: 0 } } };
   await agent.placeAllocation({ id: uuidOf(1), jobId: 'web', nodeId: node.id, allocatedResources: { tasks } });
-}, 90_000);
+});
 afterAll(async () => {
   await node.stop();
   await agent.stop();
@@ -45,7 +45,7 @@ test('usage is null until the node reports it', async () => {
     host: { cpuMhz: 900, memoryBytes: MIB },
     allocations: [{ id: uuidOf(1), cpuMhz: 40.5, memoryBytes: MIB }],
   };
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     await node.send({ name: 'Node.ReportUsage', kind: 'unary' }, { ...node.proof, ...report });
     expect(await ofNode()).toMatchObject([{ CPU: { Used: 900 } }]);
     expect(await agent.get('/v1/jobs/usage?id=web', 'reader')).toEqual([
@@ -61,7 +61,7 @@ test('usage is null until the node reports it', async () => {
     expect(await agent.get('/v1/job/web/usage/history', 'reader')).toMatchObject(used(40));
     expect(await agent.get('/v1/usage/history?stale', 'root')).toMatchObject(used(900));
   });
-}, 90_000);
+});
 
 test('lists only the jobs that the token may read', async () => {
   expect(await ids('/v1/jobs/usage?namespace=*')).toEqual(['api', 'web', 'hidden']);
@@ -85,7 +85,7 @@ test('a client agent samples its host, and reports it', async () => {
     settings: { client: { enabled: true, servers: [await rpcAddressOf(agent)] } },
   });
   try {
-    await eventually(90_000, async () => {
+    await eventually(async () => {
       const own = (await agent.get<readonly Row[]>('/v1/nodes/usage', 'root')).find(({ ID }) => ID !== node.id);
       expect(own?.Memory.Used).toBeGreaterThan(0);
       expect(await agent.get(`/v1/client/stats/history?node_id=${own?.ID}`, 'root')).toMatchObject({
@@ -95,4 +95,4 @@ test('a client agent samples its host, and reports it', async () => {
   } finally {
     await worker.stop();
   }
-}, 120_000);
+});

@@ -199,7 +199,7 @@ describe('deactivation', () => {
       onDeactivation(Logger, () => new Promise(() => undefined));
     });
     void agent.stop().then(() => (isStopped = true));
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       await clock.advance(5_000);
       expect(isStopped).toBe(true);
     });

@@ -31,7 +31,7 @@ beforeAll(async () => {
   root = (await put('/v1/acl/bootstrap', {}))['SecretID'] ?? '';
   await server.call('/v1/acl/policy/n', { body: { Name: 'n', Rules: 'node { policy = "write" }' }, token: root });
   nodeWriter = (await put('/v1/acl/token', { Type: 'client', Policies: ['n'] }))['SecretID'] ?? '';
-}, 60_000);
+});
 afterAll(async () => {
   await agents.stopAll();
   agents.removeFiles();
@@ -162,7 +162,7 @@ test('the name of a node is free only for that node, or while it is down', async
   await worker.agent.stop();
   await server.state().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
   expect((await enroll(text, 'client', { Name })).status).toBe(200);
-}, 60_000);
+});
 
 test('the stored role decides, whatever the text of the token says', async () => {
   const { text } = await newToken('client');
@@ -209,7 +209,7 @@ test('without ACLs, nobody can obtain the key of the CA', async () => {
   await open.state().transact((tx) => tx.put(JOIN_TOKENS, { ...tx.get(JOIN_TOKENS, ID)!, role: 'server' }));
   const body = { Token, Role: 'server', Name: 'new', CSR };
   expect((await open.call('/v1/join/enroll', { body })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
-}, 60_000);
+});
 
 // Last, because it moves the server's clock.
 test('an expired token is explained for a week, and then deleted', async () => {

@@ -13,7 +13,6 @@ import { HOUR_MS } from '../settings/observed-clock.js';
 import type { Machine } from './issuing-agents.js';
 import { IssuingAgents, newCa } from './issuing-agents.js';
 
-jest.setTimeout(120_000);
 const agents = new IssuingAgents(await newCa());
 afterEach(() => agents.stopAll());
 afterAll(() => agents.removeFiles());

@@ -14,7 +14,6 @@ export interface Answer {
 
 /** A call must end within this time; some commands run until they are interrupted. */
 const PATIENCE_MS = 15_000;
-const START_MS = 90_000;
 
 interface ComparedProgramOptions {
   readonly name: 'nomad' | 'steppe';
@@ -51,7 +50,7 @@ export class ComparedProgram {
     const file = join(folder, 'agent.hcl');
     writeFileSync(file, configuration(folder, host));
     this.#agent = startAgent(['agent', `-config=${file}`]);
-    await eventually(START_MS, async () => {
+    await eventually(async () => {
       const { status } = await fetch(`${this.url}/v1/agent/health`);
       if (status !== 200) throw new Error(`the agent of ${this.name} is not healthy:\n${this.#agent?.output}`);
     });
@@ -63,7 +62,7 @@ export class ComparedProgram {
     for (const { ID } of await this.#list('/v1/jobs')) {
       await this.#request('DELETE', `/v1/job/${encodeURIComponent(String(ID))}?purge=true`);
     }
-    await eventually(START_MS, async () => {
+    await eventually(async () => {
       await this.#request('PUT', '/v1/system/gc');
       if (isMountedIn(this.#options.folder)) throw new Error(`${this.name} does not remove its tasks`);
     });
@@ -111,7 +110,7 @@ export class ComparedProgram {
 
   /** Resolves when the agent answers a request with a list in which an object has these fields. */
   async waitFor(path: string, fields: Readonly<Record<string, unknown>>): Promise<void> {
-    await eventually(START_MS, async () => {
+    await eventually(async () => {
       const rows = await this.#list(path);
       if (!rows.some((row) => Object.entries(fields).every(([key, value]) => row[key] === value))) {
         throw new Error(`${path} of ${this.name} has no ${JSON.stringify(fields)}: ${JSON.stringify(rows)}`);

@@ -64,7 +64,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
   });
 
   test('see first why an allocation restarts, when it will, and its stderr', async () => {
-    const id = await eventually(20_000, async () => {
+    const id = await eventually(async () => {
       const [allocation] = await cluster.request<readonly { ID: string }[]>('GET', '/v1/job/looping/allocations');
       expect(allocation).toMatchObject({ Problem: { Status: 'restarting', Task: 'program', Reason: 'Exit Code: 7' } });
       return allocation?.ID;

@@ -15,7 +15,6 @@ import { heading } from './page-actions.js';
 import { PrefixProxy } from './prefix-proxy.js';
 
 const consoleFolder = join(root, 'apps/server/dist/bundle/console');
-const STEP_MS = 30_000;
 /** As many as a browser has connections. */
 const TABS = 6;
 /** All those tabs are slow on a busy machine. */
@@ -59,7 +58,7 @@ async function countBytes(page: Page): Promise<ReadonlyMap<string, number>> {
 /** Resolves when the page has all its data, scripts and fonts. */
 async function loaded(page: Page): Promise<void> {
   await heading(page, 'Overview').waitFor();
-  await eventually(STEP_MS, async () => expect(await page.locator('[aria-busy=true]').count()).toBe(0));
+  await eventually(async () => expect(await page.locator('[aria-busy=true]').count()).toBe(0));
   await page.evaluate('document.fonts.ready.then(() => true)');
 }
 
@@ -105,7 +104,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       const bytes = await countBytes(page);
       await page.goto(`${agent.url}/ui/`);
       await loaded(page);
-      await eventually(STEP_MS, () => expect([...bytes.keys()].join()).toContain('.woff2'));
+      await eventually(() => expect([...bytes.keys()].join()).toContain('.woff2'));
       const charts = [...chartBytes(consoleFolder)].filter(([name]) => !bytes.has(`${agent.url}/ui/${name}`));
       expect([...bytes, ...charts].reduce((sum, [, size]) => sum + size, 0)).toBeLessThan(MAX_FIRST_PAGE_BYTES);
     }));
@@ -155,7 +154,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       await page.getByRole('table', { name: 'Servers' }).waitFor();
       await page.route('**/v1/agent/self*', () => undefined);
       const note = page.getByRole('complementary', { name: 'Stale data' });
-      await eventually(STEP_MS, async () => {
+      await eventually(async () => {
         await page.clock.runFor(4_000);
         expect(await note.allInnerTexts()).toEqual([expect.stringContaining('The agent is not responding.')]);
       });
@@ -193,28 +192,24 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
     await agent.stop();
   });
 
-  test(
-    'share the connections of the browser, and all of them stay current',
-    () =>
-      browser.visit(`${agent.url}/ui/nothing`, async (page) => {
-        const held = heldBy(page.context());
-        const open = async (path: string): Promise<Page> => {
-          const tab = await page.context().newPage();
-          tab.setDefaultTimeout(TABS_MS / 4);
-          await tab.goto(`${agent.url}/ui/${path}`);
-          await tab.getByRole('heading', { level: 1 }).waitFor();
-          return tab;
-        };
-        // Each overview has a stream of events, which never ends by itself.
-        for (let count = 0; count < TABS; count += 1) await open('');
-        const list = await open('jobs');
-        await list.getByRole('link', { name: 'first', exact: true }).waitFor();
-        await eventually(STEP_MS, () => expect(held.size).toBe(MAX_HELD));
-        await agent.put('/v1/jobs', { Job: jobOf('second', { Type: 'batch' }) });
-        for (const tab of page.context().pages().slice(1)) {
-          await tab.getByRole('link', { name: 'second' }).first().waitFor();
-        }
-      }),
-    TABS_MS,
-  );
+  test('share the connections of the browser, and all of them stay current', () =>
+    browser.visit(`${agent.url}/ui/nothing`, async (page) => {
+      const held = heldBy(page.context());
+      const open = async (path: string): Promise<Page> => {
+        const tab = await page.context().newPage();
+        tab.setDefaultTimeout(TABS_MS / 4);
+        await tab.goto(`${agent.url}/ui/${path}`);
+        await tab.getByRole('heading', { level: 1 }).waitFor();
+        return tab;
+      };
+      // Each overview has a stream of events, which never ends by itself.
+      for (let count = 0; count < TABS; count += 1) await open('');
+      const list = await open('jobs');
+      await list.getByRole('link', { name: 'first', exact: true }).waitFor();
+      await eventually(() => expect(held.size).toBe(MAX_HELD));
+      await agent.put('/v1/jobs', { Job: jobOf('second', { Type: 'batch' }) });
+      for (const tab of page.context().pages().slice(1)) {
+        await tab.getByRole('link', { name: 'second' }).first().waitFor();
+      }
+    }));
 });

@@ -14,7 +14,6 @@ const require = createRequire(import.meta.url);
 const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 /** Well above what any step takes on a busy machine, and below the time of a test, so that the failed step is named. */
 const STEP_MS = 20_000;
-jest.setTimeout(3 * STEP_MS);
 /** Between requests that keep an agent from being idle. */
 const PAUSE_MS = 10;
 /** A blocking query answers 404 when its object is deleted, which can happen before the page has left it. */
@@ -137,7 +136,7 @@ export class ConsoleCluster {
 
   /** Waits for a running allocation of a job. @returns its id */
   runningAllocation(job: string): Promise<string> {
-    return eventually(STEP_MS, async () => {
+    return eventually(async () => {
       const path = `/v1/job/${job}/allocations`;
       const all = await this.request<readonly { readonly ID: string; readonly ClientStatus: string }[]>('GET', path);
       const running = all.find(({ ClientStatus }) => ClientStatus === 'running');

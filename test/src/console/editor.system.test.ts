@@ -101,7 +101,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         const source = await draftIn(page);
         const buffer = Buffer.from(source.replace('"Count": 1,', '"Count": 2,'));
         await page.getByLabel('Open a file').setInputFiles({ name: 'job.json', mimeType: 'text/plain', buffer });
-        await eventually(STEP_MS, async () => expect(await draftIn(page)).toContain('"Count": 2,'));
+        await eventually(async () => expect(await draftIn(page)).toContain('"Count": 2,'));
         await page.getByRole('navigation').getByRole('link', { name: 'Volumes' }).click();
         await heading(page, 'Volumes').waitFor();
         await page.goBack();

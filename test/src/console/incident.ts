@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { steppeWorker } from '../e2e/built-agent.js';
 import type { ConsoleCluster } from './console-page.js';
 
-const WAIT_MS = 60_000;
 const HOUR_NS = 3_600e9;
 
 const job = (name: string, script: string, { ofJob = '', ofGroup = '' }): string => `
@@ -77,7 +76,7 @@ export function startSpareNode(cluster: ConsoleCluster, directory: string): Prog
 
 async function stageRevert(cluster: ConsoleCluster): Promise<void> {
   await cluster.run(checkout('exec sleep 1000'));
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     const { Stable } = await cluster.request<{ readonly Stable: boolean }>('GET', '/v1/job/checkout');
     if (!Stable) throw new Error('checkout has no stable version');
   });
@@ -87,7 +86,7 @@ async function stageRevert(cluster: ConsoleCluster): Promise<void> {
 async function stageDrain(cluster: ConsoleCluster): Promise<void> {
   await cluster.request('PUT', '/v1/node/pools', { Name: 'spare' });
   await cluster.run(BACKUP);
-  const path = await eventually(WAIT_MS, async () => `/v1/allocation/${await cluster.runningAllocation('backup')}`);
+  const path = await eventually(async () => `/v1/allocation/${await cluster.runningAllocation('backup')}`);
   const { NodeID } = await cluster.request<{ readonly NodeID: string }>('GET', path);
   const drain = { DrainSpec: { Deadline: 4 * HOUR_NS }, Meta: { message: 'kernel upgrade' } };
   await cluster.request('PUT', `/v1/node/${NodeID}/drain`, drain);

@@ -67,7 +67,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         await heading(page, 'alder').waitFor();
         expect(await page.evaluate('scrollY')).toBe(0);
         await page.goBack();
-        await eventually(20_000, async () => expect(await page.evaluate('scrollY')).toBeGreaterThan(100));
+        await eventually(async () => expect(await page.evaluate('scrollY')).toBeGreaterThan(100));
       },
       { viewport: { width: 1_280, height: 250 } },
     ));
@@ -146,7 +146,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
 
   test('leads with a reverted release, and shows the lines that it changed', async () => {
     await cluster.run(release('exec sleep 1000', 2, '0s'));
-    await eventually(20_000, async () =>
+    await eventually(async () =>
       expect(await cluster.request('GET', '/v1/job/released')).toMatchObject({ Stable: true }),
     );
     await cluster.run(release('echo no such table >&2; exit 2', 8, '4m'));
@@ -154,7 +154,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
       await page.getByText('Version 1 failed and was reverted to version 0').waitFor();
       await page.locator('.job-state').getByText('no such table').first().waitFor();
       await hasStatus(page, 'degraded');
-      await eventually(20_000, async () =>
+      await eventually(async () =>
         expect(await page.getByText('Task "program" of group "app": Exit Code: 2').count()).toBe(1),
       );
       const version = page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: 'Version 1' }) });

@@ -100,13 +100,13 @@ describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () =
         await heading(page, 'alder').waitFor();
         await page.getByRole('img', { name: /^CPU, now [\d.]+ .Hz used, .+ reserved, .+Hz total/ }).waitFor();
         await page.getByRole('img', { name: /^Memory, now [\d.]+ .iB used, .+ reserved, .+iB total/ }).waitFor();
-        await eventually(20_000, async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
+        await eventually(async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
         await page.emulateMedia({ colorScheme: 'dark' });
-        await eventually(20_000, async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
+        await eventually(async () => expect(await page.evaluate(HAS_USED_PIXEL)).toBe(true));
 
         // The newest sample is at the right edge, and the other chart follows the cursor.
         const plot = card(page, 'CPU').locator('.u-over');
-        await eventually(20_000, async () => {
+        await eventually(async () => {
           const { width = 0 } = (await plot.boundingBox()) ?? {};
           await plot.hover({ position: { x: width - 2, y: 20 } });
           expect(await card(page, 'Memory').locator('.usage-tooltip').allInnerTexts()).toEqual([

@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { join } from 'node:path';
@@ -10,8 +10,6 @@ import { killTasksIn } from '../e2e/kill-tasks.js';
 import { CHROMIUM } from '../interop/describe-with-program.js';
 import { ConsoleBrowser } from './console-page.js';
 import { heading } from './page-actions.js';
-
-jest.setTimeout(300_000);
 
 /** Elections and the detection of a failed server are slow on a busy machine. */
 const REGION_MS = 90_000;
@@ -31,7 +29,7 @@ const open = (page: Page, name: string): Promise<void> =>
 
 /** Waits until the table of servers shows these statuses. */
 const showsServers = (page: Page, statuses: readonly string[]): Promise<void> =>
-  eventually(REGION_MS, async () => {
+  eventually(async () => {
     expect(await page.locator('td[data-name=Status]').allInnerTexts()).toEqual(statuses);
   });
 
@@ -56,7 +54,7 @@ skipUnless(
       agents.server({ name, host: seeds[NAMES.indexOf(name)] ?? '', seeds, region: 'one', server });
     browser = await ConsoleBrowser.start();
     const [{ url }, ...others] = await Promise.all([start('alder'), start('birch'), start('cedar')]);
-    await eventually(REGION_MS, async () => {
+    await eventually(async () => {
       const body = { Job: jobOf('report', { Type: 'batch' }) };
       expect((await request(`${url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200);
       // The server that survives has the job in its own copy.
@@ -109,7 +107,7 @@ skipUnless(
     browser ??= await ConsoleBrowser.start();
     const [{ url }, other] = await Promise.all([start('elm', seeds[0]), start('fir', seeds[1])]);
     const secret = '11111111-1111-4111-8111-111111111111';
-    await eventually(REGION_MS, async () => {
+    await eventually(async () => {
       await request(`${url}/v1/acl/bootstrap`, { method: 'PUT', body: { BootstrapSecret: secret } });
       const own = await fetch(`${url}/v1/acl/token/self?stale`, { headers: { 'X-Nomad-Token': secret } });
       expect(own.status).toBe(200);

@@ -61,7 +61,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     cluster = await ConsoleCluster.start({ flags, jobs: JOBS.filter((job) => !job.includes('job "shop"')) });
     spare = startSpareNode(cluster, directory);
     await stageIncident(cluster);
-  }, 120_000);
+  });
   afterAll(async () => {
     spare.kill('SIGINT');
     await spare.exit;

@@ -39,7 +39,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     allocation = await cluster.runningAllocation('shop');
     await cluster.request('PUT', '/v1/var/billing/db', { Items: { user: 'ann' } });
     await cluster.request('PUT', '/v1/volume/host/create', { Volume: { Name: 'uploads', PluginID: 'mkdir' } });
-    address = await eventually(20_000, async () => {
+    address = await eventually(async () => {
       const [instance] = await cluster.request<readonly { readonly Address: string; readonly Port: number }[]>(
         'GET',
         '/v1/service/frontend',

@@ -1,13 +1,10 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { OidcProvider } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { ConsoleCluster } from './console-page.js';
 import { confirm, heading, press } from './page-actions.js';
 import { PrefixProxy } from './prefix-proxy.js';
-
-// One test goes to the provider and back five times.
-jest.setTimeout(180_000);
 
 const WITH_SSO = 'Sign in with sso';
 

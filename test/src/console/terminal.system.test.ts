@@ -90,6 +90,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console',
       pid = Number(PID.exec(text)?.[1]);
       expect(isRunning(pid)).toBe(true);
     });
-    await eventually(10_000, () => expect(isRunning(pid)).toBe(false));
+    await eventually(() => expect(isRunning(pid)).toBe(false));
   });
 });

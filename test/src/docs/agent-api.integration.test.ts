@@ -15,7 +15,6 @@ import { sampleMismatch } from './sample-mismatch.js';
 
 const FILE = new URL('../../../docs/reference/agent-api.md', import.meta.url);
 const GENERATED = /(?<=<!-- generated: (\S+) -->\n)[^]*?(?=<!-- end -->)/g;
-const PATIENCE_MS = 60_000;
 /** The gossip key in the samples. */
 const KEY = new Secret('cg8StVXbQJ0gPvMd9o7yrg==');
 
@@ -37,7 +36,7 @@ beforeAll(async () => {
     settings: { client: { servers: [rpcAddress], key: deriveClientKey(KEY) } },
   });
   agents.push(client);
-  const nodeId = await eventually(PATIENCE_MS, async () => {
+  const nodeId = await eventually(async () => {
     const [node] = (await server.request('/v1/nodes', { token: 'root' })).json() as { readonly ID: string }[];
     if (node === undefined) throw new Error('the client has not registered');
     return node.ID;
@@ -86,7 +85,7 @@ test.each(samples.map((sample) => [sample.command, sample] as const))('%s', asyn
   // An address that was not replaced would be contacted.
   expect(url).not.toMatch(/[/=]10\./);
   const headers = sample.headers.map((line) => expand(line).split(': ') as [string, string]);
-  await eventually(PATIENCE_MS, async () => {
+  await eventually(async () => {
     const real = await fetch(url, { method, headers, body });
     const text = await real.text();
     expect({ status: real.status, text }).toMatchObject({ status: shown.status });

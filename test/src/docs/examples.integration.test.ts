@@ -59,7 +59,7 @@ test('the web service responds until it is stopped', async () => {
     env: { NOMAD_PORT_http: `${port}`, NOMAD_IP_http: host, NOMAD_ADDR_http: `${host}:${port}` },
     allocation: { id: 'a1', task: 'server' },
   });
-  await eventually(10_000, async () => {
+  await eventually(async () => {
     const reply = await fetch(`http://${host}:${port}/`);
     expect(await reply.text()).toBe('Servus from server (a1)\n');
   });

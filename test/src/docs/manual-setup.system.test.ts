@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
-import { ADDRESSES, PageReader, WITHIN_MS } from './page-reader.js';
+import { ADDRESSES, PageReader } from './page-reader.js';
 import type { Step } from './page-steps.js';
 import { stepsOf } from './page-steps.js';
 import { TestHosts, whyNoHosts } from './test-hosts.js';
-
-jest.setTimeout(5 * WITHIN_MS);
 
 const reason = whyNoHosts();
 

@@ -10,12 +10,12 @@ beforeAll(async () => {
   const telemetry = { prometheusMetrics: true, publishAllocationMetrics: true, publishNodeMetrics: true };
   agent = await startDevAgent({ settings: { telemetry }, modules: [realTasksModule] });
   await runJob(agent, 'web', [shellTask('main', 'sleep 1000')]);
-}, 60_000);
+});
 afterAll(() => agent.stop());
 
 test('every metric of an agent with a job has its documented type and labels', async () => {
   let text = '';
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     ({ text } = await agent.request('/v1/metrics?format=prometheus'));
     expect(text).toContain('nomad_client_allocs_memory_rss{');
     expect(text).toContain('nomad_nomad_broker_total_ready{');
@@ -30,4 +30,4 @@ test('every metric of an agent with a job has its documented type and labels', a
     return { name, type: metric?.type, labels: metric?.labels.toSorted() };
   });
   expect(documented).toEqual(emitted);
-}, 60_000);
+});

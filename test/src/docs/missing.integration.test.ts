@@ -11,7 +11,7 @@ const TABLE = /^\|.*(?:\n\|.*)+/gm;
 let started: TestAgent;
 beforeAll(async () => {
   started = await startDevAgent({ tokens: {} });
-}, 60_000);
+});
 afterAll(() => started.stop());
 
 /** `UPDATE_DOCS=1` writes the tables before it compares them. */
@@ -39,4 +39,4 @@ test('no other route answers that it is not supported', async () => {
     const { status } = await started.request(path.replace(/:\w+\+?|\*/g, 'x'), { method, token: 'root' });
     expect([path, status]).not.toEqual([path, 501]);
   }
-}, 60_000);
+});

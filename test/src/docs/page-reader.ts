@@ -4,8 +4,6 @@ import type { Command, Step } from './page-steps.js';
 import { stableLines } from './page-steps.js';
 import type { Host, TestHosts } from './test-hosts.js';
 
-export const WITHIN_MS = 120_000;
-
 /** The machines of the tutorial. */
 export const ADDRESSES = {
   workstation: '10.0.0.2',
@@ -81,7 +79,7 @@ export class PageReader {
       return result.output;
     };
     // A reader repeats a request while the cluster elects a leader or starts a task.
-    return /^(?:curl|steppe (?!tls|init|join ))/.test(line) ? eventually(WITHIN_MS, attempt) : attempt();
+    return /^(?:curl|steppe (?!tls|init|join ))/.test(line) ? eventually(attempt) : attempt();
   }
 
   #noteTokens(output: string): string {

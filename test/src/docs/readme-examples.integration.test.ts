@@ -8,7 +8,6 @@ import { DOCUMENTS } from './documents.js';
 import type { ReadmeExample } from './readme-examples.js';
 import { README_EXAMPLES } from './readme-examples.js';
 
-const TIMEOUT_MS = 180_000;
 const COMPILER_OPTIONS = { strict: true, skipLibCheck: true, target: 'ES2023', module: 'NodeNext', types: ['node'] };
 
 const project = mkdtempSync(join(tmpdir(), 'steppe-readmes-'));
@@ -37,7 +36,7 @@ beforeAll(async () => {
   compiler = new Program(join(root, 'node_modules/.bin/tsc'), ['-p', project], { runner: [] });
   programs.push(compiler);
   await compiler.exit;
-}, TIMEOUT_MS);
+});
 
 afterAll(() => {
   for (const program of programs) program.kill('SIGKILL');
@@ -61,9 +60,9 @@ test('the examples of all READMEs compile in strict mode', async () => {
 // The example of `api` needs an agent, so interop/api-client runs it.
 for (const example of README_EXAMPLES.filter(({ name }) => name !== 'api')) {
   const canRun = example.name !== 'etcd-members' || programOnPath('etcd') !== undefined;
-  skipUnless(test, canRun, 'etcd is not installed')(
-    `the example of ${example.name} prints what its README shows`,
-    () => expectOutput(example),
-    TIMEOUT_MS,
-  );
+  skipUnless(
+    test,
+    canRun,
+    'etcd is not installed',
+  )(`the example of ${example.name} prints what its README shows`, () => expectOutput(example));
 }

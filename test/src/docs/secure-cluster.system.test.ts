@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
-import { ADDRESSES, PageReader, WITHIN_MS } from './page-reader.js';
+import { ADDRESSES, PageReader } from './page-reader.js';
 import { stepsOf } from './page-steps.js';
 import { TestHosts, whyNoHosts } from './test-hosts.js';
-
-jest.setTimeout(5 * WITHIN_MS);
 
 const hosts = new TestHosts();
 const reader = new PageReader(hosts);
@@ -44,7 +42,7 @@ async function untilRenewed(...agents: readonly number[]): Promise<void> {
   const before = new Map<number, string>();
   for (const agent of agents) before.set(agent, await serialOf(agent));
   for (const [agent, serial] of before) {
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       await reader.on('workstation', 'sleep 0.5');
       expect(await serialOf(agent)).not.toBe(serial);
     });
@@ -98,7 +96,7 @@ skipUnless(
     const join = (flags = ''): Promise<string> =>
       reader.refused('spare', `steppe join ${flags} 10.0.0.12 CLIENT_TOKEN`);
     await reader.on('server-1', 'steppe join-token revoke CLIENT_TOKEN');
-    await eventually(WITHIN_MS, async () => expect(await join('-no-start')).toMatch(/revoked/));
+    await eventually(async () => expect(await join('-no-start')).toMatch(/revoked/));
     await reader.on('server-1', 'steppe join-token create -ttl=1s; sleep 1');
     expect(await join()).toMatch(/expired/);
     await reader.on('server-1', 'steppe join-token create');

@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { steppePath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
-
-jest.setTimeout(120_000);
 
 const agents = new ClusterAgents();
 let server: RunningAgent;
@@ -16,7 +14,7 @@ beforeAll(async () => {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/sleep', args: ['600'] } };
   const Job = { ID: 'shop', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
   await request(`${server.url}/v1/jobs`, { method: 'PUT', body: { Job } });
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     const allocs = await getJson<{ ClientStatus: string }[]>(`${server.url}/v1/job/shop/allocations`);
     expect(allocs[0]?.ClientStatus).toBe('running');
   });

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
@@ -6,8 +6,6 @@ import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { ask, must } from './token-requests.js';
-
-jest.setTimeout(180_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 /** Allows short-lived tokens and short cache times. */
@@ -55,7 +53,7 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
     const worker = await agents.worker('w0', ownLoopbackHost(), hosts, ACL);
     const everywhere = [...servers, worker];
     const leaderAddress = () =>
-      eventually(20_000, async () => {
+      eventually(async () => {
         const answers = await Promise.all(servers.map((each) => must<string>(each, '/v1/status/leader', {})));
         expect(new Set(answers).size).toBe(1);
         return answers[0] ?? '';
@@ -69,7 +67,7 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
       expect((await ask(each, '/v1/agent/self', { token: reader.SecretID })).status).toBe(200);
       expect((await ask(each, '/v1/agent/self', { token: brief.SecretID })).status).toBe(200);
     }
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect((await ask(worker, '/v1/nodes', { token: reader.SecretID })).status).toBe(200);
     });
     for (const each of everywhere) {
@@ -78,7 +76,7 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
     }
 
     // The token has expired on all agents.
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       for (const each of everywhere) {
         expect((await ask(each, '/v1/agent/self', { token: brief.SecretID })).status).toBe(403);
       }
@@ -88,7 +86,7 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
     const lost = servers.find(({ host }) => leader === `${host}:4647`) as RunningAgent;
     await agents.end(lost, 'SIGKILL');
     servers.splice(servers.indexOf(lost), 1);
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const now = await leaderAddress();
       expect(now).not.toBe(leader);
     });
@@ -96,12 +94,12 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
     expect((await ask(one, '/v1/agent/self', { token: reader.SecretID })).status).toBe(200);
     await must(two, `/v1/acl/token/${reader.AccessorID}`, { token: root.SecretID, method: 'DELETE' });
     for (const each of servers) {
-      await eventually(5_000, async () => {
+      await eventually(async () => {
         expect((await ask(each, '/v1/agent/self', { token: reader.SecretID })).status).toBe(403);
       });
     }
     // The client agent caches answers for at most a second.
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       expect((await ask(worker, '/v1/agent/self', { token: reader.SecretID })).status).toBe(403);
     });
     expect((await ask(one, '/v1/acl/bootstrap', { method: 'PUT' })).text).toMatch(/^ACL bootstrap already done/);

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import type { NetworkFault } from '@steppe/testing';
 import { eventually, ownLoopbackHost, TcpProxy, skipUnless } from '@steppe/testing';
@@ -7,8 +7,6 @@ import type { PlainReply, RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, get, getJson } from './cluster-agents.js';
 import type { Attempt } from './node-writer.js';
 import { NodeWriter, WRITE_DEADLINE_MS } from './node-writer.js';
-
-jest.setTimeout(120_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const LEASE_SECONDS = 2;
@@ -90,10 +88,10 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
     await first.program.waitFor('failed to read state from etcd, retrying');
 
     await etcd.start();
-    let leader = await eventually(20_000, () => agreed(servers));
+    let leader = await eventually(() => agreed(servers));
     expect((await get(`${first.url}/v1/agent/health`)).status).toBe(200);
     writer.run(hosts);
-    await eventually(10_000, () => expect(writer.acknowledged.length).toBeGreaterThan(10));
+    await eventually(() => expect(writer.acknowledged.length).toBeGreaterThan(10));
 
     for (const fault of ['held', 'closed'] as const satisfies readonly NetworkFault[]) {
       const deposed = leader;
@@ -101,7 +99,7 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
       const way = proxies[servers.indexOf(deposed)] ?? [];
       for (const proxy of way) proxy.setFault(fault);
       const cutAt = performance.now();
-      leader = await eventually(20_000, async () => {
+      leader = await eventually(async () => {
         const next = await agreed(rest);
         if (next === deposed) throw new Error('still the one that was cut off');
         return next;
@@ -110,7 +108,7 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
 
       // The isolated server still responds, and does not claim to be the leader.
       const ask = (path: string): Promise<PlainReply> => get(`${deposed.url}${path}`);
-      await eventually(5_000, async () => expect(await leaderOf(deposed)).toBe(''));
+      await eventually(async () => expect(await leaderOf(deposed)).toBe(''));
       const [write, read, stale, health_] = await Promise.all([
         writer.write(deposed.host),
         ask('/v1/nodes'),
@@ -126,39 +124,39 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
       expect(lastContact(await get(`${leader.url}/v1/nodes?stale`))).toBe(0);
       expect(health_.status).toBe(500);
       const before = writer.acknowledged.length;
-      await eventually(10_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 5));
+      await eventually(() => expect(writer.acknowledged.length).toBeGreaterThan(before + 5));
 
       for (const proxy of way) proxy.setFault('none');
-      await eventually(45_000, async () => expect(await agreed(servers)).toBe(leader));
-      await eventually(10_000, async () => expect(await lost(deposed)).toEqual([]));
-      await eventually(5_000, async () => expect(lastContact(await ask('/v1/nodes?stale'))).toBeLessThan(1_500));
+      await eventually(async () => expect(await agreed(servers)).toBe(leader));
+      await eventually(async () => expect(await lost(deposed)).toEqual([]));
+      await eventually(async () => expect(lastContact(await ask('/v1/nodes?stale'))).toBeLessThan(1_500));
     }
 
     // A paused server does not notice the pause, and must not continue as the leader.
     const paused = leader;
     const rest = servers.filter((server) => server !== paused);
     paused.program.kill('SIGSTOP');
-    leader = await eventually(20_000, async () => {
+    leader = await eventually(async () => {
       const next = await agreed(rest);
       if (next === paused) throw new Error('still the one that is paused');
       return next;
     });
     const written = writer.history.counts.known;
-    await eventually(10_000, () => expect(writer.history.counts.known).toBeGreaterThan(written + 10));
+    await eventually(() => expect(writer.history.counts.known).toBeGreaterThan(written + 10));
     paused.program.kill('SIGCONT');
-    await eventually(45_000, async () => expect(await agreed(servers)).toBe(leader));
+    await eventually(async () => expect(await agreed(servers)).toBe(leader));
 
     // Stops each etcd member once, then all of them.
     for (const member of [0, 1, 2]) {
       await etcd.restartMember(member);
       const before = writer.acknowledged.length;
-      await eventually(45_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
+      await eventually(() => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
     }
     await Promise.all([0, 1, 2].map((member) => etcd.restartMember(member)));
     const before = writer.acknowledged.length;
-    await eventually(20_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
+    await eventually(() => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
     await writer.stop();
-    await eventually(45_000, async () => {
+    await eventually(async () => {
       await agreed(servers);
       for (const server of servers) expect(await lost(server)).toEqual([]);
     });

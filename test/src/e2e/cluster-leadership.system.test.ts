@@ -1,11 +1,9 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { finished, steppe } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
-
-jest.setTimeout(180_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const agents = new ClusterAgents();
@@ -22,7 +20,7 @@ async function startThree(server: string) {
   const run = (command: string, ...flags: readonly string[]) =>
     finished(steppe('operator', ...command.split(' '), `-address=http://${hosts[0]}:4646`, ...flags));
   const healthShows = (code: number, pattern: RegExp) =>
-    eventually(30_000, async () => {
+    eventually(async () => {
       const health = await run('autopilot health');
       expect([health.code, health.text]).toEqual([code, expect.stringMatching(pattern)]);
       const { status } = await fetch(`http://${hosts[0]}:4646/v1/operator/autopilot/health`);

@@ -1,11 +1,9 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { finished, steppe } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, get, getJson } from './cluster-agents.js';
-
-jest.setTimeout(180_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const LEASE_SECONDS = 2;
@@ -53,7 +51,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
       expect(new Set(leaders).size).toBe(1);
       return leaders[0] ?? '';
     };
-    let leader = await eventually(20_000, () => agreed([...servers, other]));
+    let leader = await eventually(() => agreed([...servers, other]));
     for (const each of servers) {
       const peers = await getJson<string[]>(`${each.url}/v1/status/peers`);
       expect(peers.toSorted()).toEqual(hosts.map((host) => `${host}:4647`).toSorted());
@@ -63,7 +61,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     // Every server lists the same nodes, and forwards requests to each of them.
     const nodesAt = async (agent: RunningAgent, query = '') =>
       getJson<{ ID: string; Name: string; Status: string }[]>(`${agent.url}/v1/nodes${query}`);
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       for (const each of [...servers, ...workers]) {
         const nodes = await nodesAt(each);
         expect(nodes.map(({ Name }) => Name).toSorted()).toEqual(['w0', 'w1', 'w2']);
@@ -80,7 +78,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
         }
       }
     };
-    await eventually(20_000, () => reachAll(everywhere));
+    await eventually(() => reachAll(everywhere));
 
     // Three of four workers on the leader are paused to make room for its other work; the other servers keep all of theirs.
     const byAddress = (address: string): RunningAgent =>
@@ -94,7 +92,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
         expect(schedulers.map(({ status }) => status)).toEqual(expected);
       }
     };
-    await eventually(5_000, () => expectPaused(servers));
+    await eventually(() => expectPaused(servers));
     for (const agent of everywhere) {
       const { AgentID } = await getJson<{ AgentID: string }>(`${agent.url}/v1/agent/host?region=one&server_id=leader`);
       expect(AgentID).toMatch(/^s\d\.one$/);
@@ -110,26 +108,26 @@ describeWithEtcd('three servers that share their state through etcd, another reg
         // A write that does not reach the dead leader waits for the next one, whichever server receives it.
         expect(await Promise.all(rest.map(writeOnce))).toEqual([200, 200]);
       }
-      const next = await eventually(30_000, async () => {
+      const next = await eventually(async () => {
         const now = await agreed(rest);
         expect(now).not.toBe(leader);
         return now;
       });
       expect(performance.now() - begun).toBeLessThan((LEASE_SECONDS + 8) * 1_000);
       expect(rest.map(({ host }) => `${host}:4647`)).toContain(next);
-      await eventually(30_000, async () => {
+      await eventually(async () => {
         for (const agent of rest) {
           expect((await nodesAt(agent)).map(({ Name }) => Name).toSorted()).toEqual(['w0', 'w1', 'w2']);
         }
         await reachAll(rest);
       });
       leader = next;
-      await eventually(5_000, () => expectPaused(rest));
+      await eventually(() => expectPaused(rest));
       // Two of three servers still form a pool; the paused one returns as a follower.
       if (signal === 'SIGSTOP') {
         lost.program.kill('SIGCONT');
-        await eventually(30_000, async () => expect(await leaderOf(lost)).toBe(leader));
-        await eventually(5_000, () => expectPaused([lost]));
+        await eventually(async () => expect(await leaderOf(lost)).toBe(leader));
+        await eventually(() => expectPaused([lost]));
       } else {
         servers.splice(servers.indexOf(lost), 1, await server(lost.name, lost.host, rest[0]?.host ?? '', 'one', state));
       }
@@ -139,7 +137,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     const [gone, ...stay] = workers as [RunningAgent, ...RunningAgent[]];
     const { ID } = nodes.find(({ Name }) => Name === gone.name) as { ID: string };
     await agents.end(gone, 'SIGKILL');
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       for (const agent of [...servers, ...stay]) {
         expect(await get(`${agent.url}/v1/agent/host?node_id=${ID}`)).toMatchObject({
           status: 404,
@@ -175,7 +173,7 @@ describe('state on a single server', () => {
       (await getJson<{ Name: string; Status: string }[]>(`http://${host}:4646/v1/nodes`)).map(
         ({ Name, Status }) => `${Name} ${Status}`,
       );
-    await eventually(30_000, async () => expect(await names()).toEqual(['kept ready']));
+    await eventually(async () => expect(await names()).toEqual(['kept ready']));
     await agents.end(client, 'SIGKILL');
     await agents.end(first, 'SIGKILL');
     await server('keep', host, host, 'one', 'bootstrap_expect = 1');

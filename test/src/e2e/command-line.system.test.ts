@@ -144,12 +144,12 @@ describe('the examples', () => {
     expect(ran.text).toMatch(/\n==> \S+: Evaluation "\w+" finished with status "complete"\n/);
     expect(ran.text.match(/Allocation "\w+" created/g)).toHaveLength(2);
     expect(ran.code).toBe(0);
-    const address = await eventually(20_000, async () => {
+    const address = await eventually(async () => {
       const { text } = await run('alloc logs', '-job=web');
       return /^listening on (\S+)\n/.exec(text)?.[1] ?? Promise.reject(new Error(text));
     });
     expect(await (await fetch(address)).text()).toMatch(/^Hello from web\.app\[\d\] \([0-9a-f-]{36}\)\n$/);
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect((await run('node status', '-self')).text).toMatch(
         /\n\nAllocated Resources\n.*\n200\/\d+ MHz +256 MiB\/.* +600 MiB\/.*\n\nAllocation Resource Utilization\n.*\n\d+\/\d+ MHz +[1-9]\d* MiB\//,
       );
@@ -158,14 +158,14 @@ describe('the examples', () => {
     const stopped = await run('job stop', 'web');
     expect(stopped.text).toMatch(/finished with status "complete"\n$/);
     expect(stopped.code).toBe(0);
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect((await run('job status', '-t', '{{.Status}} {{.Stop}}', 'web')).text).toBe('dead true\n');
     });
   });
 
   test('a batch job runs to completion', async () => {
     expect((await run('job run', '-detach', example('batch.json'))).code).toBe(0);
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect((await run('job status', '-t', '{{.Summary.workers.Complete}}', 'sums')).text).toBe('3\n');
     });
     expect((await run('alloc logs', '-job=sums')).text).toBe('sum to 1000 is 500500\n');
@@ -174,7 +174,7 @@ describe('the examples', () => {
 
   test('a system job runs in a thread on every node', async () => {
     expect((await run('job run', example('system.hcl'))).code).toBe(0);
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       expect((await run('alloc logs', '-tail', '-n=1', '-job=watch')).text).toMatch(/^\{"host":.*\}\n$/);
     });
     expect((await run('job stop', '-purge', 'watch')).code).toBe(0);
@@ -237,7 +237,7 @@ describe('snapshots', () => {
     await program.waitFor('==> Steppe agent started!');
     const ask = (words: string, ...args: readonly string[]) =>
       finished(steppe(...words.split(' '), `-address=http://${host}:4646`, ...args));
-    await eventually(10_000, async () => expect((await ask('node status', '-quiet')).text).toMatch(/^[0-9a-f-]{36}\n/));
+    await eventually(async () => expect((await ask('node status', '-quiet')).text).toMatch(/^[0-9a-f-]{36}\n/));
     return { ask, program };
   };
 

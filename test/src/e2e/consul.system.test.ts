@@ -21,7 +21,7 @@ afterAll(async () => {
   agents.removeFiles();
 });
 
-const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(120_000, check);
+const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(check);
 
 function newConsul(options?: ConstructorParameters<typeof ConsulServer>[0]): ConsulServer {
   const consul = new ConsulServer(options);

@@ -1,16 +1,13 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ContainerEngine, eventually, ownLoopbackHost, TcpProxy } from '@steppe/testing';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
 
-jest.setTimeout(120_000);
-
 const found = await ContainerEngine.start({ ownNetwork: true });
 const agents = new ClusterAgents();
 const COUNT = 2;
-const SETTLE_MS = 40_000;
 
 interface Alloc {
   readonly ID: string;
@@ -37,7 +34,7 @@ function suite(engine: ContainerEngine): void {
        }`,
     );
   const nodeIs = (status: string) =>
-    eventually(SETTLE_MS, async () => {
+    eventually(async () => {
       const [stub] = await getJson<{ Status: string }[]>(`${server.url}/v1/nodes`);
       expect(stub?.Status).toBe(status);
     });
@@ -72,7 +69,7 @@ function suite(engine: ContainerEngine): void {
 
   /** Waits until the containers are those of the jobs that should run, each of them once. @returns the allocations */
   const settled = (...jobs: readonly string[]): Promise<readonly string[]> =>
-    eventually(SETTLE_MS, async () => {
+    eventually(async () => {
       const all = await getJson<Alloc[]>(`${server.url}/v1/allocations`);
       const wanted = all.filter(({ DesiredStatus }) => DesiredStatus === 'run');
       expect(wanted.map(({ JobID, ClientStatus }) => `${JobID} ${ClientStatus}`).toSorted()).toEqual(
@@ -127,7 +124,7 @@ function suite(engine: ContainerEngine): void {
     await endContainer(ended);
     await stop('stopped');
     node = await startNode();
-    await eventually(SETTLE_MS, () => expect(starts(before)).toEqual([2, ...before.slice(1).map(() => 1)]));
+    await eventually(() => expect(starts(before)).toEqual([2, ...before.slice(1).map(() => 1)]));
     expect(await settled('steady')).toEqual(before);
   });
 
@@ -138,7 +135,7 @@ function suite(engine: ContainerEngine): void {
     await engine.kill();
     await endContainer(ended);
     await engine.serve();
-    await eventually(SETTLE_MS, () => expect(starts([ended])[0]).toBe((earlier[0] ?? 0) + 1));
+    await eventually(() => expect(starts([ended])[0]).toBe((earlier[0] ?? 0) + 1));
     expect(await settled('steady')).toEqual(before);
     expect(starts(before)).toEqual(earlier.map((count, i) => count + (i === 0 ? 1 : 0)));
   });
@@ -149,7 +146,7 @@ function suite(engine: ContainerEngine): void {
     engine.signal('SIGSTOP');
     await stop('stopped');
     await run('new');
-    await eventually(SETTLE_MS, async () => {
+    await eventually(async () => {
       const all = await getJson<Alloc[]>(`${server.url}/v1/job/new/allocations`);
       expect(all.map(({ ClientStatus }) => ClientStatus)).toEqual(Array.from({ length: COUNT }, () => 'pending'));
     });
@@ -168,7 +165,7 @@ function suite(engine: ContainerEngine): void {
     const before = await settled('steady', 'impatient');
     way.setFault('held');
     await nodeIs('disconnected');
-    await eventually(SETTLE_MS, async () => {
+    await eventually(async () => {
       expect(await statuses('steady')).toEqual(new Set(['unknown']));
       expect(await statuses('impatient')).toEqual(new Set(['lost']));
     });

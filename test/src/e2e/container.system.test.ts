@@ -34,7 +34,7 @@ if (typeof engine === 'string') {
       writeFileSync(file, `name = "${name}"\nbind_addr = "${host}"\n${advertise}\n${settings}\n`);
       const own = ['--network=host', `--env=NOMAD_ADDR=${address}`, `--volume=${file}:/etc/steppe/agent.hcl:ro`];
       engine.run('run', '--detach', `--name=${name}`, ...own, ...options, IMAGE, '-config=/etc/steppe');
-      await eventually(20_000, async () => expect((await fetch(`${address}/v1/agent/health`)).status).toBe(200));
+      await eventually(async () => expect((await fetch(`${address}/v1/agent/health`)).status).toBe(200));
       return { host, address };
     };
 
@@ -52,7 +52,7 @@ if (typeof engine === 'string') {
       expect(engine.run('exec', 'first', 'id', '-u')).toBe('1000\n');
 
       await start('worker', ['--user=0'], `client {\n  enabled = true\n  servers = ["${host}"]\n}`);
-      await eventually(20_000, async () =>
+      await eventually(async () =>
         expect(engine.run('exec', 'first', 'steppe', 'node', 'status')).toMatch(/ worker .* eligible /),
       );
       // An agent that has been told to stop ends with 1, as Nomad does.

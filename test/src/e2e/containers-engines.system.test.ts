@@ -12,7 +12,6 @@ import type { EngineKind } from './containers-engines.js';
 import { describeEngines, relay } from './containers-engines.js';
 import { ScriptTask } from './containers-task.js';
 
-const WAIT_MS = 60_000;
 const TLS_PORT = 2_376;
 
 const pem = (name: string): string =>
@@ -22,8 +21,7 @@ const numbers = (first: number, last: number, end: string): string =>
   Array.from({ length: last - first + 1 }, (_, i) => `${first + i}${end}`).join('');
 
 function logs(engine: ContainerEngine, kind: EngineKind): void {
-  const outputIs = (subject: ScriptTask, expected: string) =>
-    eventually(WAIT_MS, () => expect(subject.output).toBe(expected));
+  const outputIs = (subject: ScriptTask, expected: string) => eventually(() => expect(subject.output).toBe(expected));
 
   test('of a terminal are exactly what the program wrote, also across a restart of the agent', async () => {
     const own = '2999-01-02T03:04:05.123456789Z';
@@ -31,7 +29,7 @@ function logs(engine: ContainerEngine, kind: EngineKind): void {
     const subject = new ScriptTask(engine, `${before}; printf 'so '; await go; printf 'far\\nno end'`, { tty: true });
     const first = await subject.start();
     const written = `one\r\n\r\n${own} at ${own} too\r\n${'7'.padStart(40_000, '0')}\r\n`;
-    await eventually(WAIT_MS, () => expect(subject.output.slice(0, written.length)).toBe(written));
+    await eventually(() => expect(subject.output.slice(0, written.length)).toBe(written));
     await first.detach();
     const second = await subject.recover(first);
     subject.allow('go');
@@ -61,7 +59,7 @@ function logs(engine: ContainerEngine, kind: EngineKind): void {
     const running = await subject.start();
     await outputIs(subject, '1\n');
     subject.allow('go');
-    await eventually(WAIT_MS, () => expect(subject.output.slice(-7)).toBe('\n45000\n'));
+    await eventually(() => expect(subject.output.slice(-7)).toBe('\n45000\n'));
     subject.allow('end');
     await running.exit;
     expect(subject.output === numbers(1, 45_000, '\n')).toBe(true);
@@ -183,14 +181,14 @@ function encryption(engine: ContainerEngine): void {
   ])('with %s, the health and the log have the cause', async (_, tls, cause) => {
     const subject = new ScriptTask(engine, '');
     const driver = subject.newDriver({ endpoint: `tcp://127.0.0.1:${way.port}`, tls });
-    await eventually(WAIT_MS, async () => expect((await driver.fingerprint()).healthDescription).toMatch(cause));
+    await eventually(async () => expect((await driver.fingerprint()).healthDescription).toMatch(cause));
     expect(subject.logger.lines.at(-1)?.fields['error']).toMatch(cause);
   });
 
   test('an address that the certificate lacks is refused', async () => {
     const other = await relay(engine, { host: '127.0.0.2', port: 0 }, inside);
     const driver = new ScriptTask(engine, '').newDriver({ endpoint: `tcp://127.0.0.2:${other.port}`, tls: files });
-    await eventually(WAIT_MS, async () =>
+    await eventually(async () =>
       expect((await driver.fingerprint()).healthDescription).toContain("IP: 127.0.0.2 is not in the cert's list"),
     ).finally(other.close);
   });

@@ -75,7 +75,7 @@ export class ScriptTask {
   /** A new driver, once it is healthy. */
   async driver(...settings: Parameters<ScriptTask['newDriver']>): Promise<ContainerDriver> {
     const driver = this.newDriver(...settings);
-    await eventually(60_000, async () => expect((await driver.fingerprint()).healthDescription).toBe('Healthy'));
+    await eventually(async () => expect((await driver.fingerprint()).healthDescription).toBe('Healthy'));
     return driver;
   }
 

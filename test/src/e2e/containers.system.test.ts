@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { dockerDriver } from '@steppe/containers';
 import { silentLogger, SystemClock } from '@steppe/runtime';
@@ -11,8 +11,6 @@ import { steppePath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
 import { describeEngines, relay } from './containers-engines.js';
-
-jest.setTimeout(120_000);
 
 interface Alloc {
   readonly ID: string;
@@ -86,7 +84,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
   }
 
   const allocOf = (job: string, status: string): Promise<Alloc> =>
-    eventually(30_000, async () => {
+    eventually(async () => {
       const [stub] = await ask<Alloc[]>(`/v1/job/${job}/allocations`);
       const alloc = await ask<Alloc>(`/v1/allocation/${stub?.ID}`);
       if (alloc.ClientStatus !== status)
@@ -98,7 +96,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
   beforeAll(async () => {
     closeRelay = (await relay(engine, { host, port: 4_646 }, { host, port: 4_646 })).close;
     agent = await startAgent();
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const [node] = await ask<{ Status: string; Drivers: Record<string, { Healthy: boolean }> }[]>('/v1/nodes');
       expect([node?.Status, node?.Drivers['docker']?.Healthy]).toEqual(['ready', true]);
     });
@@ -137,7 +135,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
     const task = { KillTimeout: 1e9 };
     const config = { command: 'sh', args: ['-c', script], ports: ['http'] };
     const alloc = await run('web', config, { group, task });
-    await eventually(30_000, () => expect(page(alloc)).toBe('hello\n'));
+    await eventually(() => expect(page(alloc)).toBe('hello\n'));
     await request(`${agent.url}/v1/job/web`, { method: 'DELETE' });
     expect(events(await allocOf('web', 'complete'))).toContain('Task successfully killed');
   });
@@ -153,18 +151,18 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
     ];
     const Networks = [{ Mode: 'bridge', DynamicPorts: [{ Label: 'http', To: 8_080 }] }];
     const alloc = await run('group', {}, { group: { Networks, Tasks } });
-    await eventually(30_000, async () => expect(await logs(alloc.ID)).toBe('hello\n'));
+    await eventually(async () => expect(await logs(alloc.ID)).toBe('hello\n'));
     expect(page(alloc)).toBe('hello\n');
     await request(`${agent.url}/v1/job/group`, { method: 'DELETE' });
     await allocOf('group', 'complete');
-    await eventually(30_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
+    await eventually(async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
   test('a container resolves the hostname of its group', async () => {
     const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
     const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /etc/hosts'] }, { status: 'complete', group });
     expect(await logs(alloc.ID)).toMatch(/^172\.26\.\d+\.\d+\s+shop$/m);
-    await eventually(30_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
+    await eventually(async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
   test('services and checks find a container in every address mode', async () => {
@@ -218,7 +216,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
       mapped: { Address: expect.not.stringContaining(port?.HostIP ?? ''), Port: 81 },
       'on-node': { Address: port?.HostIP, Port: 9_090 },
     };
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       for (const [name, instance] of Object.entries(expected))
         expect(await ask(`/v1/service/${name}`)).toMatchObject([instance]);
       const results = await Promise.all(
@@ -240,7 +238,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
     const group = { Networks: [{ DNS: { Searches: ['${NOMAD_TASK_NAME}.${node.datacenter}'] } }] };
     const config = { command: 'sh', args: ['-c', script], volumes: ['local/conf:/conf:ro'] };
     const { ID } = await run('mounted', config, { group, task: { Templates } });
-    await eventually(30_000, async () => expect(await logs(ID)).toBe('search main.dc1\nthe first\n'));
+    await eventually(async () => expect(await logs(ID)).toBe('search main.dc1\nthe first\n'));
     await set('next');
     await allocOf('mounted', 'complete');
   });
@@ -288,7 +286,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
   async function interrupted(job: string, lines: number, interrupt: () => Promise<void>): Promise<void> {
     const script = `i=0; while [ $i -lt ${lines} ]; do i=$((i+1)); echo line $i; sleep 0.02; done; exit 7`;
     const { ID } = await run(job, { command: 'sh', args: ['-c', script] });
-    await eventually(30_000, async () => expect(await logs(ID)).toContain('line 20\n'));
+    await eventually(async () => expect(await logs(ID)).toContain('line 20\n'));
     await interrupt();
     const alloc = await allocOf(job, 'failed');
     expect(events(alloc).filter((text) => text === 'Task started by client')).toHaveLength(1);

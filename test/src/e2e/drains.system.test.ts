@@ -10,7 +10,6 @@ import { killTasksIn } from './kill-tasks.js';
 const directory = mkdtempSync(join(tmpdir(), 'steppe-drains-'));
 /** New instances of the service fail their check while this file exists. */
 const WARMING_UP = join(directory, 'warming-up');
-const WAIT_MS = 30_000;
 const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
 const programs: Program[] = [];
 let server: Program;
@@ -67,7 +66,7 @@ async function start(name: 'server' | 'worker'): Promise<Program> {
 }
 
 const nodeOf = (name: string): Promise<Stub> =>
-  eventually(WAIT_MS, async () => {
+  eventually(async () => {
     const node = (await call<Stub[]>('nodes')).find(({ Name }) => Name === name);
     expect(node?.Status).toBe('ready');
     return node as Stub;
@@ -89,7 +88,7 @@ async function instances(): Promise<readonly string[]> {
 }
 
 const expectInstances = (...expected: readonly string[]): Promise<void> =>
-  eventually(WAIT_MS, async () => expect(await instances()).toEqual(expected));
+  eventually(async () => expect(await instances()).toEqual(expected));
 
 const SERVE = `require('http').createServer((_, reply) => reply.writeHead(
   (globalThis.warm ||= !require('fs').existsSync(${JSON.stringify(WARMING_UP)})) ? 200 : 503).end(),
@@ -126,12 +125,12 @@ const JOB = {
 
 beforeAll(async () => {
   [server, worker] = await Promise.all([start('server'), start('worker')]);
-  token = (await eventually(WAIT_MS, () => call<{ SecretID: string }>('acl/bootstrap', {}))).SecretID;
+  token = (await eventually(() => call<{ SecretID: string }>('acl/bootstrap', {}))).SecretID;
   await setEligibility('server', 'ineligible');
   await call('jobs', { Job: JOB });
   await expectInstances('worker run healthy', 'worker run healthy');
   await setEligibility('server', 'eligible');
-}, 90_000);
+});
 
 afterAll(async () => {
   for (const program of programs) program.kill('SIGKILL');
@@ -145,11 +144,11 @@ test('an agent that shuts down keeps one instance until the replacement of the o
   worker.kill('SIGTERM');
   await expectInstances('server run running', 'worker run healthy');
   const { ID } = (await call<Stub[]>('job/web/allocations')).find(({ NodeName }) => NodeName === 'server') as Stub;
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     expect(Object.values(await call<object>(`client/allocation/${ID}/checks`))).toMatchObject([{ StatusCode: 503 }]);
   });
   expect(await instances()).toEqual(['server run running', 'worker run healthy']);
-}, 60_000);
+});
 
 test('a second signal ends the wait, and the drain goes on after a restart', async () => {
   worker.kill('SIGTERM');
@@ -157,7 +156,7 @@ test('a second signal ends the wait, and the drain goes on after a restart', asy
   worker = await start('worker');
   expect(await nodeOf('worker')).toMatchObject({ Drain: true, LastDrain: { Meta: { message: 'shutting down' } } });
   expect(await instances()).toEqual(['server run running', 'worker run healthy']);
-}, 60_000);
+});
 
 test('the agent ends when its node is empty, and the node stays ineligible', async () => {
   worker.kill('SIGTERM');
@@ -166,11 +165,11 @@ test('the agent ends when its node is empty, and the node stays ineligible', asy
   expect((await instances()).filter((each) => each.startsWith('worker'))).toEqual([]);
   expect(await nodeOf('worker')).toMatchObject({ Drain: false, SchedulingEligibility: 'ineligible' });
   await expectInstances('server run healthy', 'server run healthy');
-}, 60_000);
+});
 
 test('a server with the client role forces its drain although nothing can be placed', async () => {
   server.kill('SIGTERM');
   expect(await server.exit).toBe(0);
   expect(server.output).toContain('node drained');
   expect(server.output).not.toContain('no effect');
-}, 60_000);
+});

@@ -6,7 +6,6 @@ import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { must } from './token-requests.js';
 
-const WITHIN_MS = 60_000;
 // Every allocation that has ended is above the limit.
 const CLIENT = `client { gc_max_allocs = 1 options { "driver.allowlist" = "raw_exec" } }
   plugin "raw_exec" { config { enabled = true } }`;
@@ -33,7 +32,7 @@ beforeAll(async () => {
   const settings = { name: 'server', host: ownLoopbackHost(), seeds: [], region: 'one' };
   server = await agents.server({ ...settings, server: 'bootstrap_expect = 1' });
   await Promise.all(['a', 'b'].map(startWorker));
-}, WITHIN_MS);
+});
 afterAll(async () => {
   await agents.killAll();
   agents.removeFiles();
@@ -67,11 +66,11 @@ async function register(job: string, version: string, node?: string): Promise<vo
 const release = (job: string): void => writeFileSync(file(`${job}.release`), '');
 
 const published = (job: string, rows: string): Promise<void> =>
-  eventually(WITHIN_MS, async () => expect(readFileSync(file(job), 'utf8').trim()).toBe(rows));
+  eventually(async () => expect(readFileSync(file(job), 'utf8').trim()).toBe(rows));
 
 /** Resolves with the newest allocation of a job once it has an event. */
 const newest = (job: string, version: number, event: string): Promise<Alloc> =>
-  eventually(WITHIN_MS, async () => {
+  eventually(async () => {
     const all = await must<Alloc[]>(server, `/v1/job/${job}/allocations`, {});
     const alloc = all.toSorted((a, b) => a.CreateIndex - b.CreateIndex).at(-1) as Alloc;
     const events = alloc.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage);
@@ -92,7 +91,7 @@ test('a disk passes through quick updates on two nodes while its agent is killed
   await published('chain', 'one end post three / one three');
   await newest('chain', 2, 'Took over the data');
   await must(server, '/v1/job/chain', { method: 'DELETE' });
-}, 120_000);
+});
 
 test('a disk survives a drain without room, garbage collection and the shutdown of its node', async () => {
   release('drained');
@@ -103,7 +102,7 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   const other = nodes.find(({ ID }) => ID !== old.NodeID) as { ID: string; Name: string };
   await put(`/v1/node/${other.ID}/eligibility`, { Eligibility: 'ineligible' });
   await put(`/v1/node/${old.NodeID}/drain`, { DrainSpec: { Deadline: -1 } });
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await must(server, `/v1/allocation/${old.ID}`, {})).toMatchObject({ ClientStatus: 'complete' });
   });
   await put('/v1/system/gc');
@@ -113,9 +112,7 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   const [from, to] = [workers.get(old.NodeName), workers.get(other.Name)] as [RunningAgent, RunningAgent];
   await agents.end(to, 'SIGSTOP');
   await put(`/v1/node/${other.ID}/eligibility`, { Eligibility: 'eligible' });
-  await eventually(WITHIN_MS, async () =>
-    expect(await must(server, '/v1/job/drained/allocations', {})).toHaveLength(2),
-  );
+  await eventually(async () => expect(await must(server, '/v1/job/drained/allocations', {})).toHaveLength(2));
   const ended = agents.end(from, 'SIGTERM');
   await from.program.waitFor('waiting for other nodes to fetch ephemeral disks');
   to.program.kill('SIGCONT');
@@ -124,8 +121,8 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   await ended;
 
   await startWorker(from.name);
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     await put(`/v1/client/gc?node_id=${old.NodeID}`);
     expect(existsSync(join(agents.folder, from.name, 'alloc', old.ID))).toBe(false);
   });
-}, 120_000);
+});

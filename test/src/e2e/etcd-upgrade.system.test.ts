@@ -10,7 +10,6 @@ import { ClusterAgents, get, getJson } from './cluster-agents.js';
 /** Paths of etcd programs, in the order of a supported upgrade. */
 const [FIRST, ...LATER] = process.env['STEPPE_TEST_ETCD_UPGRADE']?.split(delimiter) ?? [];
 const withPrograms = skipUnless(test, LATER.length > 0, 'STEPPE_TEST_ETCD_UPGRADE is not set');
-const WITHIN_MS = 90_000;
 
 const agents = new ClusterAgents();
 const hosts = new Map(['a', 'b', 'c'].map((name) => [name, ownLoopbackHost()]));
@@ -37,7 +36,7 @@ async function run(name: string, program: string, expectServers = 3): Promise<vo
   });
   running.set(name, agent);
   const [, version] = /etcd Version: (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await get(`${agent.url}/v1/agent/health`)).toMatchObject({ status: 200 });
     const notes: unknown = JSON.parse(readFileSync(join(agents.folder, name, 'server/etcd/member.json'), 'utf8'));
     expect(notes).toMatchObject({ etcd: { last: version } });
@@ -51,7 +50,7 @@ withPrograms(
     // Later servers join as learners, whose promotion some releases of 3.5 store incompletely.
     await run('a', current, 1);
     for (const name of ['b', 'c']) await run(name, current);
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const { Servers } = await getJson<{ Servers: { Voter: boolean }[] }>(
         `${urls()[0]}/v1/operator/raft/configuration`,
       );
@@ -70,7 +69,7 @@ withPrograms(
         for (const [name, program] of steps) {
           await run(name, program);
           const { acknowledged } = writer;
-          await eventually(WITHIN_MS, () => expect(writer.acknowledged).toBeGreaterThan(acknowledged + 20));
+          await eventually(() => expect(writer.acknowledged).toBeGreaterThan(acknowledged + 20));
         }
         current = next;
       }

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,8 +7,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { getJson, request } from './cluster-agents.js';
 import { killTasksIn } from './kill-tasks.js';
-
-jest.setTimeout(120_000);
 
 interface Instance {
   readonly Address: string;
@@ -66,7 +64,7 @@ class Customers {
   /** Resolves when so many more requests have succeeded. */
   async areServed(more: number): Promise<void> {
     const goal = this.served + more;
-    await eventually(20_000, () => expect(this.served).toBeGreaterThanOrEqual(goal));
+    await eventually(() => expect(this.served).toBeGreaterThanOrEqual(goal));
   }
 
   async #visit(): Promise<void> {
@@ -94,7 +92,7 @@ test('the shop stays open while a node dies and while its password changes', asy
   const before = await proxied();
   process.kill(Number(new RegExp(`${name}, process (\\d+)`).exec(shop.output)?.[1]), 'SIGKILL');
   killTasksIn(join(directory, readdirSync(directory)[0] ?? '', name));
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     const now = await proxied();
     expect(now).toHaveLength(2);
     expect(now).not.toEqual(before);
@@ -113,7 +111,7 @@ test('the shop stays open while a node dies and while its password changes', asy
       method: 'PUT',
       body: { Path: 'nomad/jobs/shop', Items: { password } },
     });
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const now = await signalsOfTasks();
       expect(now.filter((count, i) => count > (signals[i] ?? 0))).toHaveLength(3);
       expect(await login(password)).toBe(200);

@@ -12,7 +12,7 @@ describe('a denied request', () => {
     const tokens = { reader: 'namespace "default" { policy = "read" }', nodes: 'node { policy = "read" }' };
     agent = await startDevAgent({ tokens, modules: [realTasksModule] });
     ({ ID: allocId } = await runJob(agent, 'web', [shellTask('main', 'sleep 1000')]));
-  }, 60_000);
+  });
   afterAll(() => agent.stop());
 
   const run = (command: string, token: string, ...args: readonly string[]) =>
@@ -54,7 +54,7 @@ describe('a failed TLS connection', () => {
   beforeAll(async () => {
     const files = { caFile: fixture('ca'), certFile: fixture('server-global'), keyFile: fixture('server-global-key') };
     agent = await startServerAgent({ settings: { tls: { http: true, verifyHttpsClient: true, ...files } } });
-  }, 60_000);
+  });
   afterAll(() => agent.stop());
 
   const CA = `-ca-cert=${fixture('ca')}`;

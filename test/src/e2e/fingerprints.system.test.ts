@@ -34,7 +34,7 @@ async function submit(ID: string, Type: string): Promise<void> {
 const allocations = (): Promise<readonly Listed[]> => getJson(`${node.url}/v1/allocations`);
 
 const running = (count: number): Promise<readonly string[]> =>
-  eventually(60_000, async () => {
+  eventually(async () => {
     const found = await allocations();
     expect(found).toMatchObject(
       Array.from({ length: count }, () => ({
@@ -61,7 +61,7 @@ test('a node whose fingerprint fails after a restart keeps its allocations, and 
   writeFileSync(fault, '');
   await start();
   const reason = 'fingerprint "storage" failed: I/O error';
-  await eventually(60_000, async () =>
+  await eventually(async () =>
     expect(await getJson(`${node.url}/v1/nodes`)).toMatchObject([
       { Status: 'initializing', StatusDescription: reason },
     ]),
@@ -69,7 +69,7 @@ test('a node whose fingerprint fails after a restart keeps its allocations, and 
   const health = await get(`${node.url}/v1/agent/health?type=client`);
   expect([health.status, JSON.parse(health.text)]).toEqual([500, { client: { ok: false, message: reason } }]);
   await submit('later', 'service');
-  await eventually(60_000, async () =>
+  await eventually(async () =>
     expect(await getJson(`${node.url}/v1/job/later/evaluations`)).toContainEqual(
       expect.objectContaining({ Status: 'blocked' }),
     ),

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import type { Program } from '@steppe/testing';
 import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,8 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeWithSerf } from '../interop/describe-with-serf.js';
 import { finished, steppe } from './built-agent.js';
-
-jest.setTimeout(120_000);
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-gossip-'));
 const programs: Program[] = [];
@@ -64,7 +62,7 @@ describe('built servers of several regions', () => {
     const joins = `encrypt = "${key}"
       server_join { retry_join = ["${one}"] retry_interval = "2s" }`;
     const second = await start('two', two, joins);
-    await eventually(15_000, async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
+    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
 
     expect(await cli(one, 'operator', 'gossip', 'keyring', 'list')).toBe(
       `Gathering installed encryption keys...\nKey\n${key}\n`,
@@ -78,16 +76,16 @@ describe('built servers of several regions', () => {
 
     second.kill('SIGKILL');
     await second.exit;
-    await eventually(30_000, async () => expect(await statusesAt(one)).toBe('one.one alive;two.two failed;\n'));
+    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two failed;\n'));
     expect(await cli(one, 'server', 'suspicions')).toMatch(/two\.two +\S+ +one\.one +- +died/);
 
     // The old key in the configuration takes effect first; the snapshot and the join restore the new one.
     const third = await start('two', two, joins);
     await third.waitFor('WARNING: keyring exists but -encrypt given, using keyring');
-    await eventually(30_000, async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
+    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
     third.kill('SIGINT');
     expect(await third.exit).toBe(0);
-    await eventually(15_000, async () => expect(await statusesAt(one)).toBe('one.one alive;two.two left;\n')).catch(
+    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two left;\n')).catch(
       (cause: unknown) => {
         throw new Error(`${first.output.slice(-4_000)}\n${third.output.slice(-4_000)}`, { cause });
       },
@@ -119,7 +117,7 @@ describeWithSerf('a built server with an open pool', () => {
     const real = await SerfAgent.start('real');
     agents.push(real);
     await real.run('join', `${host}:4648`);
-    await eventually(15_000, async () => expect(await statusesAt(host)).toBe('real alive;five.five alive;\n'));
+    await eventually(async () => expect(await statusesAt(host)).toBe('real alive;five.five alive;\n'));
     expect((await real.statuses())['five.five']).toBe('alive');
     expect(await (await fetch(`http://${host}:4646/v1/regions`)).json()).toEqual(['five']);
   });

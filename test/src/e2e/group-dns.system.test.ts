@@ -1,4 +1,4 @@
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { eventually, Program, removeDirectory, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,8 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished, steppePath } from './built-agent.js';
 import { killTasksIn } from './kill-tasks.js';
-
-jest.setTimeout(180_000);
 
 const STUB = '/run/systemd/resolve/stub-resolv.conf';
 
@@ -68,8 +66,8 @@ skipUnless(
       await finished(new Program(steppePath, ['job', 'run', '-detach', join(directory, 'job.hcl')], { runner }));
       const shared = `cd ${directory}/alloc/*/alloc`;
       for (const round of ['first', 'second']) {
-        await eventually(60_000, async () => sh(`${shared}; echo ${round} >data/round`));
-        await eventually(60_000, async () => {
+        await eventually(async () => sh(`${shared}; echo ${round} >data/round`));
+        await eventually(async () => {
           const lines = sh(`${shared}; tail -q -n 1 logs/exec.stdout.0 logs/raw_exec.stdout.0`);
           expect(lines).toBe(`${round} nameserver 192.0.2.53 nameserver 192.0.2.53\n`.repeat(2));
         });

@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, Program, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished, steppePath } from './built-agent.js';
-
-jest.setTimeout(120_000);
 
 /** A namespace that stands for the machine, so that the real one keeps its interfaces and settings. */
 const MACHINE = `steppe-e2e-${process.pid}`;
@@ -108,9 +106,9 @@ job "web" {
     await expect(steppe('job', 'run', join(directory, 'web.hcl'))).resolves.toContain(
       'finished with status "complete"',
     );
-    await eventually(30_000, async () => expect(ask()).toMatch(/^from \d+/));
+    await eventually(async () => expect(ask()).toMatch(/^from \d+/));
     const answer = ask();
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       await expect(steppe('alloc', 'logs', '-job', 'web', 'neighbour')).resolves.toContain(answer.trim());
     });
 
@@ -121,7 +119,7 @@ job "web" {
     expect(ask()).toBe(answer);
 
     await steppe('job', 'stop', 'web');
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       expect(run(...INSIDE, 'ip', '-o', 'link', 'show', 'type', 'veth').text).toBe('');
       expect(run(...INSIDE, 'nft', 'list', 'table', 'ip', 'steppe').text).not.toContain('8080');
     });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { eventually, Program, RecordingLogger, skipUnless } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,8 +9,6 @@ import { processes } from '../chaos/processes.js';
 import { BuiltNode } from '../settings/built-node.js';
 import { steppePath } from './built-agent.js';
 import { getJson, request } from './cluster-agents.js';
-
-jest.setTimeout(180_000);
 
 const canIsolate = new TaskCgroups({}, { logger: new RecordingLogger() }).problem === undefined;
 
@@ -36,7 +34,7 @@ skipUnless(
   async function submit(ID: string, tasks: readonly object[]): Promise<string> {
     const Tasks = tasks.map((task) => ({ Resources: { CPU: 1, MemoryMB: 128 }, ...task }));
     await request(`${node.url}/v1/jobs`, { method: 'PUT', body: { Job: { ID, TaskGroups: [{ Name: 'g', Tasks }] } } });
-    return eventually(60_000, async () => {
+    return eventually(async () => {
       const [alloc] = await getJson<{ ID: string }[]>(`${node.url}/v1/job/${ID}/allocations`);
       if (alloc === undefined) throw new Error('not placed');
       return alloc.ID;
@@ -90,7 +88,7 @@ skipUnless(
       { ...common, Name: 'isolated', Driver: 'exec' },
       { ...common, Name: 'module', Driver: 'node', Config: { module: inside('module.mjs') } },
     ]);
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       const { TaskStates } = await getJson<{ TaskStates: object }>(`${node.url}/v1/allocation/${allocId}`);
       expect(TaskStates).toMatchObject(Object.fromEntries(TASKS.map((task) => [task, { State: 'running' }])));
     });
@@ -100,7 +98,7 @@ skipUnless(
     stalling.close().closeAllConnections();
     try {
       await request(`${node.url}/v1/job/shop`, { method: 'DELETE' });
-      await eventually(60_000, () => expect(linesWith(` ${allocId.slice(0, 8)}`)).toEqual([]));
+      await eventually(() => expect(linesWith(` ${allocId.slice(0, 8)}`)).toEqual([]));
     } finally {
       await node.remove();
     }
@@ -109,7 +107,7 @@ skipUnless(
   test('each helper of a task has one short line', async () => {
     const id = allocId.slice(0, 8);
     const shell = '/bin/sh -c eval "$STEPPE_SH"';
-    await eventually(60_000, () =>
+    await eventually(() =>
       expect(linesWith(id)).toEqual([
         `${shell} steppe-exec isolated ${id}`,
         ...TASKS.toSorted().map((task) => `${shell} steppe-task ${task} ${id}`),
@@ -124,13 +122,13 @@ skipUnless(
     const Artifacts = [{ GetterSource: `http://${node.host}:${(stalling.address() as AddressInfo).port}/file` }];
     const id = await submit('slow', [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' }, Artifacts }]);
     const short = id.slice(0, 8);
-    await eventually(60_000, () => expect(linesWith(short)).toEqual([`steppe-download main ${short}`]));
+    await eventually(() => expect(linesWith(short)).toEqual([`steppe-download main ${short}`]));
     await request(`${node.url}/v1/job/slow`, { method: 'DELETE' });
   });
 
   test("only the agent's notifications get the variables of its service manager", async () => {
     const names = new RegExp(`^(${Object.keys(ofServiceManager).join('|')}|STEPPE_SH\\w*)=`, 'm');
-    const ofTasks = await eventually(60_000, () => {
+    const ofTasks = await eventually(() => {
       const found = processes().filter(({ environment }) => environment.includes(`NOMAD_ALLOC_ID=${allocId}`));
       expect(found).toHaveLength(TASKS.length);
       return found.map(({ environment }) => environment.join('\n'));
@@ -139,7 +137,7 @@ skipUnless(
       expect(environment).not.toMatch(names);
       expect(environment).toContain('LISTEN_ADDR=kept');
     }
-    await eventually(60_000, () =>
+    await eventually(() =>
       expect(readFileSync(join(node.directory, 'notified'), 'utf8')).toContain(
         `${join(node.directory, 'notify')} READY=1`,
       ),
@@ -150,7 +148,7 @@ skipUnless(
     await node.stopAgent();
     await start();
     for (const task of TASKS) {
-      await eventually(60_000, async () => expect(await environmentIn(task)).toMatch(/^NOMAD_TOKEN=ey/m));
+      await eventually(async () => expect(await environmentIn(task)).toMatch(/^NOMAD_TOKEN=ey/m));
     }
     const { TaskStates } = await getJson<{ TaskStates: object }>(`${node.url}/v1/allocation/${allocId}`);
     expect(TaskStates).toMatchObject(Object.fromEntries(TASKS.map((task) => [task, { Restarts: 0 }])));

@@ -1,8 +1,6 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { ClusterAgents } from './cluster-agents.js';
-
-jest.setTimeout(120_000);
 
 const agents = new ClusterAgents();
 afterEach(() => agents.killAll());
@@ -87,7 +85,7 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
     const { status, text } = await call('GET', `/v1/client/fs/cat/${ID}?path=alloc/data/tokens`, management);
     return status === 200 ? text.trim().split('\n') : [];
   };
-  await eventually(30_000, async () => expect((await noted()).length).toBeGreaterThan(1));
+  await eventually(async () => expect((await noted()).length).toBeGreaterThan(1));
   const [first = '', second = ''] = await noted();
   const { iat = 0, exp } = claimsOf(second);
   expect([exp, first === second]).toEqual([iat + TTL_SECONDS, false]);
@@ -95,8 +93,8 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
   expect(await call('GET', '/v1/acl/policies', second)).toEqual({ status: 200, text: '[]' });
 
   expect((await call('PUT', '/v1/operator/keyring/rotate', management)).status).toBe(200);
-  await eventually(30_000, async () => expect(keyOf((await noted()).at(-1) ?? '')).not.toBe(keyOf(first)));
-  await eventually(30_000, async () => {
+  await eventually(async () => expect(keyOf((await noted()).at(-1) ?? '')).not.toBe(keyOf(first)));
+  await eventually(async () => {
     const task = (await allocOf('anew'))?.TaskStates?.['main'];
     expect(task?.State).toBe('running');
     expect(task?.Restarts).toBeGreaterThan(1);
@@ -105,20 +103,20 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
   const before = await allocOf('told');
   worker = await launch();
   const count = (await eventuallySome(noted)).length;
-  await eventually(30_000, async () => expect((await noted()).length).toBeGreaterThan(count + 1));
+  await eventually(async () => expect((await noted()).length).toBeGreaterThan(count + 1));
   // The same process is still running, and its newest token is valid.
   expect(await allocOf('told')).toMatchObject({
     ID: before?.ID,
     TaskStates: { main: { State: 'running', Restarts: 0 } },
   });
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     expect((await call('GET', '/v1/acl/policies', (await noted()).at(-1) ?? '')).status).toBe(200);
   });
 });
 
 async function eventuallySome(read: () => Promise<readonly string[]>): Promise<readonly string[]> {
   let found: readonly string[] = [];
-  await eventually(30_000, async () => {
+  await eventually(async () => {
     found = await read();
     expect(found).not.toEqual([]);
   });

@@ -1,4 +1,4 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { Deferred } from '@steppe/runtime';
 import type { ContainerEngine } from '@steppe/testing';
 import { eventually, ImageRegistry, ownLoopbackHost } from '@steppe/testing';
@@ -6,10 +6,6 @@ import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
 import type { EngineKind } from './containers-engines.js';
 import { describeEngines } from './containers-engines.js';
-
-jest.setTimeout(180_000);
-
-const WAIT_MS = 60_000;
 
 interface TaskEvent {
   readonly Type: string;
@@ -77,14 +73,14 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
       Tasks: [task],
     };
     const Job = { ID: 'web', Type: kind === 'docker' ? 'service' : 'system', TaskGroups: [group] };
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect((await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job } })).status).toBe(200);
     });
   }
 
   /** Waits until the allocation of a job version passes a check. */
   const allocOf = (version: number, check: (alloc: Alloc) => void): Promise<Alloc> =>
-    eventually(WAIT_MS, async () => {
+    eventually(async () => {
       const all = await getJson<Alloc[]>(`${url}/v1/job/web/allocations`);
       const alloc = all.find(({ JobVersion }) => JobVersion === version);
       if (alloc === undefined) throw new Error(`version ${version} has no allocation`);
@@ -132,7 +128,7 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
     await withStatus(0, 'complete');
     // The start has not pulled `latest` again.
     expect(downloadsOf(await withStatus(1, 'running'))).not.toContain('Driver');
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       const logs = await request(`${url}/v1/client/fs/logs/${next.ID}?task=main&type=stdout&plain=true`);
       expect([logs.text, await registered()]).toEqual(['second\n', [next.ID]]);
     });

@@ -97,12 +97,12 @@ test('systemd is notified when the agent is ready, reloads and stops, in this or
   const environment = { NOTIFY_SOCKET: '/run/systemd/notify', PATH: `${directory}:${process.env['PATH']}` };
   const agent = new Program(steppePath, ['agent', '-dev', `-bind=${ownLoopbackHost()}`], { environment });
   const lines = (): readonly string[] => readFileSync(log, 'utf8').trim().split('\n');
-  await eventually(20_000, () => expect(lines()).toEqual(['READY=1']));
+  await eventually(() => expect(lines()).toEqual(['READY=1']));
   agent.kill('SIGHUP');
-  await eventually(10_000, () => expect(lines()).toHaveLength(3));
+  await eventually(() => expect(lines()).toHaveLength(3));
   agent.kill('SIGINT');
   expect(await agent.exit).toBe(1);
-  await eventually(5_000, () =>
+  await eventually(() =>
     expect(lines()).toEqual([
       'READY=1',
       expect.stringMatching(/^RELOADING=1 MONOTONIC_USEC=\d+$/),
@@ -132,7 +132,7 @@ describe('scheduler workers', () => {
     const half = Math.floor(count / 2);
     writeFileSync(config, settings(half));
     program.kill('SIGHUP');
-    const ids = await eventually(10_000, async () => {
+    const ids = await eventually(async () => {
       const now = await workers();
       expect(now).toHaveLength(half);
       return now;
@@ -142,7 +142,7 @@ describe('scheduler workers', () => {
     for (const [i, text] of [settings(100_000), settings(-1), settings(1, '["cron"]')].entries()) {
       writeFileSync(config, text);
       program.kill('SIGHUP');
-      await eventually(10_000, () => expect(refusals()).toBe(i + 1));
+      await eventually(() => expect(refusals()).toBe(i + 1));
       expect(await workers()).toEqual(ids);
     }
     program.kill('SIGINT');

@@ -57,7 +57,7 @@ function newUser(variables: Readonly<Record<string, string>> = {}) {
     programs.push(program);
     return program;
   };
-  const opened = (): Promise<URL> => eventually(120_000, () => new URL(readFileSync(join(home, 'opened'), 'utf8')));
+  const opened = (): Promise<URL> => eventually(() => new URL(readFileSync(join(home, 'opened'), 'utf8')));
   return { home, run, opened, login: (...flags: readonly string[]) => run('login', `-address=${agent.url}`, ...flags) };
 }
 

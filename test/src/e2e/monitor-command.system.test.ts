@@ -122,7 +122,7 @@ describe('steppe monitor', () => {
     proxy.setFault('closed');
     await program.waitFor('connection to the log lost');
     const missed = n + 3;
-    await eventually(5_000, () => expect(n).toBeGreaterThan(missed));
+    await eventually(() => expect(n).toBeGreaterThan(missed));
     proxy.setFault('none');
     await program.waitFor(`number ${missed + 3}.`);
     clearInterval(timer);
@@ -184,7 +184,7 @@ describe('steppe monitor -all', () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster();
-  }, 60_000);
+  });
   afterAll(() => cluster.stop());
 
   test('merges the logs of servers in all regions and of the given nodes, with the source of each line', async () => {

@@ -41,7 +41,7 @@ test('a leader that was paused for longer than the TTL expires only the node tha
     agents.worker('alive', ownLoopbackHost(), [host]),
     agents.worker('dying', ownLoopbackHost(), [host]),
   ]);
-  await eventually(90_000, async () => expect(await statusesAt(server)).toEqual(['ready', 'ready']));
+  await eventually(async () => expect(await statusesAt(server)).toEqual(['ready', 'ready']));
 
   await agents.end(server, 'SIGSTOP');
   await agents.end(dying, 'SIGKILL');
@@ -67,7 +67,7 @@ testWithEtcd('nodes learn of added servers, and each is served by the one that i
     const start = (name: string, host: string) => agents.server({ name, host, seeds: [seed], region: 'one', server });
     const first = await start('s0', seed);
     const workers = await Promise.all(['w0', 'w1', 'w2'].map((name) => agents.worker(name, ownLoopbackHost(), [seed])));
-    await eventually(90_000, async () => expect(await nodesServedBy(first)).toBe(workers.length));
+    await eventually(async () => expect(await nodesServedBy(first)).toBe(workers.length));
 
     const servers = [first, ...(await Promise.all(['s1', 's2'].map((name) => start(name, ownLoopbackHost()))))];
     await eventually(180_000, async () => {

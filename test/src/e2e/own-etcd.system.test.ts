@@ -1,11 +1,9 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { JobWriter } from '../chaos/job-writer.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, get, getJson } from './cluster-agents.js';
-
-jest.setTimeout(240_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const agents = new ClusterAgents();
@@ -48,7 +46,7 @@ class Region {
 
   /** Resolves when exactly these servers store the state, and each of them knows that. */
   async consistsOf(...names: readonly string[]): Promise<void> {
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       for (const url of this.urls) {
         const { Servers } = await getJson<{ Servers: Peer[] }>(`${url}/v1/operator/raft/configuration`);
         const voters = Servers.filter(({ Voter }) => Voter).map(({ Node }) => Node);
@@ -64,11 +62,11 @@ describeWithEtcd('servers that run their own etcd members', () => {
     const region = new Region();
     await region.start('a', 1);
     const writer = new JobWriter(() => region.urls, { pauseMs: 250 });
-    await eventually(20_000, () => expect(writer.acknowledged).toBeGreaterThan(20));
+    await eventually(() => expect(writer.acknowledged).toBeGreaterThan(20));
     const written = async (): Promise<void> => {
       const before = writer.acknowledged;
       // Long enough for a machine that does much else.
-      await eventually(90_000, () => expect(writer.acknowledged).toBeGreaterThan(before + 20));
+      await eventually(() => expect(writer.acknowledged).toBeGreaterThan(before + 20));
     };
 
     const host = await region.end('a', 'SIGINT');

@@ -1,11 +1,9 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
-
-jest.setTimeout(120_000);
 
 const agents = new ClusterAgents();
 afterEach(() => agents.killAll());
@@ -57,18 +55,18 @@ test('a job that is due every second is never launched twice, however often its 
         plugin "raw_exec" { config { enabled = true } }`,
     });
   let agent = await start();
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const { status, text } = await request(`${agent.url}/v1/jobs`, { method: 'PUT', body: { Job: JOB } });
     expect([status, text]).toEqual([200, expect.any(String)]);
   });
   for (let round = 0; round < 4; round += 1) {
     const before = ran().length;
-    await eventually(30_000, async () => expect(ran().length).toBeGreaterThan(before + 2));
+    await eventually(async () => expect(ran().length).toBeGreaterThan(before + 2));
     await agents.end(agent, 'SIGKILL');
     agent = await start();
   }
   const before = ran().length;
-  await eventually(30_000, async () => expect(ran().length).toBeGreaterThan(before + 2));
+  await eventually(async () => expect(ran().length).toBeGreaterThan(before + 2));
   const children = await getJson<readonly { ID: string }[]>(`${agent.url}/v1/jobs?prefix=tick/periodic-`);
   const ids = children.map(({ ID }) => ID);
   expect(new Set(ran()).size).toBe(ran().length);

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import type { Program } from '@steppe/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
@@ -10,9 +10,6 @@ import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js'
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 
-jest.setTimeout(300_000);
-
-const WAIT_MS = 90_000;
 const HAS_CURL = spawnSync('curl', ['--version']).status === 0;
 const MISLEADING = /\[ERROR\]|failed to dequeue|is not registered/;
 
@@ -53,10 +50,10 @@ async function shell(program: Program, script: string, token = ''): Promise<stri
 
 async function expectBannerToWork(program: Program, token = ''): Promise<void> {
   const [health, status, monitor] = suggested(program, 'curl');
-  await eventually(WAIT_MS, () => shell(program, `${health} --fail`, token));
-  await eventually(WAIT_MS, () => shell(program, `${status} --fail`, token));
+  await eventually(() => shell(program, `${health} --fail`, token));
+  await eventually(() => shell(program, `${status} --fail`, token));
   // The log has no end, so only the head of the response is requested.
-  await eventually(WAIT_MS, () => shell(program, `${monitor} --fail --head`, token));
+  await eventually(() => shell(program, `${monitor} --fail --head`, token));
 }
 
 skipUnless(
@@ -67,7 +64,7 @@ skipUnless(
   const { program, url } = await startBuiltAgent('-node=laptop');
   try {
     await expectBannerToWork(program);
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect((await finished(steppe('status', `-address=${url}`, 'laptop'))).text).toMatch(/^Status += ready$/m);
     });
   } finally {
@@ -116,11 +113,11 @@ skipUnless(
   const servers = [first, await server(1), await server(2)];
   const token = randomUUID();
   const bootstrap = 'steppe acl token self || echo "$NOMAD_TOKEN" | steppe acl bootstrap -';
-  await eventually(WAIT_MS, () => shell(first.program, `${suggested(first.program, 'curl')[0]} --fail`));
-  await eventually(WAIT_MS, () => shell(first.program, bootstrap, token));
+  await eventually(() => shell(first.program, `${suggested(first.program, 'curl')[0]} --fail`));
+  await eventually(() => shell(first.program, bootstrap, token));
   const late = await worker('late');
   for (const { program } of [first, early]) await expectBannerToWork(program, token);
-  await eventually(WAIT_MS, () => shell(early.program, 'steppe node meta read -node-id=late', token));
+  await eventually(() => shell(early.program, 'steppe node meta read -node-id=late', token));
 
   const leader = servers.findLast(({ program }) => program.output.includes('leadership acquired')) ?? first;
   await agents.end(leader, 'SIGINT');

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -7,9 +7,6 @@ import { workerPath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { must } from './token-requests.js';
-
-const WITHIN_MS = 60_000;
-jest.setTimeout(3 * WITHIN_MS);
 
 /** Namespaces stand for the machine: its processes and mounts end at once, and its pids repeat. */
 const MACHINE = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -66,7 +63,7 @@ interface Alloc {
     return must(server, '/v1/jobs', { method: 'PUT', body: { Job: { ID, TaskGroups: [group] } } });
   };
   const allocWith = (job: string, name: string, State: string): Promise<Alloc> =>
-    eventually(WITHIN_MS, async () => {
+    eventually(async () => {
       const allocs = await must<Alloc[]>(server, `/v1/job/${job}/allocations`, {});
       expect(allocs).toMatchObject([{ TaskStates: { [name]: { State } } }]);
       return allocs[0] as Alloc;
@@ -80,7 +77,7 @@ interface Alloc {
       task('main', `echo main $(cat ../init/secrets/key) >>${log}; exec sleep 1000`),
     );
     for (const round of [1, 2, 3]) {
-      await eventually(WITHIN_MS, async () => expect(readFileSync(log, 'utf8')).toBe('init\nmain key\n'));
+      await eventually(async () => expect(readFileSync(log, 'utf8')).toBe('init\nmain key\n'));
       await allocWith('shop', 'main', 'running');
       if (round === 3) break;
       await powerOff();
@@ -100,7 +97,7 @@ interface Alloc {
   }
 
   const noted = (job: string, text: string): Promise<void> =>
-    eventually(WITHIN_MS, async () => expect(readFileSync(file(job), 'utf8')).toBe(text));
+    eventually(async () => expect(readFileSync(file(job), 'utf8')).toBe(text));
 
   test('kills an endless poststop task when its job is purged', async () => {
     await registerEndless('purged');
@@ -111,7 +108,7 @@ interface Alloc {
   test('kills an endless poststop task when its allocation is collected', async () => {
     const { ID } = await registerEndless('collected');
     // The request fails if the servers take too long to acknowledge the end.
-    await eventually(WITHIN_MS, () => must(server, `/v1/client/allocation/${ID}/gc`, { method: 'PUT' }));
+    await eventually(() => must(server, `/v1/client/allocation/${ID}/gc`, { method: 'PUT' }));
     await allocWith('collected', 'last', 'dead');
   });
 });

@@ -1,4 +1,4 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { coresText } from '@steppe/domain';
 import { eventually, RecordingLogger, removeDirectory, skipUnless } from '@steppe/testing';
@@ -7,8 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
 import { startBuiltAgent } from './built-agent.js';
-
-jest.setTimeout(60_000);
 
 /** Keeps the agent apart from others on this machine. */
 const PARENT = `steppe-cores-${process.pid}`;
@@ -51,7 +49,7 @@ async function run(ID: string, resources: object): Promise<void> {
 const get = async <T>(path: string): Promise<T> => (await (await fetch(`${agent?.url}${path}`)).json()) as T;
 
 const seenBy = (job: string, expected: string): Promise<void> =>
-  eventually(20_000, () => expect(readFileSync(join(directory, job), 'utf8').trim()).toBe(expected));
+  eventually(() => expect(readFileSync(join(directory, job), 'utf8').trim()).toBe(expected));
 
 const testWithCores = skipUnless(test, cores.length > 1, 'needs root and the cpuset controller with two cores');
 

@@ -7,7 +7,6 @@ import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { ask, must } from './token-requests.js';
 
-const WITHIN_MS = 60_000;
 const RAW_EXEC =
   'client { gc_interval = "0s" options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
 
@@ -47,7 +46,7 @@ class Region {
     await agents.end(this.server, 'SIGKILL');
     removeDirectory(join(agents.folder, this.server.name));
     await this.#startServer();
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const { status, text } = await ask(this.worker, '/v1/agent/health');
       expect([status, text]).toEqual([
         500,
@@ -91,7 +90,7 @@ class Region {
       Tasks: [{ ...task, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } }],
     };
     await this.put('/v1/jobs', { Job: { ID: job, Update: { MaxParallel: 0 }, TaskGroups: [group] } });
-    return eventually(WITHIN_MS, async () => {
+    return eventually(async () => {
       const [alloc] = await this.get<Alloc[]>(`/v1/job/${job}/allocations`);
       expect([alloc?.ClientStatus, await this.get(`/v1/service/${job}`)]).toEqual(['running', [expect.anything()]]);
       const root = join(agents.folder, this.worker.name, 'alloc', alloc?.ID ?? '');
@@ -108,7 +107,7 @@ class Region {
     this.server = await agents.server({ name: `${this.name}-server`, host, seeds: [], region: 'one', server, rest });
     if (!rest.includes('true')) return;
     const bootstrap = () => must<{ SecretID: string }>(this.server, '/v1/acl/bootstrap', { method: 'PUT' });
-    this.token = (await eventually(WITHIN_MS, bootstrap)).SecretID;
+    this.token = (await eventually(bootstrap)).SecretID;
   }
 }
 
@@ -124,13 +123,13 @@ test('a snapshot is restored into a new server with ACLs while the tasks keep ru
   await region.put('/v1/var/nomad/jobs', { Items: { value: 'later' } });
   await region.cli('job', 'stop', '-detach', 'db');
   const extra = await region.run('extra');
-  await eventually(WITHIN_MS, () => expect([web.value(), db.isRunning()]).toEqual(['later', false]));
+  await eventually(() => expect([web.value(), db.isRunning()]).toEqual(['later', false]));
 
   await region.rebuild();
   expect([web.isRunning(), extra.isRunning()]).toEqual([true, true]);
   await region.cli('operator', 'snapshot', 'restore', snapshot);
   region.token = original;
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect([web.value(), db.pids().length, db.isRunning(), extra.isRunning()]).toEqual(['saved', 2, true, false]);
     const services = await region.get<{ Services: { ServiceName: string }[] }[]>('/v1/services');
     expect(services.flatMap(({ Services }) => Services.map(({ ServiceName }) => ServiceName))).toEqual(['db', 'web']);
@@ -142,9 +141,9 @@ test('a snapshot is restored into a new server with ACLs while the tasks keep ru
 
   // The same in a running server, whose indexes only grow.
   await region.put('/v1/var/nomad/jobs', { Items: { value: 'again' } });
-  await eventually(WITHIN_MS, () => expect(web.value()).toBe('again'));
+  await eventually(() => expect(web.value()).toBe('again'));
   await region.cli('operator', 'snapshot', 'restore', snapshot);
-  await eventually(WITHIN_MS, () => expect([web.value(), db.value()]).toEqual(['saved', 'saved']));
+  await eventually(() => expect([web.value(), db.value()]).toEqual(['saved', 'saved']));
 });
 
 test('a node tells empty servers why it is not ready, and follows them on command', async () => {
@@ -154,7 +153,7 @@ test('a node tells empty servers why it is not ready, and follows them on comman
   const old = await region.run('old');
   writeFileSync(join(old.root, 'alloc/data/table'), 'rows');
   await region.rebuild();
-  const node = await eventually(WITHIN_MS, async () => {
+  const node = await eventually(async () => {
     const nodes = await region.get<{ ID: string }[]>('/v1/nodes');
     expect(nodes).toMatchObject([
       { Status: 'initializing', StatusDescription: expect.stringContaining('accept-region') },
@@ -165,12 +164,12 @@ test('a node tells empty servers why it is not ready, and follows them on comman
   expect((await ask(region.server, '/v1/vars?epoch=another')).status).toBe(409);
   expect([old.isRunning(), old.value()]).toEqual([true, 'old']);
 
-  expect(await eventually(WITHIN_MS, () => region.cli('node', 'accept-region', '-all'))).toContain('now follows');
+  expect(await eventually(() => region.cli('node', 'accept-region', '-all'))).toContain('now follows');
   await region.put('/v1/var/nomad/jobs', { Items: { value: 'new' } });
   await region.run('new');
-  await eventually(WITHIN_MS, () => expect(old.isRunning()).toBe(false));
+  await eventually(() => expect(old.isRunning()).toBe(false));
   expect(readFileSync(join(old.root, 'alloc/data/table'), 'utf8')).toBe('rows');
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     await region.put(`/v1/client/gc?node_id=${node}`, {});
     expect(existsSync(old.root)).toBe(false);
   });

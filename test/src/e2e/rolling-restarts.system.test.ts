@@ -1,12 +1,10 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ServiceLoad, skipUnless } from '@steppe/testing';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
-import { SecretService, WITHIN_MS } from './secret-service.js';
+import { SecretService } from './secret-service.js';
 import { must } from './token-requests.js';
-
-jest.setTimeout(180_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const ACL = 'acl { enabled = true }';
@@ -42,11 +40,11 @@ test('a service with three instances loses no request while its secret changes',
   const { service } = await startService('load', [server]);
   const load = new ServiceLoad({ api: server.url, token: service.token, service: 'web' });
   try {
-    await eventually(WITHIN_MS, () => expect(load.answers.get('first')).toBeGreaterThan(0));
+    await eventually(() => expect(load.answers.get('first')).toBeGreaterThan(0));
     service.accept('second');
     await service.setSecret('second');
     await service.served(['second', 'second', 'second']);
-    await eventually(WITHIN_MS, () => expect(load.answers.get('second')).toBeGreaterThan(0));
+    await eventually(() => expect(load.answers.get('second')).toBeGreaterThan(0));
   } finally {
     await load.stop();
   }
@@ -68,7 +66,7 @@ test('without servers, waiting instances restart after unreachable_timeout', asy
   await service.waiting(2);
   await agents.end(server, 'SIGKILL');
   await service.served(['bad', 'bad', 'bad']);
-  await eventually(WITHIN_MS, () => {
+  await eventually(() => {
     const logs = workers.map(({ program }) => program.output).join();
     expect(logs).toContain('Restarting out of turn: the servers do not answer');
     expect(logs).toContain('Restarting within 8s');
@@ -93,7 +91,7 @@ describeWithEtcd('with three servers', () => {
       await service.waiting(2);
       await service.served(['first', 'first', 'slow']);
 
-      const leader = await eventually(WITHIN_MS, () => must<string>(service.api, '/v1/status/leader', {}));
+      const leader = await eventually(() => must<string>(service.api, '/v1/status/leader', {}));
       const left = servers.filter(({ host }) => leader !== `${host}:4647`);
       await agents.end(servers.find((each) => !left.includes(each)) as RunningAgent, 'SIGKILL');
       await Promise.all(workers.map((worker) => agents.end(worker, 'SIGKILL')));

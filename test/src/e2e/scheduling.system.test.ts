@@ -1,12 +1,10 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson } from './cluster-agents.js';
-
-jest.setTimeout(240_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const JOBS = 120;
@@ -106,7 +104,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
       const alive = servers.find((each) => agents.running.has(each));
       return getJson<T>(`${alive?.url}${path}`);
     };
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const nodes = await ask<{ Status: string }[]>('/v1/nodes');
       expect(nodes.map(({ Status }) => Status)).toEqual(['ready', 'ready', 'ready', 'ready']);
     });
@@ -126,7 +124,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
         return send(`${alive[i % alive.length]?.url}/v1/jobs`, 'PUT', job(i, type));
       };
       // Writes are rejected while there is no leader, so they are repeated.
-      await eventually(30_000, submit);
+      await eventually(submit);
     }
     await Promise.all(killed);
 
@@ -137,7 +135,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     const deadNode = await ask<{ ID: string; Name: string }[]>('/v1/nodes').then(
       (nodes) => nodes.find(({ Name }) => Name === 'w0')?.ID,
     );
-    await eventually(120_000, async () => {
+    await eventually(async () => {
       const jobs = await byJob();
       for (const [i, type] of types.entries()) {
         const allocs = jobs.get(`job-${i}`) ?? [];
@@ -150,7 +148,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
       }
     });
     // The deployments are evaluated until their allocations are healthy.
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       const evaluations = await ask<{ Status: string }[]>('/v1/evaluations');
       expect(evaluations.filter(({ Status }) => !['complete', 'canceled'].includes(Status))).toEqual([]);
     });
@@ -159,14 +157,14 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     await startWorker(0);
     const stillRunning = async (): Promise<readonly AllocStub[]> =>
       (await ask<AllocStub[]>('/v1/allocations')).filter(({ ClientStatus }) => ClientStatus === 'running');
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       expect((await ask<{ Status: string }[]>('/v1/nodes')).every(({ Status }) => Status === 'ready')).toBe(true);
     });
     for (const [i, type] of types.entries()) {
       if (type === 'service')
         await send(`${servers.find((s) => agents.running.has(s))?.url}/v1/job/job-${i}`, 'DELETE');
     }
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       expect(await stillRunning()).toEqual([]);
       for (const host of workerHosts) {
         const { stats } = await getJson<{ stats: { client: { num_allocations: string } } }>(

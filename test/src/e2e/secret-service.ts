@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { must } from './token-requests.js';
 
-export const WITHIN_MS = 60_000;
 const COUNT = 3;
 
 /**
@@ -86,19 +85,19 @@ export class SecretService {
     api: RunningAgent,
     { folder, name, nodes }: { readonly folder: string; readonly name: string; readonly nodes: number },
   ): Promise<SecretService> {
-    await eventually(WITHIN_MS, async () => expect(await must(api, '/v1/status/leader', {})).not.toBe(''));
+    await eventually(async () => expect(await must(api, '/v1/status/leader', {})).not.toBe(''));
     const { SecretID: token } = await must<{ SecretID: string }>(api, '/v1/acl/bootstrap', { method: 'PUT' });
     const own = join(folder, `${name}-service`);
     mkdirSync(own);
     const service = new SecretService(api, token, own);
     service.accept('first');
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const all = await must<readonly { Status: string }[]>(api, '/v1/nodes', { token });
       expect(all.filter(({ Status }) => Status === 'ready')).toHaveLength(nodes);
       await service.setSecret('first');
     });
     await must(api, '/v1/jobs', { method: 'PUT', token, body: { Job: jobOf(own) } });
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const healthy = (await service.#allocations()).filter(({ DeploymentStatus }) => DeploymentStatus?.Healthy);
       expect([healthy.length, new Set(healthy.map(({ NodeID }) => NodeID)).size]).toEqual([COUNT, nodes]);
     });
@@ -116,7 +115,7 @@ export class SecretService {
 
   /** Resolves when the instances listen with these secrets, in alphabetical order. */
   served(secrets: readonly string[]): Promise<void> {
-    return eventually(WITHIN_MS, () => {
+    return eventually(() => {
       const latest = new Map(this.#log().map(([what, id, secret = '']) => [id, what === 'up' ? secret : '']));
       expect([...latest.values()].toSorted()).toEqual(secrets);
     });
@@ -139,7 +138,7 @@ export class SecretService {
   waiting(count: number, { times = 1 } = {}): Promise<void> {
     const waits = (texts: readonly string[]): boolean =>
       texts.filter((text) => /^Waiting to restart: (allocation|other)/.test(text)).length >= times;
-    return eventually(WITHIN_MS, async () => expect((await this.events()).filter(waits)).toHaveLength(count));
+    return eventually(async () => expect((await this.events()).filter(waits)).toHaveLength(count));
   }
 
   #allocations(): Promise<readonly Alloc[]> {

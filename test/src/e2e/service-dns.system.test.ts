@@ -1,4 +1,4 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { chmodSync } from 'node:fs';
@@ -6,8 +6,6 @@ import { steppePath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
 import { describeEngines, relay } from './containers-engines.js';
-
-jest.setTimeout(240_000);
 
 /** Answers 192.0.2.99 to all queries for IPv4 addresses. */
 const RECURSOR = `const socket = require('node:dgram').createSocket('udp4', (query, { port, address }) => {
@@ -78,7 +76,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
   };
 
   const run = (ID: string, ...TaskGroups: readonly object[]): Promise<void> =>
-    eventually(30_000, async () => {
+    eventually(async () => {
       expect(await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job: { ID, TaskGroups } } })).toMatchObject({
         status: 200,
       });
@@ -86,7 +84,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
 
   /** Waits until the last line of a group has a text and a higher number. @returns that number */
   const printed = (name: string, text: string, after = 0): Promise<number> =>
-    eventually(90_000, async () => {
+    eventually(async () => {
       const all = await getJson<{ ID: string; TaskGroup: string }[]>(`${url}/v1/allocations`);
       const id = all.find(({ TaskGroup }) => TaskGroup === name)?.ID;
       const log = await request(`${url}/v1/client/fs/logs/${id}?task=main&type=stdout&plain=true`);
@@ -139,7 +137,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
 
     // Only the agent removes the network namespaces of groups.
     for (const job of ['dns', 'own-servers', 'unserved']) await request(`${url}/v1/job/${job}`, { method: 'DELETE' });
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       const all = await getJson<{ ClientStatus: string }[]>(`${url}/v1/allocations`);
       expect(all.filter(({ ClientStatus }) => ClientStatus !== 'complete')).toEqual([]);
     });

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
-import { PageReader, WITHIN_MS } from '../docs/page-reader.js';
+import { PageReader } from '../docs/page-reader.js';
 import { TestHosts, whyNoHosts } from '../docs/test-hosts.js';
-
-jest.setTimeout(3 * WITHIN_MS);
 
 const hosts = new TestHosts();
 const reader = new PageReader(hosts);

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,9 +6,6 @@ import { workerPath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { must } from './token-requests.js';
-
-const WITHIN_MS = 60_000;
-jest.setTimeout(3 * WITHIN_MS);
 
 const CLIENT = `client { options { "driver.allowlist" = "raw_exec" } }
   plugin "raw_exec" { config { enabled = true } }`;
@@ -44,7 +41,7 @@ describe('a client agent under systemd', () => {
 
   const marked = (): string => readFileSync(marks, 'utf8');
   async function expectRunning(expected: string): Promise<void> {
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       expect(marked()).toBe(expected);
       expect(await must(server, '/v1/job/work/allocations', {})).toMatchObject([
         { ClientStatus: 'running', TaskStates: { main: { Restarts: 0 } } },

@@ -1,12 +1,9 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { ClusterAgents, get } from './cluster-agents.js';
 
-jest.setTimeout(180_000);
-
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
-const WAIT_MS = 60_000;
 const STARTING = { status: 500, text: expect.stringContaining('the server is starting') };
 
 const agents = new ClusterAgents();
@@ -31,7 +28,7 @@ describeWithEtcd('a server that restarts while its etcd cannot be reached', () =
     const first = await startServer(etcd.addresses[0] ?? '');
     const worker = await agents.worker('worker', ownLoopbackHost(), [host]);
     const nodeIsReady = (): Promise<void> =>
-      eventually(WAIT_MS, async () => expect((await get(`${worker.url}/v1/nodes`)).text).toContain('"Status":"ready"'));
+      eventually(async () => expect((await get(`${worker.url}/v1/nodes`)).text).toContain('"Status":"ready"'));
     await nodeIsReady();
     await agents.end(first, 'SIGTERM');
 
@@ -47,11 +44,11 @@ describeWithEtcd('a server that restarts while its etcd cannot be reached', () =
     ];
     const replies = await Promise.all(paths.map((path) => get(`${second.url}${path}`)));
     expect(replies).toMatchObject(paths.map(() => STARTING));
-    await eventually(WAIT_MS, async () => expect(await get(`${worker.url}/v1/nodes?stale`)).toMatchObject(STARTING));
+    await eventually(async () => expect(await get(`${worker.url}/v1/nodes?stale`)).toMatchObject(STARTING));
     for (const path of ['/v1/agent/members?stale', '/v1/status/leader?stale', '/v1/metrics']) {
       expect(await get(`${second.url}${path}`)).toMatchObject({ status: 200 });
     }
-    await eventually(WAIT_MS, () => expect(second.program.output).toContain('the server is starting'));
+    await eventually(() => expect(second.program.output).toContain('the server is starting'));
     await agents.end(second, 'SIGTERM');
 
     const third = await startServer(etcd.addresses[0] ?? '');

@@ -15,4 +15,4 @@ test('a program ends by itself after it has stopped agents that were starting, o
     program.kill('SIGKILL');
     removeDirectory(directory);
   }
-}, 180_000);
+});

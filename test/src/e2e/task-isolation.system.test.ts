@@ -70,7 +70,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     artifacts.close();
     const jobs = await getJson<{ ID: string }[]>(`${url}/v1/jobs`);
     for (const { ID } of jobs) await request(`${url}/v1/job/${ID}`, { method: 'DELETE' });
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const allocs = await getJson<Alloc[]>(`${url}/v1/allocations`);
       expect(allocs.filter(({ ClientStatus }) => !['complete', 'failed'].includes(ClientStatus))).toEqual([]);
     });
@@ -85,10 +85,10 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     ];
     const once = { RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false } };
     const Job = { ID, Type: 'batch', TaskGroups: [{ Name: 'g', ...once, Tasks, ...group }] };
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       expect((await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job } })).status).toBe(200);
     });
-    const alloc = await eventually(30_000, async () => {
+    const alloc = await eventually(async () => {
       const found = (await getJson<Alloc[]>(`${url}/v1/job/${ID}/allocations`)).find(
         (each) => each.JobVersion === version,
       );
@@ -131,7 +131,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     const { output, folder } = await run('files', script, { task });
     expect(await output()).toBe('key\nkey\ndownloaded\ntmpfs 2048\n');
     expect(readdirSync(join(folder, 't')).toSorted()).toEqual(['local', 'secrets', 'tmp']);
-    await eventually(30_000, () => expect(readdirSync(join(folder, 't/secrets'))).toEqual([]));
+    await eventually(() => expect(readdirSync(join(folder, 't/secrets'))).toEqual([]));
   });
 
   test('links of a task mislead neither a restarted agent nor the next allocation', async () => {
@@ -141,10 +141,10 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
       touch /local/done; exec sleep 600`;
     const group = { EphemeralDisk: { SizeMB: 101, Sticky: true } };
     const first = await run('links', script, { status: 'running', group });
-    await eventually(30_000, () => statSync(join(first.folder, 't/local/done')));
+    await eventually(() => statSync(join(first.folder, 't/local/done')));
     await stopAgent();
     await startAgent();
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       const command = steppe('exec', `-address=${url}`, '-i=false', first.id, 'cat', '/secrets/own');
       expect(await finished(command)).toEqual({ code: 0, text: 'kept\n' });
     });
@@ -159,7 +159,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     const { folder } = await run('socket', 'exec sleep 600', { status: 'running' });
     const sockets = Array.from({ length: 105 }, () => connect(join(folder, 't/secrets/api.sock')).resume());
     for (const socket of sockets) socket.on('error', () => undefined);
-    await eventually(30_000, () => expect(sockets.filter(({ closed }) => closed)).toHaveLength(5));
+    await eventually(() => expect(sockets.filter(({ closed }) => closed)).toHaveLength(5));
     for (const socket of sockets) socket.destroy();
   });
 });

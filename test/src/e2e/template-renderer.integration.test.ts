@@ -12,7 +12,7 @@ test('an agent runs a job with a template while that of another job never ends',
     const Tasks = [{ Name: 't', Driver: 'raw_exec', Config, Templates: [{ EmbeddedTmpl, DestPath: 'local/a' }] }];
     const body = JSON.stringify({ Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'g', Tasks }] } });
     await (await fetch(`${url}/v1/jobs`, { method: 'PUT', body })).text();
-    await eventually(60_000, async () => {
+    await eventually(async () => {
       expect(await (await fetch(`${url}/v1/job/${ID}/allocations`)).text()).toContain(expected);
     });
   };

@@ -83,7 +83,7 @@ test('a periodic job is launched on request', async () => {
   const file = jobFile('nightly', 'true', 'type = "batch"\n  periodic {\n    crons = ["0 0 1 1 *"]\n  }');
   expect((await run('job run', file)).text).toMatch(/^Job registration successful\nApproximate next launch time: /);
   expect((await run('job periodic force', 'nightly')).code).toBe(0);
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     expect((await run('job status', 'nightly')).text).toMatch(/\nnightly\/periodic-\d+ +dead\n$/);
   });
 });

@@ -14,7 +14,7 @@ afterAll(() => void server.close());
 test.concurrent.each(['SIGSTOP', 'SIGKILL'] as const)(
   '`var lock` ends a command that ignores SIGTERM, and its child, after the command line got %s',
   async (signal) => {
-    const address = await eventually(60_000, () => `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    const address = await eventually(() => `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
     const script = `trap '' TERM; sleep 600 & echo "$$ $! started"; wait`;
     const cli = steppe('var', 'lock', `-address=${address}`, '-shell=false', 'a', '/bin/sh', '-c', script);
     try {
@@ -22,7 +22,7 @@ test.concurrent.each(['SIGSTOP', 'SIGKILL'] as const)(
       const pids = cli.stdout.split(' ').slice(0, 2).map(Number);
       expect(pids.map(isAlive)).toEqual([true, true]);
       cli.kill(signal);
-      await eventually(60_000, () => expect(pids.map(isAlive)).toEqual([false, false]));
+      await eventually(() => expect(pids.map(isAlive)).toEqual([false, false]));
     } finally {
       cli.kill('SIGCONT');
     }

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,8 +6,6 @@ import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { ask, must } from './token-requests.js';
-
-jest.setTimeout(180_000);
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const ACL = 'acl { enabled = true }';
@@ -45,7 +43,7 @@ test('on a single server, variables survive a kill, and the files of the server 
   const again = await agents.server(settings);
   expect(await must<Variable>(again, '/v1/var/a/b', { token })).toEqual(written);
   // A rotation that was interrupted continues.
-  await eventually(20_000, async () => {
+  await eventually(async () => {
     const keys = await must<readonly Key[]>(again, '/v1/operator/keyring/keys', { token });
     expect(keys.map(({ State }) => State).toSorted()).toEqual(['active', 'inactive']);
   });
@@ -105,7 +103,7 @@ describeWithEtcd('with three servers and a worker', () => {
     const rawExec = 'plugin "raw_exec" { config { enabled = true } }';
     const worker = await agents.worker('w', ownLoopbackHost(), hosts, `${ACL} ${rawExec}`);
     const leaderOf = (among: readonly RunningAgent[]) =>
-      eventually(30_000, async () => {
+      eventually(async () => {
         const answers = await Promise.all(among.map((each) => must<string>(each, '/v1/status/leader', {})));
         const leader = among.find(({ host }) => answers.every((answer) => answer === `${host}:4647`));
         if (leader === undefined) throw new Error(`no common leader: ${answers.join(', ')}`);
@@ -120,7 +118,7 @@ describeWithEtcd('with three servers and a worker', () => {
       await put(follower, `nomad/jobs/${path}`, token, { Items: { password: path } });
     }
     await must(follower, '/v1/jobs', { method: 'PUT', token, body: job('shop') });
-    const own = await eventually(30_000, async () => {
+    const own = await eventually(async () => {
       const [allocation] = await must<readonly { ID: string }[]>(third, '/v1/job/shop/allocations', { token });
       const { status, text } = await ask(third, `/v1/client/fs/cat/${allocation?.ID}?path=alloc/data/token`, { token });
       expect([status, text]).toEqual([200, expect.stringContaining('.')]);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+import { ExtendedCluster } from './extended-cluster.js';
 
 interface Token {
   readonly AccessorID: string;
@@ -41,7 +41,7 @@ beforeAll(async () => {
   expect(await cluster.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
   await put('/v1/acl/policy/agents', { Name: 'agents', Rules: 'agent { policy = "read" }' });
   clerk = await newToken({ Policies: ['clerk', 'agents'] });
-}, 180_000);
+});
 afterAll(() => cluster.stop());
 
 test('tokens and roles get the capabilities of their policies, and management tokens pass', async () => {
@@ -68,14 +68,14 @@ test('a task gets the capabilities of the policies of its job', async () => {
   await put('/v1/jobs', {
     Job: { ID: 'billing', TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: [task] }] },
   });
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const [{ ID }] = await cluster.json<readonly [{ readonly ID: string }]>('/v1/job/billing/allocations');
     const token = readFileSync(join(cluster.directory, 'worker/alloc', ID, 'main/secrets/nomad_token'), 'utf8');
     expect(token).not.toBe('');
     expect(await approvals(token)).toEqual(OF_CLERKS);
   });
   await cluster.json('/v1/job/billing', { method: 'DELETE' });
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await cluster.json('/v1/job/billing/allocations')).toMatchObject([{ ClientStatus: 'complete' }]);
   });
 });
@@ -113,11 +113,10 @@ test('acl explain names the rule that decides, for a route or a check', async ()
 test('the other rules of a token keep working without the extension, and its own rules return with it', async () => {
   delete examples['acl-resource'];
   for (const role of AGENTS) await cluster.restart(role);
-  for (const via of AGENTS)
-    await eventually(WITHIN_MS, () => cluster.json('/v1/agent/self', { token: clerk.SecretID, via }));
+  for (const via of AGENTS) await eventually(() => cluster.json('/v1/agent/self', { token: clerk.SecretID, via }));
   examples['acl-resource'] = '';
   for (const role of AGENTS) await cluster.restart(role);
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
     expect(cluster.outputOf('server')).toMatch(
       /stored policies apply to an added resource: resource=invoice policies=.*clerk/,

@@ -118,11 +118,11 @@ test('a change is subject to the limits of the namespace', async () => {
 test('a refused scheduled launch appears among the evaluations of its job', async () => {
   admit = ({ operation }) => (operation === 'launch' ? { refusals: ['no'] } : undefined);
   await put('/v1/jobs', jobOf('frequent', periodic('* * * * * * *')));
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect(await get('/v1/job/frequent/evaluations')).toMatchObject([
       { Status: 'failed', StatusDescription: 'launch refused: admission rule "policy": no' },
     ]);
   });
   admit = () => undefined;
-  await eventually(60_000, async () => expect(await get('/v1/jobs?prefix=frequent/')).not.toEqual([]));
-}, 150_000);
+  await eventually(async () => expect(await get('/v1/jobs?prefix=frequent/')).not.toEqual([]));
+});

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExtendedCluster } from './extended-cluster.js';
-
-jest.setTimeout(180_000);
 
 const cluster = new ExtendedCluster({
   examples: { 'registry-policy': 'registries = ["registry.internal"]' },

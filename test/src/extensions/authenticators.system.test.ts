@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { finished, steppe } from '../e2e/built-agent.js';
-import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
-
-jest.setTimeout(3 * WITHIN_MS);
+import { ExtendedCluster } from './extended-cluster.js';
 
 const { publicKey, privateKey } = generateKeyPairSync('ed25519');
 const cluster = new ExtendedCluster({
@@ -53,7 +51,7 @@ beforeAll(async () => {
     }`,
   );
   await asAda('worker', 'job run', '-detach', file);
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const allocations = await cluster.json<readonly { readonly ID: string }[]>('/v1/allocations');
     expect(allocations).toMatchObject([{ ClientStatus: 'running' }]);
     allocId = allocations[0]?.ID ?? '';
@@ -61,7 +59,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster.request('/v1/job/web', { method: 'DELETE' });
-  await eventually(WITHIN_MS, async () =>
+  await eventually(async () =>
     expect(await cluster.json('/v1/allocations')).not.toMatchObject([{ ClientStatus: 'running' }]),
   );
 });
@@ -89,7 +87,7 @@ test.each(ROLES)('forged, foreign and expired tokens are refused on the %s', asy
 });
 
 test.each(ROLES)('logs and exec sockets of a node work through the %s', async (via) => {
-  await eventually(WITHIN_MS, async () => expect((await asAda(via, 'alloc logs', allocId)).text).toContain('serving'));
+  await eventually(async () => expect((await asAda(via, 'alloc logs', allocId)).text).toContain('serving'));
   const exec = await asAda(via, 'alloc exec', '-i=false', '-t=false', allocId, 'expr', '1200', '+', '34');
   expect(exec.text).toContain('1234');
 });
@@ -104,7 +102,7 @@ test('streams and blocking queries end when the token expires', async () => {
   const logs = (): string => `/v1/client/fs/logs/${allocId}?task=web&type=stdout&follow=true&plain=true`;
   // The lifetime doubles until the machine is fast enough to open the streams within it.
   let seconds = 2;
-  await eventually(2 * WITHIN_MS, async () => {
+  await eventually(async () => {
     seconds *= 2;
     const headers = { 'X-Nomad-Token': jwt({ exp: Date.now() / 1_000 + seconds }) };
     const blocked = fetch(`${cluster.urlOf('worker')}/v1/jobs?index=999999&wait=10m`, { headers });

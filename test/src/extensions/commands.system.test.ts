@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Program } from '@steppe/testing';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -7,8 +7,6 @@ import { finished, steppePath } from '../e2e/built-agent.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { ExtendedCluster } from './extended-cluster.js';
 import { waitingJob } from './waiting-job.js';
-
-jest.setTimeout(180_000);
 
 const cluster = new ExtendedCluster({
   examples: { 'owners-command': 'key = "team"', 'greeting-extension': 'greeting = "Servus"' },

@@ -16,7 +16,7 @@ beforeAll(async () => {
   await cluster.json('/v1/acl/policy/reader', { method: 'PUT', body: { Name: 'reader', Rules } });
   const body = { Type: 'client', Policies: ['reader'] };
   reader = (await cluster.json<{ readonly SecretID: string }>('/v1/acl/token', { method: 'PUT', body })).SecretID;
-}, 180_000);
+});
 afterAll(() => cluster.stop());
 
 test('callers only learn of the entries that they may see', async () => {

@@ -1,15 +1,12 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { join } from 'node:path';
 import type { RunningAgent } from '../e2e/cluster-agents.js';
 import { ClusterAgents, getJson } from '../e2e/cluster-agents.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { WITHIN_MS } from './extended-cluster.js';
 import { failDeployment } from './failed-deployment.js';
 import { MockWebhook } from './mock-webhook.js';
-
-jest.setTimeout(300_000);
 
 const testWithEtcd = skipUnless(test, HAS_ETCD, 'etcd is not installed');
 const agents = new ClusterAgents();
@@ -45,7 +42,7 @@ testWithEtcd('the next leader delivers what a killed leader has left', async () 
   webhook.isDown = true;
   await failDeployment(url, 'web');
   await webhook.waitFor('refused', 'web');
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const address = await getJson<string>(`${url}/v1/status/leader`);
     const leader = servers.find(({ host }) => address === `${host}:4647`);
     if (leader === undefined) throw new Error('no leader');

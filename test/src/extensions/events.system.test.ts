@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+import { ExtendedCluster } from './extended-cluster.js';
 import { failDeployment } from './failed-deployment.js';
 import { MockWebhook } from './mock-webhook.js';
-
-jest.setTimeout(240_000);
 
 const webhook = new MockWebhook();
 let cluster: ExtendedCluster;
@@ -25,7 +23,7 @@ test('a failed deployment reaches the webhook', async () => {
 test('an event that the webhook has refused is delivered after a restart', async () => {
   webhook.isDown = true;
   await failDeployment(cluster.urlOf('server'), 'second');
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(cluster.outputOf('server')).toMatch(/event subscriber failed.*deployment-webhook.*the webhook answered 503/);
   });
   await cluster.restart('server');

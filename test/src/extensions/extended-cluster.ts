@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { finished, steppe, steppeWorker } from '../e2e/built-agent.js';
 import { root } from '../workspace/workspace-dirs.js';
 
-export const WITHIN_MS = 60_000;
-
 export interface ExtendedClusterOptions {
   /** The body of each extension's `config` block, by the name of its example in docs/extending. */
   readonly examples: Readonly<Record<string, string>>;
@@ -46,14 +44,14 @@ export class ExtendedCluster {
   /** Resolves when the worker's node is ready. */
   async start(): Promise<void> {
     await this.#launch('server');
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       if (!(await this.json<string>('/v1/status/leader')).includes(':')) throw new Error('no leader');
     });
     if (this.#options.withAcls === true) {
       this.token = (await this.json<{ readonly SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' })).SecretID;
     }
     await this.#launch('worker');
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const [node] = await this.json<readonly { readonly Status: string }[]>('/v1/nodes');
       if (node?.Status !== 'ready') throw new Error('the node is not ready');
     });

@@ -2,7 +2,6 @@ import { afterAll, expect, test } from '@jest/globals';
 import { finished, steppe } from '../e2e/built-agent.js';
 import { ExtensionDirectory } from './extension-directory.js';
 
-const TIMEOUT_MS = 180_000;
 const directory = new ExtensionDirectory();
 afterAll(() => directory.delete());
 
@@ -44,64 +43,48 @@ test.each([
     '',
     'JobRegistry of @steppe/region is not part of steppe-worker; use it only if roles.server is true (at FILE:2:22)',
   ],
-])(
-  '%s ends the start with one line',
-  async (_kind, name, source, settings, problem) => {
-    if (source !== undefined) directory.write(name, source);
-    const { program } = directory.start('worker', `extension "policy" { module = "./${name}" ${settings} }`);
-    const line = `==> extension "policy": ${problem.replaceAll('FILE', `${directory.path}/${name}`)}\n`;
-    expect([await program.exit, program.stderr]).toEqual([1, line]);
-  },
-  TIMEOUT_MS,
-);
+])('%s ends the start with one line', async (_kind, name, source, settings, problem) => {
+  if (source !== undefined) directory.write(name, source);
+  const { program } = directory.start('worker', `extension "policy" { module = "./${name}" ${settings} }`);
+  const line = `==> extension "policy": ${problem.replaceAll('FILE', `${directory.path}/${name}`)}\n`;
+  expect([await program.exit, program.stderr]).toEqual([1, line]);
+});
 
 const LOOP = "import { writeSync } from 'node:fs'; export default () => { writeSync(1, 'looping'); for (;;); };";
 
 test.each([
   ['loop', LOOP],
   ['wait', 'await new Promise(() => {});'],
-])(
-  'an endless %s ends the start at the timeout',
-  async (kind, source) => {
-    directory.write(`${kind}.mjs`, source);
-    const { program } = directory.start('server', `extension "policy" { module = "${kind}.mjs" timeout = "1s" }`);
-    expect(await program.exit).toBe(1);
-    // On a busy machine, either of the two timers may come first.
-    expect(program.stderr).toMatch(
-      /^==> extension "policy": (blocked the process for more than|did not load within) 1s\n/,
-    );
-  },
-  TIMEOUT_MS,
-);
+])('an endless %s ends the start at the timeout', async (kind, source) => {
+  directory.write(`${kind}.mjs`, source);
+  const { program } = directory.start('server', `extension "policy" { module = "${kind}.mjs" timeout = "1s" }`);
+  expect(await program.exit).toBe(1);
+  // On a busy machine, either of the two timers may come first.
+  expect(program.stderr).toMatch(
+    /^==> extension "policy": (blocked the process for more than|did not load within) 1s\n/,
+  );
+});
 
-test.each(['SIGINT', 'SIGTERM'] as const)(
-  '%s ends an agent whose extension is still loading',
-  async (signal) => {
-    directory.write('loop.mjs', LOOP);
-    const { program } = directory.start('worker', 'extension "policy" { module = "loop.mjs" timeout = "1h" }');
-    await program.waitFor('looping');
-    program.kill(signal);
-    expect(await program.exit).toBeUndefined();
-  },
-  TIMEOUT_MS,
-);
+test.each(['SIGINT', 'SIGTERM'] as const)('%s ends an agent whose extension is still loading', async (signal) => {
+  directory.write('loop.mjs', LOOP);
+  const { program } = directory.start('worker', 'extension "policy" { module = "loop.mjs" timeout = "1h" }');
+  await program.waitFor('looping');
+  program.kill(signal);
+  expect(await program.exit).toBeUndefined();
+});
 
-test(
-  'config validate warns about a missing module, and runs none',
-  async () => {
-    directory.write('exits.mjs', 'process.exit(3);');
-    const file = directory.write(
-      'validated.hcl',
-      `data_dir = "/var/lib/steppe" bind_addr = "127.0.0.1" client { enabled = true }
+test('config validate warns about a missing module, and runs none', async () => {
+  directory.write('exits.mjs', 'process.exit(3);');
+  const file = directory.write(
+    'validated.hcl',
+    `data_dir = "/var/lib/steppe" bind_addr = "127.0.0.1" client { enabled = true }
     advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
     extension "here" { module = "./exits.mjs" }
     extension "elsewhere" { module = "./nowhere.mjs" }`,
-    );
-    const { code, text } = await finished(steppe('config', 'validate', file));
-    expect([code, text.match(/WARNING: extension.*/g)]).toEqual([
-      0,
-      [`WARNING: extension "elsewhere": ${directory.path}/nowhere.mjs does not exist`],
-    ]);
-  },
-  TIMEOUT_MS,
-);
+  );
+  const { code, text } = await finished(steppe('config', 'validate', file));
+  expect([code, text.match(/WARNING: extension.*/g)]).toEqual([
+    0,
+    [`WARNING: extension "elsewhere": ${directory.path}/nowhere.mjs does not exist`],
+  ]);
+});

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ExtendedCluster } from './extended-cluster.js';
 
 const cluster = new ExtendedCluster({ examples: { 'greeting-extension': 'greeting = "Servus"' }, withAcls: true });
-beforeAll(() => cluster.start(), 180_000);
+beforeAll(() => cluster.start());
 afterAll(() => cluster.stop());
 
 test.each(['server', 'worker'] as const)('the %s loads an extension with its settings', async (via) => {

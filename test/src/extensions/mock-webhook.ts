@@ -4,7 +4,6 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { WITHIN_MS } from './extended-cluster.js';
 
 /** The receiver of the example `deployment-webhook`. */
 export class MockWebhook {
@@ -29,7 +28,7 @@ export class MockWebhook {
 
   /** Waits for a request about a job. */
   async waitFor(outcome: 'refused' | 'accepted', jobId: string): Promise<void> {
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const isThere = this[outcome].some((body) => body.includes(`Deployment of default/${jobId}: `));
       if (!isThere) throw new Error(`the webhook has not ${outcome} a request about ${jobId}`);
     });

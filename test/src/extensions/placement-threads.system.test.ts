@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { jobOf } from '../api/scheduling-agent.js';
 import { steppe } from '../e2e/built-agent.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { WITHIN_MS } from './extended-cluster.js';
 
 /** Its rule refuses every node, and gives as the reason where it runs. */
 const EXTENSION = `
@@ -75,9 +74,9 @@ test.each([
 ])('the rule of a %s extension runs as %s', async (mode, where, logged) => {
   const url = await start(mode);
   const read = async (path: string, init?: RequestInit): Promise<string> => (await fetch(url + path, init)).text();
-  await eventually(WITHIN_MS, async () => expect(await read('/v1/nodes')).toContain('"Status":"ready"'));
+  await eventually(async () => expect(await read('/v1/nodes')).toContain('"Status":"ready"'));
   await read('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: jobOf('web') }) });
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await read('/v1/job/web/evaluations')).toContain(`rule where: ${where}`);
     expect(agent.output).toMatch(logged);
   });

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+import { ExtendedCluster } from './extended-cluster.js';
 
 const cluster = new ExtendedCluster({ examples: { 'place-by-price': 'highest_price = 8' } });
-beforeAll(() => cluster.start(), 180_000);
+beforeAll(() => cluster.start());
 afterAll(() => cluster.stop());
 
 const jobWith = (budget: number): string => `job "report" {
@@ -29,9 +29,9 @@ test('a job is placed only within its budget, also after a restart, and its allo
   await cluster.restart('server');
   // A node without a price has the highest.
   writeFileSync(file, jobWith(8));
-  await eventually(WITHIN_MS, async () => expect((await cluster.command('job run', '-detach', file)).code).toBe(0));
+  await eventually(async () => expect((await cluster.command('job run', '-detach', file)).code).toBe(0));
   let id = '';
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const allocations = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/report/allocations');
     expect(allocations).toHaveLength(1);
     id = allocations[0]?.ID ?? '';

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { steppePath, workerPath } from '../e2e/built-agent.js';
 import { ExtensionDirectory } from './extension-directory.js';
 
-const TIMEOUT_MS = 180_000;
 const STARTED = '==> Steppe agent started!';
 const directory = new ExtensionDirectory();
 afterAll(() => directory.delete());
@@ -82,19 +81,16 @@ test.each(['server', 'worker'] as const)(
     program.kill('SIGHUP');
     await program.waitFor('needs_restart=["extension"]');
   },
-  TIMEOUT_MS,
 );
 
 test.each([
   ['server', steppePath],
   ['worker', workerPath],
-])(
-  'a thread can import every module that the %s provides',
-  async (role, main) => {
-    const provided = join(dirname(main), 'provided');
-    const file = directory.write(
-      `${role}-thread.mjs`,
-      `import { createRequire } from 'node:module';
+])('a thread can import every module that the %s provides', async (role, main) => {
+  const provided = join(dirname(main), 'provided');
+  const file = directory.write(
+    `${role}-thread.mjs`,
+    `import { createRequire } from 'node:module';
       import { isMainThread, Worker } from 'node:worker_threads';
       if (isMainThread) new Worker(new URL(import.meta.url));
       else {
@@ -104,31 +100,25 @@ test.each([
         for (const name of names) if ((await import(name)) !== require(name)) throw new Error(name);
         console.log(names.join(' '));
       }`,
-    );
-    // pnpm sets NODE_PATH, through which `require` would find another Valibot.
-    const environment = { NODE_PATH: undefined };
-    const program = new Program(file, [], {
-      environment,
-      runner: [process.env['STEPPE_TEST_NODE'] ?? process.execPath],
-    });
-    expect([await program.exit, program.stderr]).toEqual([0, '']);
-    expect(program.stdout).toContain('@steppe/runtime/di');
-  },
-  TIMEOUT_MS,
-);
+  );
+  // pnpm sets NODE_PATH, through which `require` would find another Valibot.
+  const environment = { NODE_PATH: undefined };
+  const program = new Program(file, [], {
+    environment,
+    runner: [process.env['STEPPE_TEST_NODE'] ?? process.execPath],
+  });
+  expect([await program.exit, program.stderr]).toEqual([0, '']);
+  expect(program.stdout).toContain('@steppe/runtime/di');
+});
 
-test(
-  'a program that embeds the bundled worker loads the extensions of its configuration',
-  async () => {
-    const file = directory.write(
-      'embeds.mjs',
-      `import { defaultAgentConfig, loadConfiguredExtensions } from '${join(dirname(workerPath), 'index.mjs')}';
+test('a program that embeds the bundled worker loads the extensions of its configuration', async () => {
+  const file = directory.write(
+    'embeds.mjs',
+    `import { defaultAgentConfig, loadConfiguredExtensions } from '${join(dirname(workerPath), 'index.mjs')}';
       const extension = [{ name: 'probe', module: '@acme/probe', directory: '${directory.path}', config: null }];
       const [loaded] = await loadConfiguredExtensions({ ...defaultAgentConfig(), extension });
       console.log(loaded.package.version, loaded.config);`,
-    );
-    const program = new Program(file, []);
-    expect([await program.exit, program.output]).toEqual([0, '1.2.3 {}\n']);
-  },
-  TIMEOUT_MS,
-);
+  );
+  const program = new Program(file, []);
+  expect([await program.exit, program.output]).toEqual([0, '1.2.3 {}\n']);
+});

@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { createHmac } from 'node:crypto';
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
-
-jest.setTimeout(3 * WITHIN_MS);
+import { ExtendedCluster } from './extended-cluster.js';
 
 const SEED = 'a seed for the tests';
 const store = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
@@ -65,7 +63,7 @@ const eventsOf = async (job: string): Promise<string> =>
   (await allocationOf(job))?.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
 
 const prints = (job: string, text: string): Promise<void> =>
-  eventually(WITHIN_MS, async () => {
+  eventually(async () => {
     const path = `/v1/client/fs/logs/${(await allocationOf(job))?.ID}?task=main&type=stdout&plain=true`;
     expect((await cluster.request(path)).text).toContain(text);
   });
@@ -78,7 +76,7 @@ afterAll(async () => {
   for (const { ID } of await cluster.json<readonly { readonly ID: string }[]>('/v1/jobs')) {
     await cluster.request(`/v1/job/${ID}`, { method: 'DELETE' });
   }
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const allocations = await cluster.json<readonly Allocation[]>('/v1/allocations');
     expect(allocations.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
   });
@@ -103,7 +101,7 @@ test('secret blocks fill the environment and the driver settings', async () => {
 
   rmSync(join(store, 'default/db.json'));
   await cluster.restart('worker');
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const { text: variable } = await cluster.command('alloc exec', '-i=false', '-t=false', id, 'printenv', 'PASSWORD');
     expect(variable).toContain('from-a-file');
   });
@@ -113,7 +111,7 @@ test('a task waits for its secret, and cannot read the variables of another job'
   await run('late', '${secret.db.password}', { task: secretBlock('db', 'files', 'late') });
   await run('nosy', 'started', { task: secretBlock('other', 'nomad', 'nomad/jobs/blocks') });
   // If the first read times out, the next event comes a minute later.
-  await eventually(2 * WITHIN_MS, async () => {
+  await eventually(async () => {
     expect(await eventsOf('late')).toContain('Waiting for secret "db": provider "files", path "late": ENOENT');
     expect(await eventsOf('nosy')).toContain('provider "nomad", path "nomad/jobs/blocks": Permission denied');
   });
@@ -126,13 +124,13 @@ test('the error of a template does not quote a secret from the environment', asy
   const rest =
     'env {\nP = "${secret.db.password}"\n}\ntemplate {\ndata = "{{ env \\"P\\" | parseInt }}"\ndestination = "local/n"\n}';
   await run('quoting', 'started', { task: `${secretBlock('db', 'files', 'quoted')}\n${rest}` });
-  await eventually(WITHIN_MS, async () => expect(await eventsOf('quoting')).toContain('parseInt'));
+  await eventually(async () => expect(await eventsOf('quoting')).toContain('parseInt'));
   expect(await eventsOf('quoting')).not.toContain('not-a-number');
 });
 
 test('a job is not placed on a node without its provider', async () => {
   await run('elsewhere', 'started', { task: secretBlock('db', 'other', 'db') });
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const { text } = await cluster.request('/v1/job/elsewhere/evaluations');
     expect(text).toContain('${attr.plugins.secrets.other.version} is_set');
   });

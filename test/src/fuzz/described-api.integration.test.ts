@@ -7,4 +7,4 @@ test(`the description of the API covers the responses to random requests (FUZZ_S
   const { statuses, objections } = await fuzzDescribedApi({ requests: 2_000, seed: SEED });
   expect(objections).toEqual([]);
   for (const status of [200, 400, 404]) expect(statuses.get(status)).toBeGreaterThan(10);
-}, 300_000);
+});

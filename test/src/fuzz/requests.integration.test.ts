@@ -26,7 +26,7 @@ describe(`hostile requests (FUZZ_SEED=${SEED})`, () => {
     // The requests must reach responses of all kinds.
     for (const status of [200, 307, 400, 404, 405, 500]) expect(statuses.get(status)).toBeGreaterThan(0);
     expect((await agent.request('/v1/agent/health')).status).toBe(200);
-  }, 300_000);
+  });
 
   test('data that is not HTTP', async () => {
     const random = new SeededRandom(SEED);
@@ -45,5 +45,5 @@ describe(`hostile requests (FUZZ_SEED=${SEED})`, () => {
       });
     }
     expect((await agent.request('/v1/agent/health')).status).toBe(200);
-  }, 60_000);
+  });
 });

@@ -105,7 +105,7 @@ export async function fillJobs(nomad: Api): Promise<string> {
     Meta: { format: 'png' },
   });
   await must(nomad, '/v1/job/stopped', { token: nomad.token, method: 'DELETE' });
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect(await jobStatuses(nomad)).toMatchObject({
       db: 'running',
       monitor: 'running',

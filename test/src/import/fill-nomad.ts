@@ -108,7 +108,7 @@ async function fillAuthMethods(nomad: Api): Promise<string> {
 async function fillVariables(nomad: Api): Promise<void> {
   const Items = { holder: CANARY };
   // The first write fails until Nomad has created its root key.
-  await eventually(30_000, () => write(nomad, '/v1/var/leader?lock-acquire', { Items, Lock: { TTL: '1h' } }));
+  await eventually(() => write(nomad, '/v1/var/leader?lock-acquire', { Items, Lock: { TTL: '1h' } }));
   await mapInGroups([...Array(VARIABLES).keys()], (at) =>
     write(nomad, `/v1/var/app/${at}?namespace=${at % 2 === 0 ? 'shop' : 'default'}`, {
       Items: { password: `${CANARY}-${at}`, note: 'größer\n"<&>"' },
@@ -119,13 +119,13 @@ async function fillVariables(nomad: Api): Promise<void> {
 async function createVolume(nomad: Api): Promise<Volume> {
   const RequestedCapabilities = [{ AccessMode: 'single-node-writer', AttachmentMode: 'file-system' }];
   // A volume that is created while its node initializes may stay pending forever.
-  await eventually(60_000, async () => expect(await read(nomad, '/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
-  const { Volume: volume } = await eventually(30_000, () =>
+  await eventually(async () => expect(await read(nomad, '/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
+  const { Volume: volume } = await eventually(() =>
     write<{ readonly Volume: Volume }>(nomad, '/v1/volume/host/create?namespace=shop', {
       Volume: { Name: 'data', Namespace: 'shop', PluginID: 'mkdir', RequestedCapabilities },
     }),
   );
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect(await read(nomad, `/v1/volume/host/${volume.ID}?namespace=shop`)).toMatchObject({ State: 'ready' });
   });
   return volume;

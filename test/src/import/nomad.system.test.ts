@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +16,6 @@ import type { Filled } from './fill-nomad.js';
 import { CANARY, fillNomad } from './fill-nomad.js';
 import { IsolatedNomad, nomadObstacle } from './isolated-nomad.js';
 
-jest.setTimeout(300_000);
-
-const WAIT_MS = 60_000;
 const obstacle = nomadObstacle();
 const agents = new ClusterAgents();
 const proxies: ApiProxy[] = [];
@@ -91,7 +88,7 @@ skipUnless(
   const allocations = (): Promise<readonly Readonly<Record<'ID' | 'JobID' | 'ClientStatus', string>>[]> =>
     read(main, '/v1/allocations?namespace=*');
   const expectRunning = (...jobs: readonly string[]): Promise<void> =>
-    eventually(WAIT_MS, async () => {
+    eventually(async () => {
       const found = (await allocations()).map(({ JobID, ClientStatus }) => `${JobID} ${ClientStatus}`);
       expect(found.toSorted()).toEqual(jobs.map((id) => `${id} running`).toSorted());
     });
@@ -212,7 +209,7 @@ skipUnless(
     }
     const settings = 'client { cpu_total_compute = 4000 }\nplugin "raw_exec" { config { enabled = true } }';
     outputs.push((await agents.worker('alder', ownLoopbackHost(), [main.agent.host], settings)).program);
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect(await read(main, path)).toMatchObject({ State: 'ready', NodeID, HostPath });
       expect(await read(main, `/v1/node/${NodeID}`)).toMatchObject({
         Status: 'ready',

@@ -70,7 +70,7 @@ describe('the tarballs of the apps, installed with npm', () => {
       const address = `-address=http://${host}:4646`;
       await worker.waitFor('node registration complete');
       // The node is ready after its first heartbeat.
-      await eventually(10_000, async () => {
+      await eventually(async () => {
         expect(await project.run('npx', 'steppe', 'node', 'status', address)).toMatch(/eligible +ready/);
       });
       expect(readdirSync(join(project.folder, 'data/server/state'))).toContain('state.mdb');

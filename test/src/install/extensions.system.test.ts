@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ExtendedCluster, WITHIN_MS } from '../extensions/extended-cluster.js';
+import { ExtendedCluster } from '../extensions/extended-cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { EXAMPLE_SETTINGS } from './example-settings.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
@@ -69,7 +69,7 @@ test('a job that is sent to the worker passes admission, placement and a templat
     Templates: [{ DestPath: 'local/key', EmbeddedTmpl: '{{ derivedKey "sessions" }}' }],
   });
   expect(admitted.status).toBe(200);
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const [first] = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
     expect(await cluster.json(`/v1/allocation/${first?.ID}`)).toMatchObject({
       ClientStatus: 'complete',

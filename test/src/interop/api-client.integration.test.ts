@@ -101,7 +101,7 @@ describeWith(NOMAD, 'STEPPE_TEST_NOMAD is not set')(
       const args = ['agent', '-dev', '-node=alder', `-bind=${host}`, `-config=${config}`];
       const nomad = spawn(NOMAD ?? '', args, { stdio: 'ignore' });
       try {
-        await eventually(30_000, async () => {
+        await eventually(async () => {
           const nodes = await (await fetch(`http://${host}:4646/v1/nodes`)).text();
           expect(nodes).toContain('"ready"');
         });

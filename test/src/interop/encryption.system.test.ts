@@ -1,15 +1,14 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { LocalKeyring } from '@steppe/gossip';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, SerfAgent } from '@steppe/testing';
-import { allSee, alive, SPREAD_MS, Started } from './pool.js';
+import { allSee, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
-jest.setTimeout(180_000);
 const started = new Started();
 const directory = mkdtempSync(join(tmpdir(), 'steppe-keys-'));
 afterEach(() => started.endAll());
@@ -86,7 +85,7 @@ describeWithSerf('encryption with real serf agents', () => {
     expect(await a.run('keys', '-list')).not.toContain(key(1));
     // The pool is still complete: an event reaches all members.
     await a.run('event', 'after', 'x');
-    await eventually(SPREAD_MS, () => expect(s.userEvents()).toEqual(['after']));
+    await eventually(() => expect(s.userEvents()).toEqual(['after']));
   });
 });
 

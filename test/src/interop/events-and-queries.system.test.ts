@@ -1,10 +1,9 @@
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { eventually, SerfAgent } from '@steppe/testing';
-import { allSee, alive, SPREAD_MS, Started } from './pool.js';
+import { allSee, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
-jest.setTimeout(180_000);
 const started = new Started();
 afterEach(() => started.endAll());
 
@@ -40,23 +39,23 @@ describeWithSerf('events and queries with real serf agents', () => {
       s.serf.userEvent(`ours-${name}`, bytes(name));
     }
     const all = names.flatMap((name) => [`real-${name}`, `ours-${name}`]).toSorted();
-    await eventually(SPREAD_MS, () => expect(s.userEvents().toSorted()).toEqual(all));
+    await eventually(() => expect(s.userEvents().toSorted()).toEqual(all));
     for (const agent of [a, b]) {
-      await eventually(SPREAD_MS, () => expect(all.filter((name) => receivedBy(agent, name) !== 1)).toEqual([]));
+      await eventually(() => expect(all.filter((name) => receivedBy(agent, name) !== 1)).toEqual([]));
     }
   });
 
   test('events before a join are replayed, or suppressed if old events are disabled', async () => {
     const { a, s } = await pool();
     await a.run('event', '-coalesce=false', 'deploy', 'v1');
-    await eventually(SPREAD_MS, () => expect(s.userEvents()).toEqual(['deploy']));
+    await eventually(() => expect(s.userEvents()).toEqual(['deploy']));
     const [eager, late] = [await SteppeMember.start('eager'), await SteppeMember.start('late')];
     for (const member of [eager, late]) started.add(member);
     await eager.join(a.host);
     await late.serf.join([{ host: a.host, port: s.address.port }], { ignoreOldEvents: true });
-    await eventually(SPREAD_MS, () => expect(eager.userEvents()).toEqual(['deploy']));
+    await eventually(() => expect(eager.userEvents()).toEqual(['deploy']));
     s.serf.userEvent('marker', bytes(''));
-    await eventually(SPREAD_MS, () => expect(late.userEvents()).toContain('marker'));
+    await eventually(() => expect(late.userEvents()).toContain('marker'));
     expect(late.userEvents()).not.toContain('deploy');
   });
 
@@ -66,12 +65,12 @@ describeWithSerf('events and queries with real serf agents', () => {
     for (let i = 1; i <= 600; i += 1) s.serf.userEvent(`e${i}`, bytes(''));
     await s.join(a.host);
     // Gossip sends the newest events first, so this one comes with the push/pull.
-    await eventually(SPREAD_MS, () => expect(receivedBy(a, 'e100')).toBe(1));
+    await eventually(() => expect(receivedBy(a, 'e100')).toBe(1));
     expect(a.program.output).not.toContain('Failed to decode');
     let missed = 0;
     late.serf.onMissedEvents(({ count }) => (missed += count));
     await late.join(a.host);
-    await eventually(SPREAD_MS, () => expect(missed).toBe(600 - 512));
+    await eventually(() => expect(missed).toBe(600 - 512));
   });
 
   test('queries are acknowledged and answered in both directions', async () => {
@@ -116,7 +115,7 @@ describeWithSerf('events and queries with real serf agents', () => {
 
   test('both kinds estimate the round-trip time between them', async () => {
     const { a, s } = await pool();
-    await eventually(SPREAD_MS, async () => {
+    await eventually(async () => {
       expect(s.serf.rttMs('s', 'r1')).toBeGreaterThan(0);
       expect(await a.run('rtt', 's', 'r1')).toMatch(/rtt: [\d.]+ ms/);
     });

@@ -43,7 +43,7 @@ describeWith(goWithClient(), 'needs STEPPE_TEST_GO=1 and Go')('the official Go c
     ]);
     [open, closed] = agents;
     expect(built).toEqual({ text: '', code: 0 });
-  }, 240_000);
+  });
   afterAll(async () => {
     for (const { program } of [open, closed]) program.kill('SIGINT');
     await Promise.all([open, closed].map(({ program }) => program.exit));

@@ -28,7 +28,6 @@ export interface InterpolationRun {
 const URL_OF_AGENT = 'http://127.0.0.1:14646';
 /** Port of the server for checks and artifact downloads. */
 const PORT = 29_000;
-const WAIT_MS = 50_000;
 
 /** Runs the job with references in every place on a new agent. */
 export async function runInterpolationJob({
@@ -49,10 +48,10 @@ export async function runInterpolationJob({
   const agent = startAgent(['agent', `-config=${join(directory, 'agent.hcl')}`], { OF_AGENT: 'agent' });
   try {
     const Job = interpolationJob({ port: PORT, configNames });
-    await eventually(WAIT_MS, () => ask('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job }) }));
-    const result = await eventually(WAIT_MS, () => collect(requests));
+    await eventually(() => ask('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job }) }));
+    const result = await eventually(() => collect(requests));
     await ask('/v1/job/every?purge=true', { method: 'DELETE' });
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       await ask('/v1/client/gc');
       if (readFileSync('/proc/self/mounts', 'utf8').includes(directory)) throw new Error('the tasks still have mounts');
     });

@@ -1,10 +1,9 @@
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
-import { allSee, allSeeOne, alive, SPREAD_MS, Started } from './pool.js';
+import { allSee, allSeeOne, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
-jest.setTimeout(180_000);
 const started = new Started();
 afterEach(() => started.endAll());
 
@@ -68,7 +67,7 @@ describeWithSerf('membership with real serf agents', () => {
     await Promise.all([allSeeOne(left, 's2', 'failed'), allSeeOne(left, 'r4', 'failed')]);
 
     // A small pool sends news only four times, even to dead members, so a member may miss it and the command is repeated.
-    await eventually(SPREAD_MS, async () => {
+    await eventually(async () => {
       await real[0]?.run('force-leave', 's2');
       await s1.serf.forceLeave('r4', { prune: false });
       await Promise.all([allSeeOne(left, 's2', 'left', 5_000), allSeeOne(left, 'r4', 'left', 5_000)]);
@@ -91,7 +90,7 @@ describeWithSerf('membership with real serf agents', () => {
     await s1.serf.forceLeave('s2', { prune: true });
     await real[0]?.run('force-leave', '-prune', 's3');
     // Repeated for the same reason as above, by every member, because one that has forgotten the name ignores it.
-    await eventually(SPREAD_MS, async () => {
+    await eventually(async () => {
       try {
         await allSee(left, alive('r1', 'r2', 's1'), 5_000);
       } catch (error) {
@@ -114,13 +113,11 @@ describeWithSerf('membership with real serf agents', () => {
     await s.join(a?.host ?? '');
     await allSee([s], alive('r1', 's'));
     await s.serf.setTags({ v: '2' });
-    await eventually(SPREAD_MS, async () =>
+    await eventually(async () =>
       expect((await a?.members())?.find(({ name }) => name === 's')?.tags).toEqual({ v: '2' }),
     );
     await a?.run('tags', '-set', 'v=9');
-    await eventually(SPREAD_MS, () =>
-      expect(s.serf.members().find(({ name }) => name === 'r1')?.tags).toEqual({ v: '9' }),
-    );
+    await eventually(() => expect(s.serf.members().find(({ name }) => name === 'r1')?.tags).toEqual({ v: '9' }));
     expect(s.reported('r1')).toEqual(['member-join', 'member-update']);
     expect(s.reported('s')).toEqual(['member-join', 'member-update']);
   });
@@ -131,9 +128,9 @@ describeWithSerf('membership with real serf agents', () => {
     await s.join(real[0]?.host ?? '');
     await allSee([...real, s], alive('r1', 'r2', 'r3', 'r4', 's'));
     real[3]?.program.kill('SIGSTOP');
-    await eventually(SPREAD_MS, () => expect(s.serf.suspicions('r4').at(-1)).toMatchObject({ outcome: 'pending' }));
+    await eventually(() => expect(s.serf.suspicions('r4').at(-1)).toMatchObject({ outcome: 'pending' }));
     real[3]?.program.kill('SIGCONT');
-    await eventually(SPREAD_MS, () => expect(s.serf.suspicions('r4').at(-1)).toMatchObject({ outcome: 'refuted' }));
+    await eventually(() => expect(s.serf.suspicions('r4').at(-1)).toMatchObject({ outcome: 'refuted' }));
     await allSee([...real, s], alive('r1', 'r2', 'r3', 'r4', 's'));
     expect(s.reported('r4')).toEqual(['member-join']);
   });
@@ -155,7 +152,7 @@ describeWithSerf('membership with real serf agents', () => {
     await moved.kill();
     const late = await steppe('s', { host: ownLoopbackHost() });
     await late.join(real[0]?.host ?? '');
-    await eventually(SPREAD_MS, () => expect(real[0]?.program.output).toMatch(/[Cc]onflict(ing)? address/));
+    await eventually(() => expect(real[0]?.program.output).toMatch(/[Cc]onflict(ing)? address/));
     expect(await addressIn(real[0])).toBe(`${moved.address.host}:${moved.address.port}`);
   });
 
@@ -174,7 +171,7 @@ describeWithSerf('membership with real serf agents', () => {
     const a = await serf('r1', ['-bind=[::1]:7950', '-rpc-addr=127.0.0.1:7371'], '::1');
     const s = await steppe('s', { host: '::1', port: 7951 });
     await s.serf.join([{ host: '::1', port: 7950 }]);
-    await eventually(SPREAD_MS, () => expect(s.statuses()).toEqual(alive('r1', 's')));
-    await eventually(SPREAD_MS, () => expect(a.program.output).toContain('EventMemberJoin: s ::1'));
+    await eventually(() => expect(s.statuses()).toEqual(alive('r1', 's')));
+    await eventually(() => expect(a.program.output).toContain('EventMemberJoin: s ::1'));
   });
 });

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import type { Transport } from '@steppe/gossip';
 import { FileSnapshotStore, NetTransport } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
@@ -6,11 +6,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, GOSSIP_PORT, ownLoopbackHost, SerfAgent } from '@steppe/testing';
-import { allSee, allSeeOne, alive, SPREAD_MS, Started } from './pool.js';
+import { allSee, allSeeOne, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
-jest.setTimeout(240_000);
 const started = new Started();
 const directory = mkdtempSync(join(tmpdir(), 'steppe-pools-'));
 afterEach(() => started.endAll());
@@ -70,7 +69,7 @@ describeWithSerf('mixed pools', () => {
     await s.join(a.host);
     await allSee([a, b, s], alive('r1', 'r2', 's'));
     // Steppe writes its snapshot within half a second; the real agent waits for more data.
-    await eventually(SPREAD_MS, async () => {
+    await eventually(async () => {
       await a.run('event', 'tick');
       for (const path of [store, file]) expect(readFileSync(path, 'utf8')).toContain('alive: r1 ');
     });
@@ -101,7 +100,7 @@ describeWithSerf('mixed pools', () => {
     const s = await steppe('s', { host: address.host, deps: { transport } });
     await s.join(real[0]?.host ?? '');
     await allSeeOne(real, 's', 'alive');
-    await eventually(SPREAD_MS, () =>
+    await eventually(() =>
       expect(real.map(({ program }) => program.output).join('')).toMatch(/Was able to (connect|reach).* s /),
     );
     await allSeeOne(real, 's', 'alive');
@@ -115,7 +114,7 @@ describeWithSerf('mixed pools', () => {
     await s.join(a.host);
     await allSee([a, b, s], alive('r1', 'r2', 's'));
     const pruned = a.run('force-leave', '-prune', 's');
-    await eventually(SPREAD_MS, () => expect(a.program.output).toMatch(/EventMemberReap \(forced\): s /));
+    await eventually(() => expect(a.program.output).toMatch(/EventMemberReap \(forced\): s /));
     // The Steppe member keeps responding and lists all members.
     const { acks } = await s.serf.query('anyone', Buffer.from(''), { ack: true, timeoutMs: 1_000 }).done;
     expect([...acks]).toContain('s');

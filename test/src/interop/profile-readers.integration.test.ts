@@ -36,7 +36,7 @@ describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', ()
       .stdout;
 
   // Newer versions of Go build the tool on first use.
-  beforeAll(() => pprof('-h').catch(() => undefined), 240_000);
+  beforeAll(() => pprof('-h').catch(() => undefined));
 
   test('reads a CPU profile of a busy agent with functions and lines of its TypeScript sources', async () => {
     const file = await whileAsked(agent, () => saved('/v1/agent/pprof/profile?seconds=1'));

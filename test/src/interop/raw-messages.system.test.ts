@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import type { PacketMessage } from '@steppe/gossip';
 import { encodePacketMessage, LocalKeyring, NOMAD_VERSIONS, PacketCodec } from '@steppe/gossip';
 import { SeededRandom } from '@steppe/testing';
@@ -8,7 +8,6 @@ import { RawPeer } from './raw-peer.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
-jest.setTimeout(120_000);
 const started = new Started();
 const raw: RawPeer[] = [];
 afterEach(async () => {
@@ -49,7 +48,7 @@ describe('handcrafted messages', () => {
         ...(address && { source: { address, port, node: 'peer' } }),
       }),
     );
-    await eventually(5_000, () =>
+    await eventually(() =>
       expect(
         peer.received.flatMap((message) => (message.type === 'ack' ? [message.seqNo] : [])).toSorted((a, b) => a - b),
       ).toEqual([100, 101, 102]),
@@ -75,7 +74,7 @@ describe('handcrafted messages', () => {
   test('claims about the member are refuted with a higher incarnation and increase its health score', async () => {
     const [s, peer] = [started.add(await SteppeMember.start('s')), await rawPeer()];
     peer.send(s.address, announcement('peer', peer.address.host));
-    await eventually(5_000, () => expect(s.statuses()).toEqual(alive('peer', 's')));
+    await eventually(() => expect(s.statuses()).toEqual(alive('peer', 's')));
     const refuted = (incarnation: number) =>
       peer.hears(
         (message): message is PacketMessage & { type: 'alive' } =>
@@ -93,7 +92,7 @@ describe('handcrafted messages', () => {
     const [s, peer] = [started.add(await SteppeMember.start('s')), await rawPeer()];
     const ghost = ownLoopbackHost();
     peer.send(s.address, announcement('peer', peer.address.host), announcement('ghost', ghost));
-    await eventually(5_000, () => expect(s.statuses()).toEqual(alive('ghost', 'peer', 's')));
+    await eventually(() => expect(s.statuses()).toEqual(alive('ghost', 'peer', 's')));
     peer.send(s.address, {
       type: 'indirect-ping',
       seqNo: 77,
@@ -126,7 +125,7 @@ describe('handcrafted messages', () => {
       s.address,
       older.encode([encodePacketMessage(announcement('peer', peer.address.host))], { checksum: false }),
     );
-    await eventually(5_000, () => expect(s.statuses()).toEqual(alive('peer', 's')));
+    await eventually(() => expect(s.statuses()).toEqual(alive('peer', 's')));
   });
 });
 

@@ -17,7 +17,6 @@ const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   profiling: [...BASE, '@jridgewell/sourcemap-codec', 'pprof-format'],
   scheduler: [...BASE, ...HCL, '@steppe/domain'],
 };
-const TIMEOUT_MS = 120_000;
 
 function dependenciesOf(directory: string): readonly string[] {
   const manifest = readFileSync(join(directory, 'package.json'), 'utf8');
@@ -43,5 +42,4 @@ test.each(Object.entries(INSTALLED))(
     expect(loads(/\/node_modules\/(re2js|yaml|bcryptjs|picomatch|inversify)\//)).toEqual([]);
     if (!installed.includes('@steppe/hcl')) expect(loads(/\/packages\/(domain|hcl)\/dist\//)).toEqual([]);
   },
-  TIMEOUT_MS,
 );

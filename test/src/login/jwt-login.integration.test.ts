@@ -179,7 +179,7 @@ test('VerboseLogging shows claims, but no credentials', async () => {
   await attempt(KEYS, token);
   expect(logged()).not.toContain('shown-team');
   await attempt({ ...KEYS, VerboseLogging: true }, token);
-  await eventually(20_000, () => expect(logged()).toContain('shown-team'));
+  await eventually(() => expect(logged()).toContain('shown-team'));
   expect(logged()).not.toMatch(/hidden|eyJ/);
 });
 

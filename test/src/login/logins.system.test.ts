@@ -44,18 +44,16 @@ skipUnless(
     const start = (name: string, host: string): Promise<RunningAgent> =>
       agents.server({ name, host, seeds: hosts, region: 'one', server, rest: settings(name) });
     leader = await start('first', hosts[0]);
-    const root = await eventually(60_000, () =>
-      must<{ SecretID: string }>(leader, '/v1/acl/bootstrap', { method: 'PUT' }),
-    );
+    const root = await eventually(() => must<{ SecretID: string }>(leader, '/v1/acl/bootstrap', { method: 'PUT' }));
     [follower, worker] = await Promise.all([
       start('second', hosts[1]),
       agents.worker('worker', ownLoopbackHost(), hosts, settings('worker')),
     ]);
     viaFollower = new LoginApi(follower.url, root.SecretID);
     viaWorker = new LoginApi(worker.url, root.SecretID);
-    sso = await eventually(60_000, () => viaFollower.addMethod('OIDC', provider.methodConfig(REDIRECT)));
+    sso = await eventually(() => viaFollower.addMethod('OIDC', provider.methodConfig(REDIRECT)));
     const keys = { JWKSURL: `${provider.issuer}/jwks`, JWKSCACert: TLS.ca, BoundAudiences: ['steppe'] };
-    ci = await eventually(60_000, () => viaWorker.addMethod('JWT', keys));
+    ci = await eventually(() => viaWorker.addMethod('JWT', keys));
   });
   afterAll(async () => {
     await agents.killAll();
@@ -74,7 +72,7 @@ skipUnless(
     await must(worker, '/v1/agent/self', { token: SecretID });
     expect(await outcome(viaWorker.complete(callback))).toContain('the login was used already');
     expect(await outcome(viaWorker.logIn(ci, `${await jwt()}x`))).toMatch(/^401 /);
-    await eventually(30_000, () => {
+    await eventually(() => {
       const lines = readFileSync(auditLog('first'), 'utf8').trim().split('\n');
       expect(lines.map((line): unknown => JSON.parse(line))).toEqual(
         expect.arrayContaining([
@@ -131,13 +129,13 @@ skipUnless(
       ];
       return reply.resume().statusCode;
     });
-    await eventually(60_000, () => expect(held.length).toBeGreaterThanOrEqual(4));
+    await eventually(() => expect(held.length).toBeGreaterThanOrEqual(4));
     provider.interceptors.clear();
     expect(await outcome(viaWorker.logInAt(provider, sso))).toBe('ok');
     for (const pass of held) pass();
     expect(await Promise.all(flood)).not.toContain(200);
     // The turns are shared by the address that the worker has passed on.
-    await eventually(30_000, () => expect(leader.program.output).toContain('address=127.0.0.2 '));
+    await eventually(() => expect(leader.program.output).toContain('address=127.0.0.2 '));
   });
 
   skipUnless(
@@ -151,7 +149,7 @@ skipUnless(
     const nomad = (...flags: readonly string[]) =>
       finished(new Program(NOMAD ?? '', ['login', ...flags], { runner: [], environment }));
     const done = nomad(`-method=${sso}`, '-oidc-callback-addr=localhost:4651');
-    const { url } = await eventually(60_000, () => provider.logIn(readFileSync(opened, 'utf8').trim()));
+    const { url } = await eventually(() => provider.logIn(readFileSync(opened, 'utf8').trim()));
     await (await fetch(url)).text();
     expect((await done).text).toContain(`Successfully logged in via OIDC and ${sso}`);
     expect((await nomad(`-method=${ci}`, `-login-token=${await jwt()}`)).text).toContain(
@@ -163,7 +161,7 @@ skipUnless(
     const [begun, used] = [await viaFollower.callback(provider, sso), await viaFollower.callback(provider, sso)];
     expect(await outcome(viaFollower.complete(used))).toBe('ok');
     await agents.end(leader, 'SIGTERM');
-    await eventually(60_000, async () => expect(await outcome(viaFollower.logIn(ci, await jwt()))).toBe('ok'));
+    await eventually(async () => expect(await outcome(viaFollower.logIn(ci, await jwt()))).toBe('ok'));
     expect(await outcome(viaFollower.complete(begun))).toBe('ok');
     expect(await outcome(viaFollower.complete(used))).toContain('invalid_grant');
   });

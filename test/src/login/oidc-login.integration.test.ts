@@ -26,7 +26,7 @@ let method: string;
 beforeAll(async () => {
   agent = await startServerAgent({ tokens: {}, settings: { logLevel: 'TRACE', server: GOSSIP } });
   api = new LoginApi(agent.url, secretOf('root'));
-  const rootKeys = await eventually(60_000, async () => {
+  const rootKeys = await eventually(async () => {
     const keys = (await agent.request('/.well-known/jwks.json')).json() as { keys: object[] };
     expect(keys.keys).toHaveLength(1);
     return keys;
@@ -317,12 +317,12 @@ test('the authoritative region issues global tokens, wherever the requests arriv
   try {
     const southApi = new LoginApi(south.url, '');
     const statusInOtherRegion = async (name: string): Promise<number> => {
-      const { SecretID: token } = await eventually(60_000, async () => {
+      const { SecretID: token } = await eventually(async () => {
         const reply = await southApi.logInAt(provider, name);
         expect(reply).toMatchObject({ status: 200 });
         return JSON.parse(reply.text) as { SecretID: string };
       });
-      await eventually(60_000, async () => expect((await south.request('/v1/agent/self', { token })).status).toBe(200));
+      await eventually(async () => expect((await south.request('/v1/agent/self', { token })).status).toBe(200));
       return (await agent.request('/v1/agent/self', { token })).status;
     };
     expect([await statusInOtherRegion(global), await statusInOtherRegion(method)]).toEqual([200, 403]);

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
 import { ownLoopbackHost } from '@steppe/testing';
 import { Resolver } from 'node:dns/promises';
@@ -9,8 +9,6 @@ import { shellTask } from '../api/running-job.js';
 import { killTasksIn } from '../e2e/kill-tasks.js';
 import type { ConfiguredAgent } from './configured-agents.js';
 import { ConfiguredAgents, soon } from './configured-agents.js';
-
-jest.setTimeout(90_000);
 
 interface Instance {
   readonly AllocID: string;

@@ -101,7 +101,7 @@ describeWithEtcd('a member of etcd that the server runs', () => {
     const lead = async (etcd: string): Promise<void> => {
       const server = `bootstrap_expect = 1 raft_multiplier = 2 state { engine = "etcd" etcd { peer_port = 5649 ${etcd} } }`;
       const { url } = await built.server({ name: 'own', host, seeds: [], region: 'one', server });
-      await eventually(60_000, () => getJson(`${url}/v1/jobs`));
+      await eventually(() => getJson(`${url}/v1/jobs`));
     };
     await lead('');
     await built.killAll();

@@ -54,10 +54,8 @@ testWithNamespaces(
     const Networks = [{ Mode: 'bridge', ReservedPorts: [{ Label: 'http', Value: 5_000, To: 8_080 }] }];
     const Job = { ID: 'web', TaskGroups: [{ Name: 'g', Networks, Tasks }] };
     const put = `fetch('http://127.0.0.1:4646/v1/jobs', { method: 'PUT', body: process.argv[1] }).then((reply) => console.log(reply.status))`;
-    await eventually(60_000, () =>
-      expect(inside(process.execPath, '-e', put, JSON.stringify({ Job }))).toContain('200'),
-    );
-    await eventually(60_000, () => {
+    await eventually(() => expect(inside(process.execPath, '-e', put, JSON.stringify({ Job }))).toContain('200'));
+    await eventually(() => {
       expect(inside('ip', '-o', 'address')).toMatch(/ own\S* +inet 10\.77\.0\./);
       expect(inside('nft', 'list', 'ruleset')).toMatch(/192\.0\.2\.1.*5000/);
     });

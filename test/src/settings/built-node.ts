@@ -42,7 +42,7 @@ export class BuiltNode {
     );
     this.#program = new Program(steppePath, ['agent', `-config=${file}`], { environment });
     await this.#program.waitFor('==> Steppe agent started!');
-    await eventually(60_000, () => getJson(`${this.url}/v1/jobs`));
+    await eventually(() => getJson(`${this.url}/v1/jobs`));
     return this.#program;
   }
 
@@ -54,7 +54,7 @@ export class BuiltNode {
     const body = { Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'g', ...never, Tasks }] } };
     const { status, text } = await request(`${this.url}/v1/jobs`, { method: 'PUT', body });
     if (status !== 200) throw new Error(text);
-    const alloc = await eventually(60_000, async () => {
+    const alloc = await eventually(async () => {
       const [found] = await getJson<Alloc[]>(`${this.url}/v1/job/${ID}/allocations`);
       if (found === undefined || !['complete', 'failed'].includes(found.ClientStatus))
         throw new Error(JSON.stringify(found));

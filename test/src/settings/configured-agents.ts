@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { realTasksModule } from '../api/running-job.js';
 import { killTasksIn } from '../e2e/kill-tasks.js';
-import { ObservedClock, WAIT_MS } from './observed-clock.js';
+import { ObservedClock } from './observed-clock.js';
 
 export interface StartOptions {
   /** The same host means the same data directory. Default: a new one. */
@@ -40,7 +40,7 @@ export interface ConfiguredAgent {
 export const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
 
-export const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(WAIT_MS, check);
+export const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(check);
 
 export const SERVER_ROLE =
   'server { enabled = true bootstrap_expect = 1 num_schedulers = 1 state { engine = "memory" } }';

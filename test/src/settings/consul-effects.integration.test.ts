@@ -3,7 +3,7 @@ import { eventually, FakeConsul } from '@steppe/testing';
 import { realTasksModule } from '../api/running-job.js';
 import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
-import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob, WAIT_MS } from './service-jobs.js';
+import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob } from './service-jobs.js';
 
 const consul = new FakeConsul();
 let agent: TestAgent;
@@ -19,7 +19,7 @@ afterAll(async () => {
   consul.close();
 });
 
-const until = (check: () => Promise<void> | void): Promise<void> => eventually(WAIT_MS, check);
+const until = (check: () => Promise<void> | void): Promise<void> => eventually(check);
 const inConsul = ({ id }: ServiceJob) => [...consul.services.values()].filter(({ Service }) => Service === id);
 const AT = { Address: '192.0.2.7', PortLabel: 'web' };
 const PORTS = { ports: { web: 80, rpc: 81 } };

@@ -2,7 +2,7 @@ import { eventually } from '@steppe/testing';
 import { getJson, request } from '../e2e/cluster-agents.js';
 
 /** Generous, because the machine may be overloaded. */
-export const WAIT_MS = 60_000;
+const WAIT_MS = 60_000;
 
 interface TaskState {
   readonly State: string;
@@ -114,7 +114,7 @@ export class JobApi {
 
   /** Waits until the newest allocation of a job has a status. */
   reached(id: string, status: string): Promise<Alloc> {
-    return eventually(WAIT_MS, async () => {
+    return eventually(async () => {
       const alloc = (await this.allocs(id)).at(-1);
       if (alloc?.ClientStatus !== status) throw new Error(`${id} is not ${status}: ${JSON.stringify(alloc)}`);
       return alloc;
@@ -128,7 +128,7 @@ export class JobApi {
 
   async #processed({ EvalID }: { readonly EvalID: string }): Promise<Evaluation | undefined> {
     if (EvalID === '') return undefined;
-    return eventually(WAIT_MS, async () => {
+    return eventually(async () => {
       const evaluation = await this.get<Evaluation>(`evaluation/${EvalID}`);
       if (evaluation.Status === 'pending') throw new Error(`evaluation ${EvalID} is pending`);
       return evaluation;

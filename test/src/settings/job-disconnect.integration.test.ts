@@ -3,7 +3,7 @@ import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterAgents } from '../e2e/cluster-agents.js';
-import { block, JobApi, WAIT_MS } from './job-api.js';
+import { block, JobApi } from './job-api.js';
 
 const agents = new ClusterAgents();
 afterAll(async () => {
@@ -11,27 +11,22 @@ afterAll(async () => {
   agents.removeFiles();
 });
 
-test(
-  'stop_on_client_after stops a task whose node has lost its servers',
-  async () => {
-    const host = ownLoopbackHost();
-    const settings = 'bootstrap_expect = 1\nmin_heartbeat_ttl = "2s"\nheartbeat_grace = "5m"';
-    const client =
-      'client { options { "alloc_dir.mounts" = "false" } }\nplugin "raw_exec" { config { enabled = true } }';
-    const [server] = await Promise.all([
-      agents.server({ name: 'server', host, seeds: [], region: 'one', server: settings }),
-      agents.worker('worker', ownLoopbackHost(), [host], client),
-    ]);
-    const api = new JobApi(() => server.url);
-    await eventually(WAIT_MS, async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
-    const [started, stopped] = [join(agents.folder, 'started'), join(agents.folder, 'stopped')];
-    await api.run({
-      group: block('disconnect', 'stop_on_client_after = "3s"'),
-      script: `trap 'touch ${stopped}; exit' INT; touch ${started}; while :; do sleep 0.1; done`,
-    });
-    await eventually(WAIT_MS, () => expect(existsSync(started)).toBe(true));
-    await agents.end(server, 'SIGKILL');
-    await eventually(WAIT_MS, () => expect(existsSync(stopped)).toBe(true));
-  },
-  3 * WAIT_MS,
-);
+test('stop_on_client_after stops a task whose node has lost its servers', async () => {
+  const host = ownLoopbackHost();
+  const settings = 'bootstrap_expect = 1\nmin_heartbeat_ttl = "2s"\nheartbeat_grace = "5m"';
+  const client = 'client { options { "alloc_dir.mounts" = "false" } }\nplugin "raw_exec" { config { enabled = true } }';
+  const [server] = await Promise.all([
+    agents.server({ name: 'server', host, seeds: [], region: 'one', server: settings }),
+    agents.worker('worker', ownLoopbackHost(), [host], client),
+  ]);
+  const api = new JobApi(() => server.url);
+  await eventually(async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
+  const [started, stopped] = [join(agents.folder, 'started'), join(agents.folder, 'stopped')];
+  await api.run({
+    group: block('disconnect', 'stop_on_client_after = "3s"'),
+    script: `trap 'touch ${stopped}; exit' INT; touch ${started}; while :; do sleep 0.1; done`,
+  });
+  await eventually(() => expect(existsSync(started)).toBe(true));
+  await agents.end(server, 'SIGKILL');
+  await eventually(() => expect(existsSync(stopped)).toBe(true));
+});

@@ -1,13 +1,11 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
 import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
 import { HOST_VOLUMES, NODES } from '@steppe/state';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
 import type { JobParts } from './job-api.js';
-import { block, JobApi, jobFile, WAIT_MS } from './job-api.js';
-
-jest.setTimeout(WAIT_MS);
+import { block, JobApi, jobFile } from './job-api.js';
 
 const { resources } = nodeOf('');
 const address = (alias: string, ip: string) => ({ family: 'ipv4', alias, address: ip, reservedPorts: '' }) as const;

@@ -1,13 +1,11 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
 import type { Alloc, Evaluation, JobParts } from './job-api.js';
-import { block, JobApi, jobFile, WAIT_MS } from './job-api.js';
-
-jest.setTimeout(WAIT_MS);
+import { block, JobApi, jobFile } from './job-api.js';
 
 const MINUTE_MS = 60_000;
 
@@ -98,7 +96,7 @@ describe.each(['job', 'group'] as const)('in a %s', (scope) => {
     await api.put(`deployment/allocation-health/${ID}`, { DeploymentID: ID, HealthyAllocationIDs });
   }
   const deploymentIs = (id: string, expected: Record<string, unknown>) =>
-    eventually(WAIT_MS, async () => expect(await api.get(`job/${id}/deployment`)).toMatchObject(expected));
+    eventually(async () => expect(await api.get(`job/${id}/deployment`)).toMatchObject(expected));
 
   test('update limits replacements, and promotes canaries', async () => {
     expect(await ofVersion(await updated(['max_parallel = 2']), 1)).toHaveLength(2);
@@ -113,7 +111,7 @@ describe.each(['job', 'group'] as const)('in a %s', (scope) => {
     const deadlines = ['min_healthy_time = "0s"', 'healthy_deadline = "500ms"', 'progress_deadline = "1s"'];
     const parts = scoped(block('update', ...deadlines, 'auto_revert = true'), 'count = 3');
     await api.run({ ...parts, resources: 'memory = 999999', task: 'kill_timeout = "1s"' }, id);
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect(await api.get(`job/${id}/deployments`)).toContainEqual(
         expect.objectContaining({ StatusDescription: expect.stringMatching(/progress deadline - rolling back/) }),
       );
@@ -127,7 +125,7 @@ describe.each(['job', 'group'] as const)('in a %s', (scope) => {
     const id = await api.run(scoped(block('migrate', 'max_parallel = 3'), `count = 5\n${NO_DEPLOYMENT}`, job));
     await report(await api.allocs(id), HEALTHY);
     await api.put(`node/${node}/drain`, { DrainSpec: { Deadline: 3.6e12 } });
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect((await api.allocs(id)).filter(({ DesiredStatus }) => DesiredStatus === 'stop')).toHaveLength(3);
     });
   });
@@ -153,7 +151,7 @@ test('disconnect decides what happens while a node is away, and when it returns'
   await setStatus(away, 'disconnected');
   await addNode('remote');
   for (const id of ids) await api.evaluate(id);
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     expect(await Promise.all(ids.map(statuses))).toEqual([
       'stop lost, run pending',
       'run unknown',
@@ -187,7 +185,7 @@ test('prohibit_overlap skips launches while one has not ended', async () => {
   const everySecond = 'crons = ["* * * * * * *"]';
   const ids = [await api.run(periodic(everySecond, 'prohibit_overlap = true')), await api.run(periodic(everySecond))];
   const launches = () => Promise.all(ids.map(async (id) => (await api.get<unknown[]>(`jobs?prefix=${id}/`)).length));
-  await eventually(WAIT_MS, async () => expect((await launches())[1]).toBeGreaterThan(2));
+  await eventually(async () => expect((await launches())[1]).toBeGreaterThan(2));
   expect((await launches())[0]).toBe(1);
   for (const id of ids) await api.stop(id);
 });

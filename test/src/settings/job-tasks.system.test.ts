@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,9 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { ClusterAgents } from '../e2e/cluster-agents.js';
 import type { Alloc, JobParts } from './job-api.js';
-import { block, JobApi, taskBlock, WAIT_MS } from './job-api.js';
-
-jest.setTimeout(2 * WAIT_MS);
+import { block, JobApi, taskBlock } from './job-api.js';
 
 const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
@@ -46,14 +44,14 @@ beforeAll(async () => {
     }
     plugin "raw_exec" { config { enabled = true } }`;
   await agents.server({ name: 'one', host, seeds: [], region: 'one', server: 'bootstrap_expect = 1', rest });
-  await eventually(WAIT_MS, async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
+  await eventually(async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
   await api.put('namespace/team', { Name: 'team' });
   await api.put('operator/scheduler/configuration', { MemoryOversubscriptionEnabled: true });
 });
 afterAll(async () => {
   files.close();
   for (const { ID } of await api.get<{ ID: string }[]>('jobs')) await api.stop(ID);
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     const allocs = await api.get<Alloc[]>('allocations?namespace=*');
     expect(allocs.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
   });
@@ -76,7 +74,7 @@ async function batch(parts: JobParts, status = 'complete'): Promise<Alloc> {
 
 const STDOUT = 'alloc/logs/t.stdout.0';
 const outputIs = (alloc: Alloc, expected: unknown, path = STDOUT): Promise<void> =>
-  eventually(WAIT_MS, async () => expect(await api.file(alloc, path)).toEqual(expected));
+  eventually(async () => expect(await api.file(alloc, path)).toEqual(expected));
 
 const messages = ({ TaskStates }: Alloc, task = 't'): string =>
   (TaskStates?.[task]?.Events ?? []).map(({ DisplayMessage }) => DisplayMessage).join('\n');
@@ -103,7 +101,7 @@ async function judged(scope: string, type: string, ...lines: readonly string[]):
   ].join('');
   const rules = block(type, ...lines);
   const id = await api.run(scope === 'job' ? { job: rules, group } : { group: group + rules });
-  return eventually(WAIT_MS, async () => {
+  return eventually(async () => {
     const alloc = await api.reached(id, 'running');
     expect(alloc.DeploymentStatus?.Healthy).toEqual(expect.any(Boolean));
     return alloc;
@@ -142,7 +140,7 @@ test.concurrent('a task gets its command, names, metadata, environment and memor
 test.concurrent('a task without a group runs, in the namespace of its job', async () => {
   const task = taskBlock('t', { script: 'echo $NOMAD_NAMESPACE $NOMAD_GROUP_NAME' });
   await api.register(await api.parse(block('job "alone"', BATCH, 'namespace = "team"', task)));
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     const [alloc] = await api.get<[Alloc]>('job/alone/allocations?namespace=team');
     expect(await api.file(alloc, STDOUT)).toBe('team t\n');
   });
@@ -210,7 +208,7 @@ test.concurrent.each(['group', 'task'])(
   async (scope) => {
     const restart = block('restart', 'attempts = 1', 'interval = "1h"', 'delay = "0s"', 'mode = "delay"');
     const id = await api.run({ [scope]: restart, script: 'exit 1' });
-    await eventually(WAIT_MS, async () => {
+    await eventually(async () => {
       expect(messages(await api.reached(id, 'pending'))).toMatch(/restarting in (5\dm|1h)/);
     });
   },
@@ -242,7 +240,7 @@ test.concurrent('logs are rotated, or disabled', async () => {
     names('max_files = 2', 'max_file_size = 1'),
     names('disabled = true'),
   ]);
-  await eventually(WAIT_MS, async () => expect(await rotated()).toEqual(['t.stdout.2', 't.stdout.3']));
+  await eventually(async () => expect(await rotated()).toEqual(['t.stdout.2', 't.stdout.3']));
   expect(await disabled()).toEqual([]);
 });
 

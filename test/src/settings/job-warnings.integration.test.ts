@@ -1,17 +1,15 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
 import { finished, steppe } from '../e2e/built-agent.js';
 import type { Evaluation, JobParts } from './job-api.js';
-import { block, JobApi, jobFile, WAIT_MS } from './job-api.js';
+import { block, JobApi, jobFile } from './job-api.js';
 import type { KeyLimit } from './job-key-limits.js';
 import { JOB_KEY_LIMITS } from './job-key-limits.js';
 import { sampleJobFile, withJsonKey } from './job-samples.js';
 import { expandJobKey } from './job-schema.js';
 import { isJobKey, UNSUPPORTED_SETTINGS } from './table.js';
-
-jest.setTimeout(2 * WAIT_MS);
 
 let agent: SchedulingAgent;
 const api = new JobApi(() => agent.url);

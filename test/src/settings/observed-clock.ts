@@ -3,7 +3,6 @@ import { SystemClock } from '@steppe/runtime';
 import { eventually } from '@steppe/testing';
 
 export const HOUR_MS = 3_600_000;
-export const WAIT_MS = 45_000;
 
 interface Pending {
   readonly ms: number;
@@ -57,7 +56,7 @@ export class ObservedClock implements Clock {
 
   /** Waits for a timer with a length in this range, and fires all such timers. */
   async fire(fromMs: number, toMs = fromMs): Promise<void> {
-    await eventually(WAIT_MS, () => {
+    await eventually(() => {
       const due = this.#between(fromMs, toMs);
       if (due.length === 0) throw new Error(`the agent has no timer of ${fromMs} to ${toMs} ms`);
       for (const each of due) if (this.#pending.has(each)) each.run();

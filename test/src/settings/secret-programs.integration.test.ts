@@ -1,10 +1,7 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfiguredAgents, soon } from './configured-agents.js';
-import { WAIT_MS } from './observed-clock.js';
-
-jest.setTimeout(3 * WAIT_MS);
 
 const agents = new ConfiguredAgents();
 afterAll(async () => {

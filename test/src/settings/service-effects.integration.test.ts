@@ -5,7 +5,7 @@ import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
 import { CheckTargets } from './check-targets.js';
 import type { Place } from './service-jobs.js';
-import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob, WAIT_MS } from './service-jobs.js';
+import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob } from './service-jobs.js';
 
 const targets = new CheckTargets();
 const jobs: ServiceJob[] = [];
@@ -28,7 +28,7 @@ function jobOf(name: string, place: Place): ServiceJob {
   return job;
 }
 
-const until = (check: () => Promise<void> | void): Promise<void> => eventually(WAIT_MS, check);
+const until = (check: () => Promise<void> | void): Promise<void> => eventually(check);
 /** Address modes that need a network which these jobs lack. */
 const UNAVAILABLE = { group: 'alloc', task: 'driver' } as const;
 const QUICK = { MinHealthyTime: 1e6 };

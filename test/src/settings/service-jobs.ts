@@ -27,7 +27,6 @@ export interface JobChanges {
   readonly otherTasks?: readonly object[];
 }
 
-export const WAIT_MS = 60_000;
 export const HOUR = 3_600e9;
 
 /** Runs a scenario for services of a group and of a task at the same time. */
@@ -78,7 +77,7 @@ export class ServiceJob {
   /** Promotes the canary once it is healthy. */
   async promote(): Promise<void> {
     const { ID } = await this.get<{ ID: string }>(`/v1/job/${this.id}/deployment`);
-    await eventually(WAIT_MS, () => this.#send('PUT', `/v1/deployment/promote/${ID}`, { DeploymentID: ID, All: true }));
+    await eventually(() => this.#send('PUT', `/v1/deployment/promote/${ID}`, { DeploymentID: ID, All: true }));
   }
 
   stop(): Promise<void> {
@@ -94,7 +93,7 @@ export class ServiceJob {
 
   /** Waits until the current deployment has judged the allocation. */
   health(): Promise<boolean> {
-    return eventually(WAIT_MS, async () => {
+    return eventually(async () => {
       const { ID } = await this.get<{ ID: string }>(`/v1/job/${this.id}/deployment`);
       const { DeploymentID, DeploymentStatus } = await this.allocation();
       const isHealthy = DeploymentID === ID ? DeploymentStatus?.Healthy : undefined;

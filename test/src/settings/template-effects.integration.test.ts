@@ -3,7 +3,7 @@ import { eventually } from '@steppe/testing';
 import { realTasksModule, shellTask } from '../api/running-job.js';
 import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
-import { HOUR, ServiceJob, WAIT_MS } from './service-jobs.js';
+import { HOUR, ServiceJob } from './service-jobs.js';
 
 let agent: TestAgent;
 beforeAll(async () => {
@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const until = (check: () => Promise<void> | void): Promise<void> => eventually(WAIT_MS, check);
+const until = (check: () => Promise<void> | void): Promise<void> => eventually(check);
 const SLEEP = 'exec sleep 600';
 const template = (EmbeddedTmpl: string, DestPath: string, rest: object = {}): object => ({
   EmbeddedTmpl,

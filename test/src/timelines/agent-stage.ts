@@ -38,7 +38,7 @@ export class AgentStage implements Stage {
       return startWorkerAgent({ settings: { name, datacenter, client }, modules: [this.#driverModule()] });
     });
     this.#agents = [server, ...(await Promise.all(workers))];
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       for (const { ID, Name, Status } of await this.#get<readonly NodeStub[]>('/v1/nodes')) {
         if (Status === 'ready') this.#nodes.set(Name, ID);
       }

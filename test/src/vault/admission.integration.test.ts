@@ -1,11 +1,8 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
 import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
 import type { ConfiguredAgent } from '../settings/configured-agents.js';
 import { ConfiguredAgents, soon } from '../settings/configured-agents.js';
-import { WAIT_MS } from '../settings/observed-clock.js';
-
-jest.setTimeout(3 * WAIT_MS);
 
 interface Stored {
   readonly Version: number;

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, hasVault, ownLoopbackHost, skipUnless, trustWorkloads, VaultServer } from '@steppe/testing';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -7,9 +7,6 @@ import { join } from 'node:path';
 import type { RunningAgent } from '../e2e/cluster-agents.js';
 import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
 import { SecretsProxy } from './secrets-proxy.js';
-
-const WITHIN_MS = 60_000;
-jest.setTimeout(4 * WITHIN_MS);
 
 interface Alloc {
   readonly ID: string;
@@ -101,7 +98,7 @@ async function run(ID: string, templates: readonly string[], rest: object = {}, 
 const block = (Name: string, Path: string, Config?: object): object => ({ Name, Provider: 'vault', Path, Config });
 
 const allocOf = (job: string): Promise<Alloc> =>
-  eventually(WITHIN_MS, async () => {
+  eventually(async () => {
     const [alloc] = await getJson<Alloc[]>(`${url}/v1/job/${job}/allocations`);
     if (alloc === undefined) throw new Error(`${job} has no allocation`);
     return alloc;
@@ -109,17 +106,17 @@ const allocOf = (job: string): Promise<Alloc> =>
 const eventsOf = async (job: string): Promise<string> =>
   (await allocOf(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
 const hasEvent = (job: string, text: string): Promise<void> =>
-  eventually(WITHIN_MS, async () => expect(await eventsOf(job)).toContain(text));
+  eventually(async () => expect(await eventsOf(job)).toContain(text));
 
 const isRunning = (job: string, Restarts: number): Promise<void> =>
-  eventually(WITHIN_MS, async () =>
+  eventually(async () =>
     expect((await allocOf(job)).TaskStates?.['main']).toMatchObject({ State: 'running', Restarts }),
   );
 
 /** Waits until a file of the task has a content other than an earlier one. */
 async function fileOf(job: string, name: string | number, earlier = ''): Promise<string> {
   const path = join(agents.folder, 'worker/alloc', (await allocOf(job)).ID, 'main/local', `${name}`);
-  return eventually(WITHIN_MS, async () => {
+  return eventually(async () => {
     const text = readFileSync(path, 'utf8');
     expect(['', earlier]).not.toContain(text);
     return text;
@@ -128,7 +125,7 @@ async function fileOf(job: string, name: string | number, earlier = ''): Promise
 
 async function restart(job: string): Promise<void> {
   const { ID } = await allocOf(job);
-  await eventually(WITHIN_MS, async () => {
+  await eventually(async () => {
     const { status } = await request(`${url}/v1/client/allocation/${ID}/restart`, { method: 'PUT', body: {} });
     expect(status).toBe(200);
   });
@@ -239,7 +236,7 @@ skipUnless(
       ];
       await run('short', templates, {}, 'noop');
       await Promise.all(templates.map(async (_, n) => fileOf('short', n, await fileOf('short', n))));
-      await eventually(WITHIN_MS, async () => {
+      await eventually(async () => {
         expect(proxy.count(renewalOf('short/creds/template'))).toBeGreaterThan(1);
         expect(proxy.count('/v1/auth/token/renew-self {"increment":0}')).toBeGreaterThan(1);
       });
@@ -287,7 +284,7 @@ skipUnless(
       await write('auth/token/revoke', { token: await fileOf(id, '../secrets/vault_token') });
       await restart(id);
       // An overloaded Vault may confirm the revocation only after the restart, which then causes another.
-      await eventually(WITHIN_MS, async () => {
+      await eventually(async () => {
         const lease_id = (await fileOf(id, 'starts', first)).trim().split('\n').at(-1);
         await write('sys/leases/lookup', { lease_id });
       });
@@ -336,7 +333,7 @@ skipUnless(
     ])('the starting task of the job %s fails after vault_retry', async (id, templates, rest, text) => {
       await run(id, templates, rest);
       await hasEvent(id, `Template failed: ${text}`);
-      await eventually(WITHIN_MS, async () => expect((await allocOf(id)).ClientStatus).toBe('failed'));
+      await eventually(async () => expect((await allocOf(id)).ClientStatus).toBe('failed'));
       expect(await eventsOf(id)).not.toContain(PASSWORD);
       if (id === 'absent') expect(proxy.count('GET /v1/secret/data/absent')).toBeGreaterThanOrEqual(4);
     });
@@ -347,7 +344,7 @@ skipUnless(
       proxy.faults.set('/v1/secret/data/slow', (response) => held.push(response));
       await run('slow', ['{{ (secret "secret/slow").Data.data.value }}']);
       await hasEvent('slow', 'Missing: vault.read(secret/slow)');
-      await eventually(WITHIN_MS, async () => expect(held).not.toEqual([]));
+      await eventually(async () => expect(held).not.toEqual([]));
       proxy.faults.set('/v1/secret/data/slow', (response) => response.end(`{"data":"${PASSWORD}"}`));
       for (const response of held) response.end('<html>');
       await hasEvent('slow', 'Missing: vault.read(secret/slow) (the response of Vault has no valid "data")');
@@ -392,7 +389,7 @@ skipUnless(
     const before = renewals.map((line) => proxy.count(line));
     await startWorker();
     for (const [n, line] of renewals.entries()) {
-      await eventually(WITHIN_MS, async () => expect(proxy.count(line)).toBeGreaterThan(before[n] ?? 0));
+      await eventually(async () => expect(proxy.count(line)).toBeGreaterThan(before[n] ?? 0));
     }
     await Promise.all([startServer(), vault.restart()]);
     await hasEvent('kept', 'Template data cannot be read, keeping the rendered files');
@@ -421,7 +418,7 @@ skipUnless(
     proxy.faults.set('mounts/secret/late', (response) => held.push(response));
     await run('late', ['{{ (secret "secret/late").Data.data.value }}']);
     await run('late-block', [], { Secrets: [block('s', 'secret/late')], Env: { VALUE: '${secret.s.value}' } });
-    await eventually(WITHIN_MS, async () => expect(held.length).toBeGreaterThanOrEqual(2));
+    await eventually(async () => expect(held.length).toBeGreaterThanOrEqual(2));
     await vault.seal();
     proxy.faults.clear();
     for (const response of held) response.destroy();

@@ -1,13 +1,10 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { closedPort, hasVault, Program, skipUnless, VaultServer } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { finished, steppePath } from '../e2e/built-agent.js';
 import type { ConfiguredAgent } from '../settings/configured-agents.js';
 import { ConfiguredAgents, soon } from '../settings/configured-agents.js';
-import { WAIT_MS } from '../settings/observed-clock.js';
-
-jest.setTimeout(4 * WAIT_MS);
 
 const ROLE = 'auth/jwt-nomad/role/nomad-workloads';
 const agents = new ConfiguredAgents();

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   addWorkloadRole,
   eventually,
@@ -15,9 +15,6 @@ import { steppeWorker } from '../e2e/built-agent.js';
 import type { RunningAgent } from '../e2e/cluster-agents.js';
 import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
 import { LoginProxy } from './login-proxy.js';
-
-const WITHIN_MS = 90_000;
-jest.setTimeout(4 * WITHIN_MS);
 
 interface Alloc {
   readonly ID: string;
@@ -60,7 +57,7 @@ async function run(ID: string, ClientStatus: string, Tasks: readonly object[]): 
   const TaskGroups = [{ Name: 'g', EphemeralDisk: { SizeMB: 10 }, ReschedulePolicy, Tasks }];
   const body = { Job: { ID, Update: { MaxParallel: 0 }, TaskGroups } };
   expect(await request(`${url}/v1/jobs`, { method: 'PUT', body })).toMatchObject({ status: 200 });
-  return eventually(WITHIN_MS, async () => {
+  return eventually(async () => {
     const [alloc] = await getJson<Alloc[]>(`${url}/v1/job/${ID}/allocations`);
     expect(alloc).toMatchObject({ ClientStatus });
     return join(data, 'alloc', alloc?.ID ?? '');
@@ -124,7 +121,7 @@ skipUnless(
       taskOf('plain', {}),
     ]);
     const read = (path: string): readonly string[] => TASKS.map((task) => readFileSync(join(dir, task, path), 'utf8'));
-    await eventually(WITHIN_MS, async () => read('local/seen'));
+    await eventually(async () => read('local/seen'));
     const tokens = read('private/vault_token');
     const privateMounts = mountsBelow(dir).filter((path) => path.endsWith('/private'));
     expect(privateMounts.toSorted()).toEqual(TASKS.map((task) => `${task}/private`).toSorted());
@@ -133,17 +130,15 @@ skipUnless(
     await agents.end(worker, 'SIGKILL');
     const before = proxy.renewals.length;
     await startWorker();
-    await eventually(WITHIN_MS, async () =>
-      expect(proxy.renewals.slice(before)).toEqual(expect.arrayContaining([...tokens])),
-    );
+    await eventually(async () => expect(proxy.renewals.slice(before)).toEqual(expect.arrayContaining([...tokens])));
     expect([read('private/vault_token'), read('local/seen'), tokensOnDisk()]).toEqual([tokens, ['', '', ''], '']);
 
     await reboot();
-    await eventually(WITHIN_MS, async () => expect(tokens).not.toContain(read('private/vault_token')[0]));
+    await eventually(async () => expect(tokens).not.toContain(read('private/vault_token')[0]));
     expect([mountsBelow(dir), tokensOnDisk()]).toEqual([expect.arrayContaining(privateMounts), '']);
 
     await request(`${url}/v1/job/held`, { method: 'DELETE' });
-    await eventually(WITHIN_MS, async () => expect(mountsBelow(dir)).toEqual([]));
+    await eventually(async () => expect(mountsBelow(dir)).toEqual([]));
     expect(tokensOnDisk()).toBe('');
   });
 
@@ -151,6 +146,6 @@ skipUnless(
     const Templates = [{ SourcePath: 'private/vault_token', DestPath: 'local/copy' }];
     const dir = await run('copy', 'failed', [taskOf('main', { Vault: { Env: false, DisableFile: true }, Templates })]);
     expect((await request(`${url}/v1/job/copy/allocations`)).text).toContain('template source path escapes');
-    await eventually(WITHIN_MS, async () => expect(mountsBelow(dir)).toEqual([]));
+    await eventually(async () => expect(mountsBelow(dir)).toEqual([]));
   });
 });

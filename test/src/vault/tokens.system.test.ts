@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   addWorkloadRole,
   eventually,
@@ -16,9 +16,6 @@ import { finished, steppe } from '../e2e/built-agent.js';
 import type { RunningAgent } from '../e2e/cluster-agents.js';
 import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
 import { LoginProxy } from './login-proxy.js';
-
-const WITHIN_MS = 90_000;
-jest.setTimeout(4 * WITHIN_MS);
 
 interface Alloc {
   readonly ID: string;
@@ -95,7 +92,7 @@ async function run(ID: string, ...Tasks: readonly object[]): Promise<void> {
 }
 
 const allocOf = (job: string): Promise<Alloc> =>
-  eventually(WITHIN_MS, async () => {
+  eventually(async () => {
     const [alloc] = await getJson<Alloc[]>(`${url}/v1/job/${job}/allocations`);
     if (alloc === undefined) throw new Error(`${job} has no allocation`);
     return alloc;
@@ -106,13 +103,13 @@ const read = (...path: readonly string[]): string => readFileSync(join(...path),
 const eventsOf = async (job: string): Promise<string> =>
   (await allocOf(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
 const hasEvent = (job: string, text: string): Promise<void> =>
-  eventually(WITHIN_MS, async () => expect(await eventsOf(job)).toContain(text));
+  eventually(async () => expect(await eventsOf(job)).toContain(text));
 const lookUp = async (token: string) =>
   (await vault.request<{ data: { meta: object } }>('PUT', 'auth/token/lookup', { token })).data;
 
 /** Waits until the task has noted a token that Vault accepts, other than an earlier one. */
 const validToken = (job: string, earlier = '', path = 'local/tokens'): Promise<string> =>
-  eventually(WITHIN_MS, async () => {
+  eventually(async () => {
     const token =
       read(await dirOf(job), path)
         .trim()
@@ -169,9 +166,9 @@ skipUnless(
       expect((await request(`${url}/v1/client/fs/cat/${ID}?path=main/private/vault_token`)).status).toBe(403);
 
       await run('plain', { ...task, KillTimeout: 2e9 });
-      await eventually(WITHIN_MS, async () => expect(await allocOf('plain')).toMatchObject({ ID, JobVersion: 1 }));
+      await eventually(async () => expect(await allocOf('plain')).toMatchObject({ ID, JobVersion: 1 }));
       await request(`${url}/v1/client/allocation/${ID}/restart`, { method: 'PUT', body: {} });
-      await eventually(WITHIN_MS, async () => expect(read(dir, 'local/tokens')).toBe(`${token}\n${token}\n`));
+      await eventually(async () => expect(read(dir, 'local/tokens')).toBe(`${token}\n${token}\n`));
     });
 
     skipUnless(test.concurrent, canIsolate, 'needs root and namespaces').each([
@@ -183,7 +180,7 @@ skipUnless(
       const script = 'cd "$NOMAD_TASK_DIR"; echo "$VAULT_TOKEN$(cat ../*/vault_token)" > tokens; exec sleep 600';
       await run(id, taskOf({ Env: false, DisableFile }, { Driver, User: 'nobody', Config: shell(script) }));
       const dir = await dirOf(id);
-      await eventually(WITHIN_MS, async () => expect(read(dir, 'local/tokens')).toMatch(text));
+      await eventually(async () => expect(read(dir, 'local/tokens')).toMatch(text));
       expect(read(dir, 'local/tokens').trim()).toBe(DisableFile ? '' : read(dir, 'private/vault_token'));
     });
 
@@ -219,7 +216,7 @@ skipUnless(
         'unknown',
         `Vault: failed to derive vault token: failed to derive Vault token for identity vault_default: failed to login with JWT: Error making API request.\n\nURL: PUT ${proxyAddress}/v1/auth/jwt-nomad/login\nCode: 400. Errors:\n\n* role "nobody" could not be found`,
       );
-      await eventually(WITHIN_MS, async () => expect((await allocOf('unknown')).ClientStatus).toBe('failed'));
+      await eventually(async () => expect((await allocOf('unknown')).ClientStatus).toBe('failed'));
       const { text } = await finished(steppe('job', 'status', `-address=${url}`, 'unknown'));
       expect(text).toContain('Create the role in Vault');
     });
@@ -229,7 +226,7 @@ skipUnless(
       proxy.faults.set('disturbed', (response) => held.push(response));
       await run('disturbed', taskOf({ Role: 'disturbed' }));
       await hasEvent('disturbed', 'Waiting for a Vault token: there is no response yet');
-      await eventually(WITHIN_MS, async () => expect(held).not.toEqual([]));
+      await eventually(async () => expect(held).not.toEqual([]));
       proxy.faults.set('disturbed', (response) => response.end('<html>'));
       for (const response of held) response.end('<html>');
       await hasEvent('disturbed', 'is not a JSON object');
@@ -268,11 +265,11 @@ skipUnless(
     for (const name of ['secrets', 'private']) writeFileSync(join(dir, name, 'vault_token'), 'changed-by-the-task');
     const before = proxy.renewals.length;
     await startWorker();
-    await eventually(WITHIN_MS, async () => expect(proxy.renewals.slice(before)).toContain(kept));
+    await eventually(async () => expect(proxy.renewals.slice(before)).toContain(kept));
 
     await startServer();
     // It is placed only if the node still has the attribute vault.version.
-    await eventually(WITHIN_MS, () => run('late', taskOf({})));
+    await eventually(() => run('late', taskOf({})));
     await hasEvent('late', 'Waiting for a Vault token: no valid response from Vault');
     await vault.restart();
     await hasEvent('late', 'Waiting for a Vault token: Vault responded with status 503: Vault is sealed');
@@ -290,8 +287,8 @@ skipUnless(
     expect(read(dir, 'local/tokens')).toBe(`${kept}\n${kept}\n`);
     expect(proxy.renewals).not.toContain('changed-by-the-task');
     // The poststop task logs in, although its job was stopped while the agent was down.
-    await eventually(WITHIN_MS, () => lookUp(read(rotated, 'local/t').trim()));
-    await eventually(WITHIN_MS, async () => expect(existsSync(join(rotated, 'private/vault_token'))).toBe(false));
+    await eventually(() => lookUp(read(rotated, 'local/t').trim()));
+    await eventually(async () => expect(existsSync(join(rotated, 'private/vault_token'))).toBe(false));
   });
 
   test("no token is in logs, events, metrics or the server's files", async () => {

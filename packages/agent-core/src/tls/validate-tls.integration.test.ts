@@ -86,7 +86,7 @@ skipUnless(
     write('chain', read('deep') + read('middle'));
     write('reversed', read('middle') + read('deep'));
     write('combined', `\uFEFF${read('server.key')}${read('server')}`.replaceAll('\n', '\r\n'));
-  }, 60_000);
+  });
   afterAll(() => rmSync(directory, { recursive: true }));
 
   test.each<readonly [Case, string]>([

@@ -91,7 +91,7 @@ withSshd('an agent that is not root', () => {
     writeFileSync(join(directory, 'agent.mjs'), AGENT, { mode: 0o644 });
     const env = { PATH: process.env['PATH'], CHECKOUT, NODE: process.execPath, SSHD };
     await promisify(execFile)('unshare', [...NAMESPACES, 'sh', '-c', `umask 022${MACHINE}`], { cwd: directory, env });
-  }, 240_000);
+  });
   afterAll(() => rmSync(directory, { recursive: true }));
 
   test('clones over SSH with its own key, known hosts and configuration, and with those of the system', () => {

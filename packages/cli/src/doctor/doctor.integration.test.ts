@@ -306,7 +306,7 @@ test('5,000 nodes are read in pages, sampled and grouped', async () => {
   ]);
   expect(Notes).toContainEqual(expect.stringContaining('25 of 5000 nodes'));
   expect(agent.seen().filter((request) => request.includes('diagnostics?node_id'))).toHaveLength(25);
-}, 120_000);
+});
 
 test('-all-nodes asks every node', async () => {
   const many = nodes(...Array.from({ length: 40 }, (_, i) => node(`n${i}`)));

@@ -83,14 +83,10 @@ test('a healthy job has no failures and costs no reads of logs, even if it has f
 test.each([
   [() => ({ status: 403, body: 'Permission denied' }), /\n {2}Cannot read the logs: .*403.*\n/],
   [() => new Promise<never>(() => undefined), /\n {2}Cannot read the logs: the node did not answer in time\n/],
-])(
-  'logs that cannot be read cost one line',
-  async (logs, line) => {
-    const { run } = await start([withEvents(CRASH)], { [LOGS]: logs });
-    expect(await run('job status', ['web'])).toMatchObject({ code: 0, out: expect.stringMatching(line) });
-  },
-  30_000,
-);
+])('logs that cannot be read cost one line', async (logs, line) => {
+  const { run } = await start([withEvents(CRASH)], { [LOGS]: logs });
+  expect(await run('job status', ['web'])).toMatchObject({ code: 0, out: expect.stringMatching(line) });
+});
 
 test.each([
   ['nomad.var.block(nomad/jobs/web@default.global)', 'steppe var put nomad/jobs/web KEY=VALUE'],
@@ -141,5 +137,4 @@ test.each([false, true])(
     const { error } = await run('deployment status', ['-monitor', 'd1a7'], '', { isTerminal });
     expect(error.match(/Exit Code: 3|stderr \| no database/g)).toEqual(['Exit Code: 3', 'stderr | no database']);
   },
-  30_000,
 );

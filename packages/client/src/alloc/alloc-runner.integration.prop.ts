@@ -266,4 +266,4 @@ test('tasks run once, in order and with their delays, and leave nothing behind, 
     ),
     { numRuns: 500 },
   );
-}, 120_000);
+});

@@ -254,7 +254,7 @@ describe('real cgroups', () => {
     const [file, frozen] = plan.version === 1 ? ['freezer.state', 'FROZEN'] : ['cgroup.freeze', '1'];
     writeFileSync(join(inner[0] ?? '', file), frozen);
     expect(isAlive(pid)).toBe(true);
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       await endCgroup(plan, clock);
       expect([isAlive(pid), ...plan.folders.filter((directory) => existsSync(directory))]).toEqual([false]);
     });

@@ -20,7 +20,6 @@ import {
   TaskDriver,
 } from './index.js';
 
-const TIMEOUT_MS = 20_000;
 const cleanups: (() => unknown)[] = [];
 
 afterEach(async () => {
@@ -82,7 +81,7 @@ describe('rebinding a part of the runtime', () => {
     const group = { networks: TASK_GROUP_WIRE.decode({ Networks: [{ Mode: 'bridge' }] }, 'group').networks };
     allocLink.put(exampleAlloc({ group }));
     await start(container);
-    await eventually(TIMEOUT_MS, () => expect(driver.tasks.has('main')).toBe(true));
+    await eventually(() => expect(driver.tasks.has('main')).toBe(true));
     expect([...networks.existing.keys()]).toEqual([ALLOC_ID]);
     expect(driver.tasks.get('main')?.start.surroundings?.network).toEqual(networks.existing.get(ALLOC_ID));
   });

@@ -6,8 +6,6 @@ import { canCreateNetworks, hasProgram, inside, NetworkMachine } from '../testin
 import { EngineForwarding } from './engine-forwarding.js';
 import { NamespaceNetworks } from './namespace-networks.js';
 
-jest.setTimeout(120_000);
-
 const BRIDGE = { name: 'nomad-b', subnet: '172.26.72.0/21', gateway: '172.26.72.1' };
 const NODE = randomUUID();
 const portsOf = (values: readonly number[]) => values.map((value) => ({ label: 'p', value, to: 80, hostIp: '' }));
@@ -74,7 +72,7 @@ skipUnless(
     networks = new NamespaceNetworks({ run, logger });
     await networks.create(request(web, 5_000));
     // The kernel takes a moment to report the carrier of a new interface.
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       run.mockClear();
       await networks.reconcile();
       expect(run).toHaveBeenCalledTimes(1);
@@ -123,7 +121,7 @@ skipUnless(
     await send(machine.outside, '10.99.0.5', '5000');
     await send(other, '10.99.0.9', '5000');
     const flows = () => machine.sh('conntrack -L -p udp --dport 5000');
-    await eventually(30_000, async () => expect((await flows()).trim().split('\n')).toHaveLength(2));
+    await eventually(async () => expect((await flows()).trim().split('\n')).toHaveLength(2));
 
     await networks.create(request(web, 5_000));
     machine.spawn(web, [process.execPath, '-e', ECHO]);

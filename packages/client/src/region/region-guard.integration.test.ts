@@ -95,7 +95,7 @@ class Node {
   }
 
   until(check: () => void) {
-    return eventually(20_000, async () => {
+    return eventually(async () => {
       await this.clock.advance(1_000);
       check();
     });

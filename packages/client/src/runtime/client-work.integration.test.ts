@@ -111,7 +111,7 @@ describe('a node in virtual time', () => {
     const before = client.stopTimeoutMs;
     const tasks = [exampleTask('main', { killTimeoutMs: 20_000 }), exampleTask('side', { killTimeoutMs: 5_000 })];
     allocLink.put(exampleAlloc({ tasks }));
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       await clock.advance(200);
       expect(driver.history).toHaveLength(2);
     });
@@ -121,7 +121,7 @@ describe('a node in virtual time', () => {
   test('tells tasks the name of the cgroup that contains those of all tasks', async () => {
     const { allocLink, clock, driver } = await create({ cgroupParent: '/batch.slice' });
     allocLink.put(exampleAlloc());
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       await clock.advance(200);
       expect(driver.tasks.get('main')?.start.env).toMatchObject({ NOMAD_PARENT_CGROUP: 'batch.slice' });
     });
@@ -131,7 +131,7 @@ describe('a node in virtual time', () => {
     const { allocLink, clock, driver, link } = await create({ devMode: true });
     allocLink.put(exampleAlloc());
     // Allocation directories are created on a real disk.
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       await clock.advance(200);
       expect(driver.history).toHaveLength(1);
       expect(allocLink.reports.at(-1)?.clientStatus).toBe('running');
@@ -152,7 +152,7 @@ describe('a node in virtual time', () => {
     const { allocLink, clock, driver, link } = await create({ devMode: true });
     link.reply = { ...link.reply, status: 'ready' };
     allocLink.put(exampleAlloc());
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       await clock.advance(200);
       expect(driver.history).toHaveLength(1);
       expect(allocLink.reports.at(-1)?.clientStatus).toBe('running');
@@ -167,7 +167,7 @@ describe('a node in virtual time', () => {
   test('reports all allocations again after the servers had forgotten it', async () => {
     const { allocLink, clock, link } = await create({ devMode: true });
     allocLink.put(exampleAlloc());
-    await eventually(5_000, async () => {
+    await eventually(async () => {
       await clock.advance(200);
       expect(allocLink.reports.at(-1)?.clientStatus).toBe('running');
     });
@@ -212,7 +212,7 @@ describe('a node with real processes', () => {
       }),
     );
     const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       expect(statusOf(allocLink)).toBe('running');
       expect(await logOf(first.client)).toBe('one of shop in dc1\n');
     });
@@ -221,16 +221,16 @@ describe('a node with real processes', () => {
 
     const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
     expect(second.client.allocations()).toMatchObject([{ id: ALLOC_ID, clientStatus: 'running' }]);
-    await eventually(10_000, () => expect(allocLink.calls.filter((call) => call.startsWith('pull'))).toHaveLength(2));
+    await eventually(() => expect(allocLink.calls.filter((call) => call.startsWith('pull'))).toHaveLength(2));
     writeFileSync(go, '');
-    await eventually(10_000, () => expect(statusOf(allocLink)).toBe('failed'));
+    await eventually(() => expect(statusOf(allocLink)).toBe('failed'));
     const events = allocLink.reports.at(-1)?.taskStates['main']?.events ?? [];
     expect(events.map(({ displayMessage }) => displayMessage)).toContain('Exit Code: 7');
     expect(events.map(({ type }) => type)).not.toContain('Failed Restoring Task');
     expect(await logOf(second.client)).toBe('one of shop in dc1\ntwo\n');
 
     allocLink.remove(ALLOC_ID);
-    await eventually(10_000, () => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
+    await eventually(() => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
   });
 
   const truncated = (record: string): string => record.slice(0, 100);
@@ -251,15 +251,15 @@ describe('a node with real processes', () => {
       exampleAlloc({ type: 'batch', tasks: [shell(`echo run; while [ ! -e ${go} ]; do sleep 0.05; done`)] }),
     );
     const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    await eventually(10_000, async () => expect(await logOf(first.client)).toBe('run\n'));
+    await eventually(async () => expect(await logOf(first.client)).toBe('run\n'));
     await first.client.stop();
     const file = join(stateFolder, 'allocs', `${ALLOC_ID}.json`);
     writeFileSync(file, damage(readFileSync(file, 'utf8')));
 
     const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    await eventually(10_000, () => expect(second.client.allocations()).toMatchObject([{ clientStatus: 'running' }]));
+    await eventually(() => expect(second.client.allocations()).toMatchObject([{ clientStatus: 'running' }]));
     writeFileSync(go, '');
-    await eventually(10_000, () => expect(statusOf(allocLink)).toBe('complete'));
+    await eventually(() => expect(statusOf(allocLink)).toBe('complete'));
     expect(await logOf(second.client)).toBe('run\n');
   });
 
@@ -268,7 +268,7 @@ describe('a node with real processes', () => {
     const stateFolder = temporaryDir();
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
     const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    const pid = await eventually(10_000, async () => {
+    const pid = await eventually(async () => {
       const text = await logOf(first.client);
       expect(text).toMatch(/^\d+\n$/);
       return Number(text);
@@ -277,7 +277,7 @@ describe('a node with real processes', () => {
     rmSync(join(stateFolder, 'allocs'), { recursive: true });
     allocLink.remove(ALLOC_ID);
     await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    await eventually(10_000, () => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
+    await eventually(() => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
     expect(isAlive(pid)).toBe(false);
   });
 
@@ -285,7 +285,7 @@ describe('a node with real processes', () => {
     const allocLink = new FakeAllocLink({ clock });
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
     const { client } = await startClient({ clock, allocLink, drivers: drivers(), devMode: true });
-    const pid = await eventually(10_000, async () => {
+    const pid = await eventually(async () => {
       const text = await logOf(client);
       expect(text).toMatch(/^\d+\n$/);
       return Number(text);

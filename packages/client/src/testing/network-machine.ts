@@ -65,7 +65,7 @@ export class NetworkMachine {
 
   /** Retries {@link NetworkMachine.fetch}, because a new interface takes a moment to pass packets. */
   reach(namespace: string, target: string): Promise<void> {
-    return eventually(60_000, () => this.fetch(namespace, target));
+    return eventually(() => this.fetch(namespace, target));
   }
 
   /** Resolves if a server of {@link NetworkMachine.serve} answers. */

@@ -49,7 +49,7 @@ test('after a restore, keeps the data of a volume that the servers lack, and war
   const { manager, log } = await create([volume('new')], [volume('deleted')]);
   const end = new AbortController();
   const running = manager.run(() => undefined, end);
-  await eventually(20_000, () => expect(Object.keys(manager.volumes)).toEqual(['deleted']));
+  await eventually(() => expect(Object.keys(manager.volumes)).toEqual(['deleted']));
   end.abort();
   await running;
   expect(existsSync(join(directory, 'new'))).toBe(true);

@@ -24,7 +24,7 @@ async function start(nodeId: string, own: Partial<ConsulSettings> = {}, port = 4
     { config, settings, agent },
     { client, clock, logger, random: new SeededRandom(1) },
   );
-  const paused = () => eventually(30_000, () => expect(clock.pending).toBe(1));
+  const paused = () => eventually(() => expect(clock.pending).toBe(1));
   const nextAttempt = async (): Promise<void> => {
     await clock.advance(10_000);
     await paused();

@@ -50,7 +50,7 @@ test('an engine that hangs is reported with the call', async () => {
     { config: { endpoint }, environment: {} },
     { clock, logger: new RecordingLogger() },
   ).fingerprint();
-  await eventually(30_000, () => expect(sockets).toHaveLength(1));
+  await eventually(() => expect(sockets).toHaveLength(1));
   await clock.advance(4_000);
   expect((await checked).healthDescription).toContain(`${endpoint}: the engine did not respond in time: GET /_ping`);
 });

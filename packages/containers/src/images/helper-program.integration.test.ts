@@ -46,7 +46,7 @@ test.each([
 test('a helper that waits for a passphrase is ended', async () => {
   const clock = new SimClock();
   const failure = ask('exec sleep 1000', clock).catch((error: unknown) => error);
-  await eventually(30_000, () => expect(clock.pending).toBe(1));
+  await eventually(() => expect(clock.pending).toBe(1));
   await clock.advance(60_000);
   expect(String(await failure)).toContain('did not answer for "r.example" within 60 s');
 });

@@ -6,7 +6,6 @@ const PULL = 'POST /images/create';
 const REMOVAL = 'DELETE /images/';
 const LATEST = { image: 'local/box:latest' };
 const GC_DELAY_MS = 180_000;
-const WAIT_MS = 20_000;
 
 let subject: DriverUnderTest;
 let abort: AbortController;
@@ -82,7 +81,7 @@ describe('a prefetched image', () => {
     expect(subject.clock.pending).toBe(0);
     abort.abort();
     await subject.clock.advance(GC_DELAY_MS);
-    await eventually(WAIT_MS, () => expect(count(REMOVAL)).toBe(1));
+    await eventually(() => expect(count(REMOVAL)).toBe(1));
   });
 
   test('is not collected while its task runs', async () => {
@@ -97,9 +96,9 @@ describe('a prefetched image', () => {
   test('is no longer pulled when the signal aborts', async () => {
     subject.engine.plan(`${PULL}?fromImage=docker.io%2Flocal%2Fbox&tag=latest`, { status: undefined });
     const failure = prefetch(LATEST).catch(String);
-    await eventually(WAIT_MS, () => expect(count(PULL)).toBe(1));
+    await eventually(() => expect(count(PULL)).toBe(1));
     abort.abort(new Error('stopped'));
     expect(await failure).toBe('Error: stopped');
-    await eventually(WAIT_MS, () => expect(subject.requests(PULL)[0]?.answer.closed).toBe(true));
+    await eventually(() => expect(subject.requests(PULL)[0]?.answer.closed).toBe(true));
   });
 });

@@ -37,7 +37,7 @@ test.each(CASES)('a killed agent resumes exactly (tty: %s, rotated lines: %d)', 
   const started = await subject.start({ tty });
   for (const second of [1, 2, 3]) {
     print(second);
-    await eventually(30_000, () => expect(output()).toContain(lines(second)));
+    await eventually(() => expect(output()).toContain(lines(second)));
   }
   // A killed agent saves nothing more.
   const saved = readFileSync(positionsFile());
@@ -77,20 +77,20 @@ test.each([0, 3])(
 test('lines that Docker sends again after a rotation are written once', async () => {
   await subject.clock.advance(Math.max(0, Date.UTC(2_027, 0) - subject.clock.now()));
   await subject.start();
-  await eventually(30_000, () => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
+  await eventually(() => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
   print(1, 2, 2, 3, 4, 2, 3, 4, 5);
-  await eventually(30_000, () => expect(output()).toBe(lines(1, 2, 3, 4, 5)));
+  await eventually(() => expect(output()).toBe(lines(1, 2, 3, 4, 5)));
 });
 
 test('a follower that falls behind is replaced by a read of all files', async () => {
   await subject.clock.advance(Math.max(0, Date.UTC(2_027, 0) - subject.clock.now()));
   await subject.start({ logging: [{ type: 'json-file', config: [{ 'max-size': '2m' }] }] });
-  await eventually(30_000, () => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
+  await eventually(() => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
   const burst = Array.from({ length: 30 }, (_, i) => `${i}`.padEnd(10_000, '.') + '\n');
   for (const [i, line] of burst.entries()) subject.engine.print('container1', 'stdout', line, timeOf(i));
   const follows = () =>
     subject.requests('GET /containers/container1/logs').map(({ call }) => call.includes('follow=1'));
-  await eventually(30_000, () => expect(follows()).toEqual([true, false, true]));
+  await eventually(() => expect(follows()).toEqual([true, false, true]));
   expect(output()).toBe(burst.join(''));
 });
 
@@ -103,7 +103,7 @@ test('the rest of a long line is asked for by the time of its beginning', async 
   const started = await subject.start();
   subject.engine.print('container1', 'stderr', 'the first part', timeOf(10));
   print(30);
-  await eventually(30_000, () => expect(output()).toBe(lines(30)));
+  await eventually(() => expect(output()).toBe(lines(30)));
   await started.detach();
   await resume({});
   expect(subject.requests('GET /containers/container1/logs').at(-1)?.call).toContain(

@@ -76,5 +76,5 @@ test('a network that the engine has failed to remove goes when the engine is hea
   engine.plan('DELETE /containers/container1?force=1&v=1', { status: 500 });
   await expect(driver.groupNetworks.remove(EXAMPLE_ALLOC)).rejects.toThrow('500');
   await driver.fingerprint();
-  await eventually(10_000, async () => expect(engine.containers.size).toBe(0));
+  await eventually(async () => expect(engine.containers.size).toBe(0));
 });

@@ -13,7 +13,6 @@ const LOOK_UP = 'GET /images/local/box:1/json';
 const PULLED = { force_pull: true };
 const MISSING = { status: 404, answer: { message: 'no such image' } };
 const SILENCE = { status: undefined };
-const WAIT_MS = 20_000;
 
 let subject: DriverUnderTest;
 beforeEach(() => {
@@ -22,7 +21,7 @@ beforeEach(() => {
 afterEach(() => subject.close());
 
 const count = (start: string): number => subject.requests(start).length;
-const received = (start: string, times = 1) => eventually(WAIT_MS, () => expect(count(start)).toBe(times));
+const received = (start: string, times = 1) => eventually(() => expect(count(start)).toBe(times));
 
 function credentials(): unknown {
   const header = String(subject.requests('POST /images/create')[0]?.headers['x-registry-auth'] ?? '');
@@ -149,7 +148,7 @@ test.each([
   });
   let failure = '';
   subject.start(task).catch((error: unknown) => (failure = String(error)));
-  await eventually(WAIT_MS, async () => {
+  await eventually(async () => {
     await subject.clock.advance(100);
     expect(failure).toContain('taken');
   });

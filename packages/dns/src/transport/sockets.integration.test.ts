@@ -83,7 +83,7 @@ test('a silent recursor delays only the first query', async () => {
   const forwarder = forwarderTo(silent, await listen());
   const client = { address: 'task', protocol: 'udp' } as const;
   const first = forwarder.forward(QUERY, client);
-  await eventually(10_000, () => expect(asked).toBe(1));
+  await eventually(() => expect(asked).toBe(1));
   await clock.advance(2_000);
   expect(summaryOf(await first).rcode).toBe('NOERROR');
   const records = await forwarder.addressesOf({ name: 'web.service.consul', type: 'A' }, client);

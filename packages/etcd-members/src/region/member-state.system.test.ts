@@ -9,7 +9,7 @@ import { clusterTls } from '../certificates/cluster-certificate.js';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import { RecoveryRequest } from '../member/recovery-request.js';
 import type { Server } from '../testing/member-region.js';
-import { KEY, Region, WITHIN_MS } from '../testing/member-region.js';
+import { KEY, Region } from '../testing/member-region.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const certificateOf = (name: string): TunnelTls => {
@@ -41,7 +41,7 @@ suite('servers that run their own etcd members', () => {
     const leader = await region.led();
     expect(leader.notes).toEqual(['first']);
     await leader.write('second');
-    await eventually(WITHIN_MS, () => {
+    await eventually(() => {
       for (const { notes } of region.servers.values()) expect(notes).toEqual(['first', 'second']);
     });
   });
@@ -82,29 +82,29 @@ suite('servers that run their own etcd members', () => {
     await (await region.led()).write('kept');
     await region.consistsOf('a', 'b', 'c');
     const a = region.servers.get('a') as Server;
-    await eventually(WITHIN_MS, () => expect(a.notes).toEqual(['kept']));
+    await eventually(() => expect(a.notes).toEqual(['kept']));
     for (const id of ['b', 'c']) {
       const lost = region.servers.get(id) as Server;
       region.servers.delete(id);
       await lost.stop();
     }
-    await eventually(WITHIN_MS, () => expect(a.state.engine.trouble?.message).toMatch(/no quorum/));
+    await eventually(() => expect(a.state.engine.trouble?.message).toMatch(/no quorum/));
     const request = new RecoveryRequest(join(a.folder, 'etcd'));
     request.make();
-    await eventually(WITHIN_MS, () => expect(request.answer).toEqual({}));
+    await eventually(() => expect(request.answer).toEqual({}));
     await (await region.led()).write('later');
     expect(a.notes).toEqual(['kept', 'later']);
     const b = await region.start('b');
     await region.consistsOf('a', 'b');
-    await eventually(WITHIN_MS, () => expect(b.notes).toEqual(['kept', 'later']));
+    await eventually(() => expect(b.notes).toEqual(['kept', 'later']));
     request.make();
-    await eventually(WITHIN_MS, () => expect(request.answer?.refusal).toMatch(/the region is healthy/));
+    await eventually(() => expect(request.answer?.refusal).toMatch(/the region is healthy/));
   });
 
   test('say what to install if there is no etcd', async () => {
     const region = newRegion();
     const server = await region.start('a', { searchPath: '/nowhere' });
-    await eventually(WITHIN_MS, () =>
+    await eventually(() =>
       expect(server.state.engine.trouble).toMatchObject({
         isWritable: false,
         message: expect.stringMatching(/install etcd 3\.4 or newer/),
@@ -122,7 +122,7 @@ suite('servers that run their own etcd members', () => {
     await Promise.all(['a', 'b'].map((id) => region.start(id, { expectServers: 2, tls })));
     await region.led();
     const stranger = await region.start('c', { tls: other });
-    await eventually(WITHIN_MS, () => {
+    await eventually(() => {
       expect(stranger.state.engine.trouble?.message).toMatch(/is not responding/);
       const refusals = region.leader?.logger.lines.filter(
         ({ message }) => message === 'rejected a connection from another server',

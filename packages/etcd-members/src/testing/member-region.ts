@@ -21,7 +21,6 @@ const supervisorProgram = fileURLToPath(new URL('../../dist/supervisor/superviso
 const { signal } = new AbortController();
 export const KEY = new Secret('the key of the cluster');
 const PORT = 4_649;
-export const WITHIN_MS = 40_000;
 
 interface Settings {
   readonly expectServers?: number;
@@ -63,7 +62,7 @@ export class Region {
   }
 
   async led(): Promise<Server> {
-    return eventually(WITHIN_MS, () => {
+    return eventually(() => {
       if (this.leader === undefined)
         throw new Error(
           `no leader: ${[...this.servers.values()].map(({ state }) => state.engine.trouble?.message).join('; ')}`,
@@ -74,7 +73,7 @@ export class Region {
 
   /** Resolves when exactly these servers are the voters. */
   async consistsOf(...ids: readonly string[]): Promise<void> {
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       const peers = (await this.leader?.state.peers?.list()) ?? [];
       const voters = peers.filter(({ isVoter }) => isVoter).map(({ serverId }) => serverId);
       deepStrictEqual(voters.toSorted(), ids);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { findEtcd } from '../member/etcd-program.js';
 import type { MemberRecord } from '../member/member-state-file.js';
 import type { Server } from '../testing/member-region.js';
-import { Region, WITHIN_MS } from '../testing/member-region.js';
+import { Region } from '../testing/member-region.js';
 import { readClusterVersion } from './cluster-version.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
@@ -33,7 +33,7 @@ const notesOf = (server: Server): MemberRecord => readJson(fileOf(server, 'membe
 const pidOf = (server: Server): number => (readJson(fileOf(server, 'etcd.pid')) as { pid: number }).pid;
 
 const refuses = (server: Server): Promise<void> =>
-  eventually(WITHIN_MS, () =>
+  eventually(() =>
     expect(server.state.engine.trouble).toEqual({
       message: expect.stringMatching(/^etcd 3\.99\.0 cannot .* upgrade Steppe$/),
       isWritable: false,
@@ -42,7 +42,7 @@ const refuses = (server: Server): Promise<void> =>
   );
 
 const records = (server: Server, version: string): Promise<void> =>
-  eventually(WITHIN_MS, () => {
+  eventually(() => {
     expect(notesOf(server).etcd?.last).toBe(version);
     expect(server.state.engine.trouble).toBeUndefined();
   });
@@ -60,7 +60,7 @@ suite('a server with another etcd', () => {
     server = await region.start('a', settings());
     await (await region.led()).write('clusterVersion3.98.0');
     await records(server, real.version);
-  }, 60_000);
+  });
   afterEach(() => region.remove());
 
   test('keeps its running member, and learns the version from it if there is no record', async () => {
@@ -75,11 +75,11 @@ suite('a server with another etcd', () => {
 
     server = await region.restart('a', { ...settings(), forceVersion: FUTURE });
     await records(server, FUTURE);
-  }, 60_000);
+  });
 
   test('does not restart a crashed member with it, and recovers when the old etcd is back', async () => {
     const database = fileOf(server, 'data/member/snap/db');
-    await eventually(WITHIN_MS, () => expect(readClusterVersion(database)).toBe(real.version.replace(/\d+$/, '0')));
+    await eventually(() => expect(readClusterVersion(database)).toBe(real.version.replace(/\d+$/, '0')));
     install(FUTURE);
     process.kill(pidOf(server), 'SIGKILL');
     await refuses(server);
@@ -88,7 +88,7 @@ suite('a server with another etcd', () => {
     expect((await region.led()).notes).toEqual(['clusterVersion3.98.0']);
     expect(hasStarted(FUTURE)).toBe(false);
     expect(server.logger.messages('error').filter((message) => message.startsWith('refusing'))).toHaveLength(1);
-  }, 60_000);
+  });
 
   test('is not added to the region until its etcd fits', async () => {
     install(FUTURE);
@@ -97,5 +97,5 @@ suite('a server with another etcd', () => {
     install(real.version);
     await region.consistsOf('a', 'b');
     expect(hasStarted(FUTURE)).toBe(false);
-  }, 60_000);
+  });
 });

@@ -1,9 +1,7 @@
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { SerfCluster } from '../simulation/serf-cluster.js';
 import type { SerfClusterOptions } from '../simulation/serf-cluster.js';
 import { MemorySnapshotStore } from '../snapshot/memory-snapshot-store.js';
-
-jest.setTimeout(180_000);
 
 /** Several rounds of push/pulls. */
 const SETTLE_MS = 240_000;

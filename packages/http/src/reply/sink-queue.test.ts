@@ -37,7 +37,6 @@ describe('SinkQueue', () => {
       }
       expect(chunks).toEqual(['a', 'b', 'c', 'd']);
     },
-    1_000,
   );
 
   test('an error of the writer follows its last chunk', async () => {

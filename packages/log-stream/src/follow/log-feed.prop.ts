@@ -170,5 +170,4 @@ test.each([
     // Makes sure that the scripts cause gaps.
     expect(gaps).toBeGreaterThan(0);
   },
-  60_000,
 );

@@ -34,7 +34,7 @@ describe('goroutine profile', () => {
     const { profiler } = newTestProfiler();
     cleanups.push(keepBusy());
     // A sample may hit a garbage collection.
-    await eventually(10_000, async () => {
+    await eventually(async () => {
       const { samples } = decodeProfile((await profiler.lookup('goroutine')).bytes);
       const main = samples.find(({ labels }) => labels['thread'] === 'main');
       expect(main?.functions).toContain('burnInHotFunction');

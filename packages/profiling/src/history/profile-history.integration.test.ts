@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger } from '@steppe/testing';
 import { factsOf } from '../profiler/process-facts.js';
@@ -8,9 +8,6 @@ import { decodeProfile, totalOf } from '../testing/decode-profile.js';
 import { keepBusy } from '../testing/test-profiler.js';
 import { ProfileHistory } from './profile-history.js';
 import type { ProfileHistoryOptions } from './profile-history.js';
-
-// These tests run in real time, possibly on a busy machine.
-jest.setTimeout(30_000);
 
 const cleanups: (() => unknown)[] = [];
 
@@ -33,7 +30,7 @@ describe('ProfileHistory', () => {
     const stop = keepBusy();
     cleanups.push(stop);
     await expect(profiler.profile({ seconds: 0.2 })).resolves.toMatchObject({ filename: 'profile' });
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const profile = decodeProfile((await profiler.past(60_000)).bytes);
       expect(profile.period).toBe(5_000_000);
       expect(profile.durationNanos).toBeGreaterThan(100e6);
@@ -44,14 +41,14 @@ describe('ProfileHistory', () => {
 
   test('omits pieces that are expired or older than requested', async () => {
     const { history } = await startHistory({ historyMs: 250, historyIntervalMs: 5, historyPieceMs: 50 });
-    await eventually(20_000, async () => expect((await history.since(60_000)).durationMs).toBeGreaterThan(150));
+    await eventually(async () => expect((await history.since(60_000)).durationMs).toBeGreaterThan(150));
     expect((await history.since(60_000)).durationMs).toBeLessThan(5_000);
   });
 
   test('includes the current work, however long the pieces are', async () => {
     const { history } = await startHistory({ historyMs: 600_000, historyIntervalMs: 2, historyPieceMs: 600_000 });
     cleanups.push(keepBusy());
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       const { samples } = await history.since(1);
       expect(samples.flatMap(({ stack }) => stack).map((frame) => frame.functionName)).toContain('burnInHotFunction');
     });

@@ -29,7 +29,7 @@ beforeAll(async () => {
   const banner =
     "--banner:js=import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
   await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
-}, 30_000);
+});
 
 afterAll(async () => {
   await rm(directory, { recursive: true });

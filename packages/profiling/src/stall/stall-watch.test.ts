@@ -36,7 +36,7 @@ describe('StallWatch', () => {
   test('the profile block has the duration of a stall and the function that caused it', async () => {
     const { profiler } = await startWatch(40);
     // Repeated, because the watching thread may not have started, or a busy machine may delay it.
-    await eventually(20_000, async () => {
+    await eventually(async () => {
       stallOnPurpose(400);
       const profile = decodeProfile((await profiler.lookup('block')).bytes);
       expect(profile.sampleTypes).toEqual(['contentions/count', 'delay/nanoseconds']);
@@ -49,7 +49,7 @@ describe('StallWatch', () => {
     const text = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
     expect(text).toMatch(/^--- contention:\ncycles\/second=1000000000\n\d+ \d+ @ 0x/);
     expect(text).toContain('stallOnPurpose+0x0');
-  }, 30_000);
+  });
 
   test('a responsive event loop has no stalls, and stopping the watch ends its thread', async () => {
     const { watch, profiler, logger } = await startWatch(10_000);

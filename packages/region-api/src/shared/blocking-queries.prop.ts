@@ -347,5 +347,4 @@ test.each([1, 2, 3])(
     }
     expect([...neverChanged]).toEqual([]);
   },
-  120_000,
 );

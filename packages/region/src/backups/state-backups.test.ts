@@ -44,7 +44,7 @@ const files = (): readonly string[] => readdirSync(folder).toSorted();
 
 /** Lets the next snapshot become due, and waits until it has been written. */
 async function due(count: number): Promise<void> {
-  await eventually(5_000, async () => {
+  await eventually(async () => {
     await clock.advance(HOUR);
     expect(files().filter((name) => name.endsWith('.snap'))).toHaveLength(count);
   });
@@ -61,7 +61,7 @@ test('saves the state when it has changed, and keeps the newest snapshots', asyn
   await write('two');
   await due(2);
   await write('three');
-  await eventually(5_000, async () => {
+  await eventually(async () => {
     await clock.advance(HOUR);
     expect(files()).not.toContain(first);
   });
@@ -73,7 +73,7 @@ test('reports that the directory cannot be used, and tries again', async () => {
   writeFileSync(folder, 'a file');
   await backups.start();
   await clock.advance(HOUR);
-  await eventually(5_000, () => expect(logger.messages('warn')).toContain('failed to save a snapshot of the state'));
+  await eventually(() => expect(logger.messages('warn')).toContain('failed to save a snapshot of the state'));
   rmSync(folder);
   await due(1);
 });
@@ -92,7 +92,7 @@ test('the statistics show a failure, and for how long changes have gone unsaved'
   writeFileSync(folder, '');
   await backups.start();
   await clock.advance(60_000);
-  await eventually(30_000, () => {
+  await eventually(() => {
     expect(backups.stats()).toMatchObject({
       backup_exists: 'false',
       backup_age: '1m0s',
@@ -101,7 +101,7 @@ test('the statistics show a failure, and for how long changes have gone unsaved'
   });
   rmSync(folder);
   await clock.advance(60_000);
-  await eventually(30_000, () => {
+  await eventually(() => {
     expect(backups.stats()).toEqual({ backup_interval: '1h0m0s', backup_exists: 'true', backup_age: '0s' });
   });
 });

@@ -86,7 +86,7 @@ class Fixture {
 }
 
 const hasLines = (reader: Reader, count: number): Promise<unknown> =>
-  eventually(60_000, () => expect(reader.text().split('\n').length - 1).toBe(count));
+  eventually(() => expect(reader.text().split('\n').length - 1).toBe(count));
 
 describe('streams on one feed', () => {
   test('encode only the events that are read, once, and share the bytes of equal lines', async () => {
@@ -146,7 +146,7 @@ describe('streams on one feed', () => {
     const reader = fixture.read();
     reader.block();
     fixture.write(['a/1', 'a/2', 'a/3'], 'x'.repeat(200_000));
-    await eventually(60_000, () => expect(reader.chunks).toHaveLength(2));
+    await eventually(() => expect(reader.chunks).toHaveLength(2));
     fixture.leaving.abort();
     await reader.running;
     expect(JSON.parse(reader.text())).toMatchObject({ Index: 1 });

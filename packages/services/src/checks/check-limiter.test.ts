@@ -20,7 +20,7 @@ test.each([
   };
   for (let n = 0; n < limit + 10; n += 1) run('busy', `alloc-${n}`);
   run('other', 'alloc');
-  await eventually(10_000, () => expect(runs).toEqual({ busy: limit, other: 1 }));
+  await eventually(() => expect(runs).toEqual({ busy: limit, other: 1 }));
   await clock.advance(1_000);
-  await eventually(10_000, () => expect(runs.busy).toBe(limit + 10));
+  await eventually(() => expect(runs.busy).toBe(limit + 10));
 });

@@ -105,4 +105,4 @@ test('a failing check restarts each run after its grace period, however long the
     }),
     { numRuns: 40 },
   );
-}, 60_000);
+});

@@ -28,10 +28,10 @@ async function create({ isThere = true, token = '' } = {}) {
   open.push(consul, { close: () => sync.stop() });
   /** Waits until the node has compared everything since the last call. */
   const compared = () =>
-    eventually(10_000, () => expect(consul.requests.map(({ path }) => path)).toContain('/v1/agent/checks'));
+    eventually(() => expect(consul.requests.map(({ path }) => path)).toContain('/v1/agent/checks'));
   /** Lets time pass when the node is waiting. */
   const pass = async (ms: number): Promise<void> => {
-    await eventually(10_000, () => expect(clock.pending).toBe(1));
+    await eventually(() => expect(clock.pending).toBe(1));
     consul.requests.length = 0;
     await clock.advance(ms);
   };
@@ -58,7 +58,7 @@ test('starts when Consul answers, and nobody waits for it before', async () => {
   sync.start();
   await sync.replace([], [WEB]);
   expect(consul.takeWrites()).toEqual([]);
-  await eventually(10_000, () => expect(logger.lines).toHaveLength(1));
+  await eventually(() => expect(logger.lines).toHaveLength(1));
   // The node asks once more because of the new service, and is refused again.
   await pass(0);
   consul.refused = undefined;
@@ -102,10 +102,10 @@ test('registers a missing check again, and knows the states of checks', async ()
   const check = { CheckID: '_nomad-check-1', Name: 'up', TCP: '127.0.0.1:80', Interval: '10s' };
   await sync.replace([], [{ ...WEB, Checks: [check] }]);
   expect([sync.stateOf('_nomad-check-1'), sync.stateOf('_nomad-check-2')]).toEqual(['critical', 'pending']);
-  await eventually(10_000, () => expect(consul.requests.at(-1)?.path).toBe('/v1/agent/checks'));
+  await eventually(() => expect(consul.requests.at(-1)?.path).toBe('/v1/agent/checks'));
   consul.checks.clear();
   await pass(30_000);
-  await eventually(10_000, () =>
+  await eventually(() =>
     expect(consul.requests).toContainEqual({
       method: 'PUT',
       path: '/v1/agent/check/register',

@@ -56,7 +56,7 @@ test.each(RECORDED)('sends the recorded requests for a $title', async (recorded)
   });
   await connection.start();
   open.push(consul, { close: () => connection.stop() });
-  await eventually(10_000, () => expect(consul.requests.map(({ path }) => path)).toContain('/v1/agent/checks'));
+  await eventually(() => expect(consul.requests.map(({ path }) => path)).toContain('/v1/agent/checks'));
   consul.takeWrites();
 
   const number = Number(recorded.kind.slice(1));
@@ -83,7 +83,7 @@ test.each(RECORDED)('sends the recorded requests for a $title', async (recorded)
     const expected = requests.filter(({ method }) => method === 'PUT').map(written);
     all.push(...expected);
     // Scripts run as soon as their task does.
-    await eventually(10_000, () => {
+    await eventually(() => {
       writes.push(...consul.takeWrites().map(written));
       expect(writes).toEqual(expect.arrayContaining(expected));
     });

@@ -20,8 +20,6 @@ import { enlist } from './enlist.js';
 import type { FoundingKeys } from './founding-keys.js';
 import { issueLocally, newKeys, randomKey } from './founding-keys.js';
 
-jest.setTimeout(60_000);
-
 const YEAR_MS = 365 * 86_400_000;
 const [oldCa, newCa] = await Promise.all([newKeys(Date.now() - 2 * YEAR_MS), newKeys(Date.now() - YEAR_MS)]);
 const authorityOf = ({ ca, caKey }: FoundingKeys) => ({ certificate: ca, key: caKey });

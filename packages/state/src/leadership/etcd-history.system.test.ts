@@ -13,7 +13,7 @@ const KEYS = ['k0', 'k1', 'k2', 'k3', 'k4', 'k5'];
 const REFUSED = new Set(['STATE_NOT_LEADER', 'STATE_DEPOSED', 'STATE_CONFLICT']);
 const FAULTS: readonly NetworkFault[] = ['held', 'closed', 'replies-held', 'requests-held'];
 
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => cluster.stop());
 
 suite('three servers whose connections to etcd fail and recover', () => {
@@ -27,7 +27,7 @@ suite('three servers whose connections to etcd fail and recover', () => {
       proxies.push(own);
       servers.push(await new NoteServer(id, { prefix: '/history', addresses, leaseSeconds: LEASE_SECONDS }).start());
     }
-  }, 30_000);
+  });
   afterAll(async () => {
     await Promise.all(servers.map((server) => server.stop()));
     await Promise.all(proxies.flat().map((proxy) => proxy.stop()));
@@ -113,5 +113,5 @@ suite('three servers whose connections to etcd fail and recover', () => {
     // All servers end with the same notes.
     await Promise.all(servers.map((server) => server.store.catchUp()));
     for (const key of KEYS) expect(new Set(servers.map((server) => server.textOf(key))).size).toBe(1);
-  }, 60_000);
+  });
 });

@@ -18,7 +18,7 @@ class Server extends NoteServer {
   }
 }
 const runtime = { clock: new SystemClock(), logger: silentLogger, metrics: noMetrics, random: new SystemRandom() };
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => cluster.stop());
 
 suite('leadership of a region whose state is in etcd', () => {
@@ -47,7 +47,7 @@ suite('leadership of a region whose state is in etcd', () => {
     expect(second.store.snapshot().get(NOTES, 'n')).toMatchObject({ text: 'first', modifyIndex: index });
     expect((await second.note('n', 'second')).index).toBeGreaterThan(index);
     await Promise.all(others.map((server) => server.stop()));
-  }, 30_000);
+  });
 
   test('deposes a paused leader before it does anything, so that it cannot write', async () => {
     // A process is paused when its clock stands still: no timer fires, and no lease is renewed.
@@ -73,7 +73,7 @@ suite('leadership of a region whose state is in etcd', () => {
     expect(second.store.snapshot().get(NOTES, 'n')?.text).toBe('after');
     await second.stop();
     await first.stop();
-  }, 30_000);
+  });
 
   test('makes the leader step down before its lease can expire without etcd, and lead again once etcd is back', async () => {
     const server = await new Server('a', '/cut').start();
@@ -90,7 +90,7 @@ suite('leadership of a region whose state is in etcd', () => {
     await until(() => server.leadership.isLeader);
     expect((await server.note('n', 'after')).index).toBeGreaterThan(index);
     await server.stop();
-  }, 40_000);
+  });
 
   test('loses no acknowledged write when an etcd member dies, and leadership for a moment at most', async () => {
     const server = await new Server('a', '/member').start();
@@ -128,7 +128,7 @@ suite('leadership of a region whose state is in etcd', () => {
     );
     expect(acknowledged.filter((id) => !ids.has(id))).toEqual([]);
     await reader.stop();
-  }, 60_000);
+  });
 
   test('starts a server without etcd, which logs what it waits for, and leads once etcd is available', async () => {
     const [host = ''] = cluster.addresses[0]?.split(':') ?? [];
@@ -154,28 +154,24 @@ suite('leadership of a region whose state is in etcd', () => {
     expect(early.store.snapshot().get(NOTES, 'n')?.text).toBe('there');
     await early.stop();
     await proxy.stop();
-  }, 30_000);
+  });
 
   test.each([
     ['has no state', { isStateRead: () => false, catchUp: () => Promise.resolve() }],
     ['cannot catch up', { isStateRead: () => true, catchUp: () => Promise.reject(new Error('no way to the state')) }],
-  ])(
-    'leaves leadership to another server if this one %s',
-    async (_, able) => {
-      const prefix = `/unable/${able.isStateRead()}`;
-      const client = new EtcdClient({ addresses: cluster.addresses }, runtime);
-      const options = { serverId: 'unable', rpcAddress: () => 'unable:4647', leaseSeconds: LEASE_SECONDS };
-      const unable = new EtcdLeadership(options, { ...runtime, ...able, client, keys: etcdKeys(prefix) });
-      const changes: boolean[] = [];
-      unable.onDidChange((leads) => void changes.push(leads));
-      await unable.start();
-      const other = await new Server('able', prefix).start();
-      await until(() => other.leadership.isLeader && unable.leader()?.id === 'able');
-      expect(changes).not.toContain(true);
-      await Promise.all([unable.stop(), other.stop()]);
-    },
-    30_000,
-  );
+  ])('leaves leadership to another server if this one %s', async (_, able) => {
+    const prefix = `/unable/${able.isStateRead()}`;
+    const client = new EtcdClient({ addresses: cluster.addresses }, runtime);
+    const options = { serverId: 'unable', rpcAddress: () => 'unable:4647', leaseSeconds: LEASE_SECONDS };
+    const unable = new EtcdLeadership(options, { ...runtime, ...able, client, keys: etcdKeys(prefix) });
+    const changes: boolean[] = [];
+    unable.onDidChange((leads) => void changes.push(leads));
+    await unable.start();
+    const other = await new Server('able', prefix).start();
+    await until(() => other.leadership.isLeader && unable.leader()?.id === 'able');
+    expect(changes).not.toContain(true);
+    await Promise.all([unable.stop(), other.stop()]);
+  });
 
   test('tells a follower how old its state may be: hardly at all, more while it is disconnected, and little afterwards', async () => {
     const leader = await new Server('a', '/age').start();
@@ -209,7 +205,7 @@ suite('leadership of a region whose state is in etcd', () => {
     await until(() => follower.store.ageMs < 1_500);
     await Promise.all([leader.stop(), follower.stop()]);
     await proxy.stop();
-  }, 30_000);
+  });
 
   test('gives up a silent watch, and uses another member', async () => {
     const addresses: string[] = [];
@@ -232,5 +228,5 @@ suite('leadership of a region whose state is in etcd', () => {
     expect(performance.now() - toldAt).toBeLessThan(6_000);
     await Promise.all([leader.stop(), follower.stop()]);
     await Promise.all(proxies.map((proxy) => proxy.stop()));
-  }, 30_000);
+  });
 });

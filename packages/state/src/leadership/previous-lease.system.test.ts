@@ -7,7 +7,7 @@ import { ServerLease } from './server-lease.js';
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.13' });
 const engines = new EtcdEngines(cluster);
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => engines.stop());
 
 suite('the lease of a server', () => {

@@ -6,7 +6,7 @@ import { leaderOf, NoteServer, NOTES, until } from '../testing/note-server.js';
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.12', size: 3 });
 
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => cluster.stop());
 
 suite('a transfer of leadership', () => {
@@ -62,13 +62,13 @@ suite('a transfer of leadership', () => {
       const missing = acknowledged.filter((id) => server.store.snapshot().get(NOTES, id) === undefined);
       expect(missing).toEqual([]);
     }
-  }, 60_000);
+  });
 
   test('goes to any other server if none is named', async () => {
     const [first] = await start(['a', 'b']);
     await first?.leadership.transfer();
     await until(() => leaderOf(servers)?.id === 'b');
-  }, 30_000);
+  });
 
   test('to a server that no longer reacts fails after a moment, and another server leads', async () => {
     const [host = ''] = cluster.addresses[0]?.split(':') ?? [];
@@ -86,7 +86,7 @@ suite('a transfer of leadership', () => {
     expect(dead.changes).not.toContain(true);
     // Closes its connections, so that it does not wait for replies while it stops.
     await proxy.stop();
-  }, 30_000);
+  });
 
   test('is refused by a server that does not lead, and for servers that do not share the state', async () => {
     const [first, second] = await start(['a', 'b']);
@@ -96,5 +96,5 @@ suite('a transfer of leadership', () => {
     await first?.leadership.transfer('a');
     expect(first?.changes).toEqual(changes);
     expect(first?.leadership.isLeader).toBe(true);
-  }, 30_000);
+  });
 });

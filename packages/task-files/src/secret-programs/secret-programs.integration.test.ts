@@ -1,4 +1,4 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import type { Fingerprint } from '@steppe/client';
 import type { SecretRequest } from '@steppe/extension';
 import { eventually, RecordingLogger, removeDirectory, SimClock } from '@steppe/testing';
@@ -7,9 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';
 import { SecretPrograms } from './secret-programs.js';
-
-const WITHIN_MS = 60_000;
-jest.setTimeout(2 * WITHIN_MS);
 
 const root = mkdtempSync(join(tmpdir(), 'steppe-secret-programs-'));
 afterAll(() => removeDirectory(root));
@@ -42,12 +39,12 @@ class Node {
   }
 
   child(): Promise<string> {
-    return eventually(WITHIN_MS, () => readFileSync(join(this.directory, '.child'), 'utf8').trim());
+    return eventually(() => readFileSync(join(this.directory, '.child'), 'utf8').trim());
   }
 }
 
 const hasEnded = (pid: string): Promise<void> =>
-  eventually(WITHIN_MS, () => {
+  eventually(() => {
     const file = `/proc/${pid}/stat`;
     expect(!existsSync(file) || readFileSync(file, 'utf8').includes(') Z ')).toBe(true);
   });

@@ -33,7 +33,7 @@ test('pipelined requests count towards the share of their job, until their conne
   const open = () => connect(join(directory, 'api.sock')).on('error', () => undefined);
   const greedy = open();
   greedy.write(GET.repeat(10));
-  await eventually(10_000, () => expect(blocked).toBe(3));
+  await eventually(() => expect(blocked).toBe(3));
   const second = open();
   await once(second, 'connect');
   expect(await text(open())).toBe('');
@@ -41,7 +41,7 @@ test('pipelined requests count towards the share of their job, until their conne
   expect(await text(second)).toMatch(/^HTTP\/1.1 429 .*too many open requests/s);
 
   greedy.destroy();
-  await eventually(10_000, () => expect(requests.take('job')).toBeDefined());
+  await eventually(() => expect(requests.take('job')).toBeDefined());
   expect([1, 2, 3].map(() => requests.take('job') !== undefined)).toEqual([true, true, false]);
 });
 

@@ -134,7 +134,7 @@ export class TemplatedTask {
 
   /** Waits until the disk has done its part and `check` passes, while the time of the task stands still. */
   until(check: () => void): Promise<void> {
-    return eventually(10_000, async () => {
+    return eventually(async () => {
       await this.clock.advance(0);
       check();
     });

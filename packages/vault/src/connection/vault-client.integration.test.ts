@@ -110,7 +110,7 @@ test('slow reads of one task leave room for other tasks and for its renewals', a
   const slow = Array.from({ length: 100 }, () =>
     failureOf(client.send({ ...READ, signal: AbortSignal.any([stop.signal]) })),
   );
-  await eventually(20_000, async () => expect(seen).toHaveLength(16));
+  await eventually(async () => expect(seen).toHaveLength(16));
   await client.send({ ...READ, path: 'quick', token: 'another' });
   await client.send({ ...READ, path: 'quick', isUrgent: true });
   expect(seen).toHaveLength(18);

@@ -11,7 +11,7 @@ test('docs/reference/commands.md is up to date', async () => {
   const page = await commandsPage();
   if (process.env['UPDATE_DOCS'] === '1') writeFileSync(FILE, page);
   expect(readFileSync(FILE, 'utf8')).toBe(page);
-}, 300_000);
+});
 
 const OF_CONNECTIONS = Object.entries(CONNECTION_VARIABLES).filter(([, name]) => /^NOMAD_(?!CLI_)/.test(name));
 

@@ -50,4 +50,4 @@ test('the commands and flags in samples exist', async () => {
     if (problem !== undefined) problems.push(`${path}: steppe ${words.join(' ')}: ${problem}`);
   }
   expect(problems).toEqual([]);
-}, 300_000);
+});

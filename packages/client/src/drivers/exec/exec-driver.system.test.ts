@@ -278,7 +278,7 @@ if (detected) {
       const show = 'grep Cap /proc/self/status; cat /proc/self/cgroup; pwd';
       const config = { cap_drop: ['all'], work_dir: '/local' };
       const task = await driver.start(startOf(`(${show}) >/new; mv /new /seen; exec sleep 100`, { config }));
-      await eventually(20_000, async () => expect(await beside(task, show)).toBe(await beside(task, 'cat /seen')));
+      await eventually(async () => expect(await beside(task, show)).toBe(await beside(task, 'cat /seen')));
       expect(await beside(task, show)).toContain('CapBnd:\t0000000000000000');
       await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
     });
@@ -291,7 +291,7 @@ if (detected) {
     test('gets no files from the privileged part of a command', async () => {
       // `/proc/self` of the lower root leads here.
       const task = await driver.start(startOf('mkdir -p /task/proc/self; : >/local/ready; exec sleep 100'));
-      await eventually(30_000, () => expect(existsSync(join(allocation, 'main', 'local', 'ready'))).toBe(true));
+      await eventually(() => expect(existsSync(join(allocation, 'main', 'local', 'ready'))).toBe(true));
       const files = await beside(task, 'ls -A /task/proc/self');
       await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
       expect(files).toBe('');

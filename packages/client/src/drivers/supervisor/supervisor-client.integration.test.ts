@@ -7,8 +7,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SupervisorClient } from './supervisor-client.js';
 
-jest.setTimeout(60_000);
-
 const PROGRAM = fileURLToPath(new URL('../../../dist/drivers/supervisor/task-supervisor.js', import.meta.url));
 
 let directory: string;

@@ -1,12 +1,10 @@
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { eventually, RecordingLogger, removeDirectory, skipUnless } from '@steppe/testing';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { canCreateNetworks, hasProgram, inside, NetworkMachine } from '../../testing/network-machine.js';
 import { NamespaceNetworks } from '../namespace-networks.js';
-
-jest.setTimeout(180_000);
 
 const BRIDGE = { name: 'nomad-b', subnet: '172.26.72.0/21', gateway: '172.26.72.1' };
 const PORTS = [{ label: 'http', value: 5_000, to: 80, hostIp: '' }];
@@ -129,12 +127,12 @@ skipUnless(
     writeFileSync(join(directory, 'firewalld.conf'), 'DefaultZone=public\nFirewallBackend=nftables\n');
     const command = (args: string) => machine.sh(`DBUS_SYSTEM_BUS_ADDRESS=${bus} firewall-cmd ${args}`);
     machine.spawn(machine.name, ['dbus-daemon', '--nofork', `--config-file=${directory}/bus.conf`]);
-    await eventually(60_000, () => machine.sh(`test -S ${directory}/bus`));
+    await eventually(() => machine.sh(`test -S ${directory}/bus`));
     const daemon = `mount -t tmpfs tmpfs /run; export DBUS_SYSTEM_BUS_ADDRESS=${bus}
         exec firewalld --nofork --nopid --system-config ${directory} --log-file ${directory}/log`;
     machine.spawn(machine.name, ['unshare', '--mount', 'sh', '-ec', daemon]);
-    await eventually(60_000, () => machine.sh('nft list chain inet firewalld filter_FORWARD'));
-    await eventually(60_000, () => command('--state'));
+    await eventually(() => machine.sh('nft list chain inet firewalld filter_FORWARD'));
+    await eventually(() => command('--state'));
     await expect(machine.fetch(web, '10.99.0.9')).rejects.toThrow('connect');
     await expectTraffic();
     expect(opened()).toMatchObject([{ fields: { firewalld_zone: 'trusted' } }]);

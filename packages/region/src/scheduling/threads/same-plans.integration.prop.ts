@@ -80,38 +80,34 @@ async function addNodes(region: RegionFixture): Promise<void> {
   }
 }
 
-test.each([1, 2, 3, 4, 5, 6])(
-  'a thread makes the same plans as the main thread (seed %d)',
-  async (seed) => {
-    const region = new RegionFixture();
-    const { state, clock, logger, pool } = region;
-    const threads = new SchedulerThreads({ state, clock, logger, spawn: () => new InProcessThread() });
-    // The same as in the thread.
-    const deps = { clock: new SimClock(), random: new SeededRandom(3) };
-    const random = new SeededRandom(seed);
-    await region.start();
-    await threads.start();
-    await addNodes(region);
-    const preemption = { service: true, batch: true, system: true, sysbatch: false };
-    await state.transact((tx) => tx.put(SCHEDULER_CONFIGURATION, { ...DEFAULT_SCHEDULER_CONFIGURATION, preemption }));
-    const working = pool.configuration();
-    for (let step = 0; step < STEPS; step += 1) {
-      pool.reconfigure({ ...working, numSchedulers: 0 });
-      await region.settle(10);
-      await change(region, random);
-      await region.settle(10);
-      for (const job of JOBS.flatMap(({ ID }) => region.job(ID) ?? [])) {
-        const expected = await requests(region, builtInScheduler(job.type as BuiltInScheduler, deps), job);
-        const inThread = requests(region, threads.schedulerOf(job.type), job);
-        // Pieces of the state wait for the clock.
-        await region.settle(0);
-        expect(await inThread).toEqual(expected);
-      }
-      pool.reconfigure(working);
-      await region.settle(100);
+test.each([1, 2, 3, 4, 5, 6])('a thread makes the same plans as the main thread (seed %d)', async (seed) => {
+  const region = new RegionFixture();
+  const { state, clock, logger, pool } = region;
+  const threads = new SchedulerThreads({ state, clock, logger, spawn: () => new InProcessThread() });
+  // The same as in the thread.
+  const deps = { clock: new SimClock(), random: new SeededRandom(3) };
+  const random = new SeededRandom(seed);
+  await region.start();
+  await threads.start();
+  await addNodes(region);
+  const preemption = { service: true, batch: true, system: true, sysbatch: false };
+  await state.transact((tx) => tx.put(SCHEDULER_CONFIGURATION, { ...DEFAULT_SCHEDULER_CONFIGURATION, preemption }));
+  const working = pool.configuration();
+  for (let step = 0; step < STEPS; step += 1) {
+    pool.reconfigure({ ...working, numSchedulers: 0 });
+    await region.settle(10);
+    await change(region, random);
+    await region.settle(10);
+    for (const job of JOBS.flatMap(({ ID }) => region.job(ID) ?? [])) {
+      const expected = await requests(region, builtInScheduler(job.type as BuiltInScheduler, deps), job);
+      const inThread = requests(region, threads.schedulerOf(job.type), job);
+      // Pieces of the state wait for the clock.
+      await region.settle(0);
+      expect(await inThread).toEqual(expected);
     }
-    await threads.stop();
-    await region.stop();
-  },
-  120_000,
-);
+    pool.reconfigure(working);
+    await region.settle(100);
+  }
+  await threads.stop();
+  await region.stop();
+});

@@ -97,7 +97,7 @@ describeWithEtcd('etcd with users', () => {
     // A restart invalidates all tokens.
     await cluster.restartMember(0);
     expect((await write(client, 'k', 10_000)).succeeded).toBe(true);
-  }, 20_000);
+  });
 });
 
 const describeWithTls = skipUnless(describe, HAS_ETCD && hasOpenssl, 'needs etcd and openssl');
@@ -186,7 +186,7 @@ describeWithTls('etcd with TLS', () => {
       expect(fields['error']).toMatch(/^etcd at 127\.91\.5\.1:2379 is not responding: .*certificate/);
     }
     await store.stop();
-  }, 20_000);
+  });
 });
 
 describeWithEtcd('connection to etcd', () => {
@@ -207,7 +207,7 @@ describeWithEtcd('connection to etcd', () => {
     expect(kvs[0]?.value.toString()).toBe(value);
     client.close();
     await proxy.stop();
-  }, 20_000);
+  });
 
   test('may start at a learner', async () => {
     const learner = await cluster.addLearner();
@@ -225,7 +225,7 @@ describeWithEtcd('connection to etcd', () => {
     await told;
     const fresh = clientOf({ addresses: [learner, ...addresses] });
     expect((await fresh.leaseKeepAlive((await fresh.leaseGrant(5)).id)).ttl).toBe(5);
-  }, 20_000);
+  });
 
   test('may use a proxy, which receives the host name', async () => {
     const asked: (string | undefined)[] = [];

@@ -8,7 +8,7 @@ import { EtcdClient } from './etcd-client.js';
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.8' });
 const engines = new EtcdEngines(cluster);
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => engines.stop());
 
 const imageOf = (rows: Readonly<Record<string, string>>) => ({
@@ -113,7 +113,7 @@ suite('a state with large rows', () => {
     expect(Object.values(sink.rows).filter((value) => value === large)).toHaveLength(count);
     expect(follower.sink.images).toHaveLength(1);
     await Promise.all([leader.close(), follower.engine.close(), next.close()]);
-  }, 60_000);
+  });
 });
 
 suite('etcd after a restore from a backup', () => {
@@ -156,5 +156,5 @@ suite('etcd after a restore from a backup', () => {
     await first?.stop();
     await write('last');
     await Promise.all(servers.map((server) => server.stop()));
-  }, 60_000);
+  });
 });

@@ -11,7 +11,7 @@ const QUOTA_BYTES = 16 * 1_024 * 1_024;
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.11', flags: [`--quota-backend-bytes=${QUOTA_BYTES}`] });
 const engines = new EtcdEngines(cluster);
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => engines.stop());
 
 suite('disk space of etcd', () => {
@@ -68,5 +68,5 @@ suite('disk space of etcd', () => {
     await leader.append([put('b', 'there is room')]);
     expect(sink.rows).toEqual({ a: large, b: 'there is room' });
     await Promise.all([next.close(), leader.close()]);
-  }, 60_000);
+  });
 });

@@ -7,8 +7,7 @@ import { EtcdMembership } from './etcd-membership.js';
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.14', size: 3 });
 const membership = new EtcdMembership({ addresses: () => cluster.addresses }, runtime);
-const WITHIN_MS = 30_000;
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(async () => {
   membership.close();
   await cluster.stop();
@@ -17,25 +16,25 @@ afterAll(async () => {
 suite('the members of an etcd cluster', () => {
   test('can be listed, led by another one, added, promoted and removed', async () => {
     const names = async () => (await membership.list()).map(({ name }) => name).toSorted();
-    await eventually(WITHIN_MS, async () => expect(await names()).toEqual(['m0', 'm1', 'm2']));
+    await eventually(async () => expect(await names()).toEqual(['m0', 'm1', 'm2']));
     const statuses = () => Promise.all(cluster.addresses.slice(0, 3).map((address) => membership.status(address)));
     const members = await membership.list();
     const { leader } = (await statuses())[0] ?? { leader: 0n };
     const leading = members.find(({ id }) => id === leader);
     const next = members.find(({ id }) => id !== leader);
     await membership.moveLeader(cluster.addresses[Number(leading?.name.slice(1))] ?? '', next?.id ?? 0n);
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       for (const status of await statuses()) expect(status.leader).toBe(next?.id);
     });
 
     // etcd requires that all members have been connected for five seconds.
-    await eventually(WITHIN_MS, () => membership.addLearner('http://127.91.14.4:2380'));
+    await eventually(() => membership.addLearner('http://127.91.14.4:2380'));
     const learner = (await membership.list()).find(({ isLearner }) => isLearner);
     expect(learner).toMatchObject({ name: '', peerUrls: ['http://127.91.14.4:2380'] });
     expect(await membership.promote(learner?.id ?? 0n)).toBe(false);
     await membership.remove(learner?.id ?? 0n);
     expect(await names()).toEqual(['m0', 'm1', 'm2']);
-  }, 60_000);
+  });
 
   test('rewrite their files without the unused parts', async () => {
     const [address = ''] = cluster.addresses;
@@ -43,5 +42,5 @@ suite('the members of an etcd cluster', () => {
     const { dbSize, dbSizeInUse } = await membership.status(address);
     expect(dbSizeInUse).toBeLessThanOrEqual(dbSize);
     expect(dbSizeInUse).toBeGreaterThan(0);
-  }, 60_000);
+  });
 });

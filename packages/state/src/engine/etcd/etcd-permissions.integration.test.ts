@@ -13,7 +13,6 @@ const cluster = new EtcdCluster({ network: '127.91.22', flags: ['--bcrypt-cost=4
 const engines = new EtcdEngines(cluster);
 const userOf = (name: string) => ({ name, password: new Secret(name) });
 const space = { historyMs: 50, checkMs: 20 };
-const WITHIN_MS = 20_000;
 
 async function post(path: string, body: object): Promise<void> {
   const reply = await fetch(`http://${cluster.addresses[0]}/v3/auth/${path}`, {
@@ -36,7 +35,7 @@ beforeAll(async () => {
     perm: { permType: 'READWRITE', key: btoa('/test/'), range_end: btoa('/test0') },
   });
   await post('enable', {});
-}, 30_000);
+});
 afterAll(() => engines.stop());
 
 /** Opens an engine that leads, and writes a row. */
@@ -73,7 +72,7 @@ class RestrictedClient extends EtcdClient {
 suite('a user without the role root', () => {
   test('gets its history compacted or a warning, whichever this etcd permits', async () => {
     const { engine, isCompacted } = await lead(engines.newClient({ user: userOf('steppe') }));
-    await eventually(WITHIN_MS, async () => {
+    await eventually(async () => {
       if (!(await isCompacted())) expect(engine.trouble?.message).toContain("grant etcd's user the role root");
     });
     await engine.close();
@@ -82,7 +81,7 @@ suite('a user without the role root', () => {
   test('is warned once about each refused call, and compacts without Status as soon as it may', async () => {
     const client = new RestrictedClient({ addresses: cluster.addresses, user: userOf('root') }, runtime);
     const { engine, logger, isCompacted } = await lead(client);
-    await eventually(WITHIN_MS, () => expect(client.refusedCompactions).toBeGreaterThan(3));
+    await eventually(() => expect(client.refusedCompactions).toBeGreaterThan(3));
     expect(engine.trouble).toEqual({ message: expect.stringContaining('compact_after = "0s"'), isWritable: true });
     expect(logger.messages('warn')).toEqual([
       'cannot monitor etcd disk usage',
@@ -90,7 +89,7 @@ suite('a user without the role root', () => {
       engine.trouble?.message,
     ]);
     client.denied.delete(COMPACT);
-    await eventually(WITHIN_MS, async () => expect([await isCompacted(), engine.trouble]).toEqual([true, undefined]));
+    await eventually(async () => expect([await isCompacted(), engine.trouble]).toEqual([true, undefined]));
     await engine.close();
   });
 });

@@ -9,7 +9,7 @@ import type { WatchResponse } from './wire/etcd-messages.js';
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.21' });
 const engines = new EtcdEngines(cluster);
-beforeAll(() => (HAS_ETCD ? cluster.start() : undefined), 30_000);
+beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(() => engines.stop());
 
 async function change(client: EtcdClient, operation: object): Promise<number> {

@@ -35,7 +35,7 @@ test('renders other templates beside an endless one, which is killed', async () 
   const endless = render(ENDLESS);
   const other = render(QUICK);
   // The time limit of the first, and the delay after which another process starts.
-  await eventually(10_000, () => expect(clock.pending).toBe(2));
+  await eventually(() => expect(clock.pending).toBe(2));
   await clock.advance(100);
   expect(await other).toBe('webweb');
   await clock.advance(10_000);

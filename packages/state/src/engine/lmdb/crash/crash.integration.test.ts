@@ -12,4 +12,4 @@ test('keeps every acknowledged write when the process is killed under load, and 
   const acknowledged = await crashRounds({ writer, folder, rounds: 6 }, { random: new SeededRandom(1) });
   expect(acknowledged).toBeGreaterThan(0);
   rmSync(folder, { recursive: true });
-}, 60_000);
+});

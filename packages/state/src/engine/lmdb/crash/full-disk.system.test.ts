@@ -27,7 +27,7 @@ suite('a full disk (needs permission to mount a small one)', () => {
     const trouble = `trouble: the disk of ${folder} is full`;
     expect(stdout.trimEnd().split('\n')).toEqual([refused, refused, refused, trouble, 'goes on']);
     expect(status).toBe(0);
-  }, 40_000);
+  });
 
   test('prevents compaction of the state, but not opening it', async () => {
     const { bavail, bsize } = statfsSync(disk);
