@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
