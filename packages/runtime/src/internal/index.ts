@@ -36,3 +36,5 @@ export { rateLimitedLogger } from '../logger/rate-limited-logger.js';
 export { createFileSync, replaceFile, replaceFileSync } from '../files/replace-file.js';
 export { renameDurably, renameDurablySync, syncDirectory, syncDirectorySync } from '../files/sync-directory.js';
 export { shellQuote } from '../program/shell-quote.js';
+export { FairQuota } from '../waiting/fair-quota.js';
+export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
