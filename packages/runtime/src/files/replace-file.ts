@@ -28,7 +28,7 @@ interface ReplaceOptions {
    * `none`: no guarantee, for files that mean nothing after a reboot.
    */
   readonly flush?: 'directory' | 'file' | 'none';
-  /** Path of the temporary file; default `PATH.new`, so that crashes leave at most one. Concurrent writers each need their own. */
+  /** Path of the temporary file, in the same directory; default `PATH.new`, so that crashes leave at most one. Concurrent writers each need their own. */
   readonly temporary?: string;
   /** Called with the written file before it gets its mode and name, for example to change its owner. */
   readonly prepare?: (descriptor: number) => void;
@@ -40,11 +40,11 @@ interface ReplaceOptions {
  * @param content - the bytes, or a function that resolves when the stream has taken them all
  */
 export async function replaceFile(
-  path: string,
+  path: string | Buffer,
   content: Bytes | AsyncIterable<Uint8Array> | ((out: Writable) => Promise<unknown>),
   options: ReplaceOptions = {},
 ): Promise<void> {
-  const { flush = 'directory', temporary = `${path}.new` } = options;
+  const { flush = 'directory', temporary = `${path.toString()}.new` } = options;
   const descriptor = createTemporary(temporary);
   try {
     try {
@@ -63,7 +63,7 @@ export async function replaceFile(
     discard(temporary);
     throw error;
   }
-  if (flush === 'directory') await syncDirectory(dirname(path));
+  if (flush === 'directory') await syncDirectory(dirname(temporary));
 }
 
 /** The blocking form of {@link replaceFile}. */

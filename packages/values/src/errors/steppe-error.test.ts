@@ -27,3 +27,12 @@ test.each([
   [runInNewContext('new Error("other realm")'), 'other realm'],
   [undefined, 'undefined'],
 ])('errorMessage of %p', (thrown, message) => expect(errorMessage(thrown)).toBe(message));
+
+test('an error without a message is described by its causes', () => {
+  const refusals = ['::1', '127.0.0.1'].map((host) => new Error(`connect ECONNREFUSED ${host}:8500`));
+  expect(errorMessage(new AggregateError(refusals))).toBe(
+    'connect ECONNREFUSED ::1:8500; connect ECONNREFUSED 127.0.0.1:8500',
+  );
+  expect(errorMessage(new Error('', { cause: new Error('disk full') }))).toBe('disk full');
+  expect(errorMessage(Object.assign(new Error(), { code: 'EPIPE' }))).toBe('EPIPE');
+});
