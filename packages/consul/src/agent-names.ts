@@ -1,5 +1,3 @@
-import { isIPv6 } from 'node:net';
-
 export type Role = 'server' | 'client';
 
 /** The ports of an agent, by their tags in Consul. */
@@ -10,5 +8,3 @@ export const idPrefix = (role: Role): string => `_nomad-${role}-`;
 
 /** The key of an agent's region in the metadata of its services. Nomad's agents do not set it. */
 export const REGION_KEY = 'steppe-region';
-
-export const hostAndPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;

@@ -1,9 +1,10 @@
 import type { AgentAddresses } from '@steppe/agent-core';
 import type { AgentConfig, ConsulSettings } from '@steppe/config';
 import type { Member } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import type { PortTag, Role } from '../agent-names.js';
-import { hostAndPort, idPrefix, REGION_KEY } from '../agent-names.js';
+import { idPrefix, REGION_KEY } from '../agent-names.js';
 
 /** Facts that only a started agent knows. */
 interface StartedAgent {
@@ -148,8 +149,8 @@ const LOOPBACK_OF: ReadonlyMap<string, string> = new Map([
 ]);
 
 function checkedAddress(tag: PortTag, advertised: Endpoint, { config, settings }: AdvertisedAgent): string {
-  if (settings.checksUseAdvertise) return hostAndPort(advertised.host, advertised.port);
+  if (settings.checksUseAdvertise) return joinHostPort(advertised.host, advertised.port);
   const [first = ''] = config.addresses[tag].split(/\s+/);
   const bound = first.replace(/^\[|\]$/g, '');
-  return hostAndPort(LOOPBACK_OF.get(bound) ?? bound, config.ports[tag] || advertised.port);
+  return joinHostPort(LOOPBACK_OF.get(bound) ?? bound, config.ports[tag] || advertised.port);
 }

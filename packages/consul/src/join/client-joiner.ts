@@ -1,5 +1,6 @@
 import type { ConsulSettings } from '@steppe/config';
 import type { Clock, Logger } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
 import { ConsulClient } from '@steppe/services/internal';
 import { Notices } from '../notices.js';
 import { ServerCatalog } from './server-catalog.js';
@@ -33,12 +34,11 @@ export class ClientJoiner {
     signal.throwIfAborted();
     this.#notices.nextAttempt();
     // The node stops before this part, and waits for its search.
-    const close = (): void => void this.stop();
-    signal.addEventListener('abort', close, { once: true });
+    const unsubscribe = onAbort(signal, () => void this.stop());
     try {
       yield* this.#catalog.search({ signal });
     } finally {
-      signal.removeEventListener('abort', close);
+      unsubscribe();
     }
   }
 

@@ -1,9 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { ConsulClient } from '@steppe/services/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import * as v from 'valibot';
 import type { PortTag } from '../agent-names.js';
-import { hostAndPort, idPrefix, REGION_KEY } from '../agent-names.js';
+import { idPrefix, REGION_KEY } from '../agent-names.js';
 import type { Notices } from '../notices.js';
 import { readConsul, statusIn } from '../read-consul.js';
 
@@ -126,7 +127,7 @@ const isNomad = ({ ServiceID, ServiceMeta }: Entry): boolean =>
 /** A service without an address of its own has that of its node. */
 const hostOf = ({ ServiceAddress, Address }: Entry): string => ServiceAddress || Address;
 
-const addressOf = (entry: Entry): string => hostAndPort(hostOf(entry), entry.ServicePort);
+const addressOf = (entry: Entry): string => joinHostPort(hostOf(entry), entry.ServicePort);
 
 function hasAddress(entry: Entry): boolean {
   const [host, port] = [hostOf(entry), entry.ServicePort];

@@ -6,7 +6,7 @@ import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { ConsulClient } from '@steppe/services/internal';
-import { hostAndPort } from '../agent-names.js';
+import { joinHostPort } from '@steppe/values/internal';
 import { Notices } from '../notices.js';
 import { ServerCatalog } from './server-catalog.js';
 
@@ -125,4 +125,4 @@ export class ServerJoiner {
 /** The build metadata of a server's version names the program. */
 const isSteppe = ({ tags }: Member): boolean => /\+steppe\b/.test(tags['build'] ?? '');
 
-const addressOf = ({ address, port }: Member): string => hostAndPort(address, port);
+const addressOf = ({ address, port }: Member): string => joinHostPort(address, port);

@@ -1,9 +1,10 @@
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { onAbort } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import type { IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:http2';
-import { isIPv6 } from 'node:net';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed, succeeded } from './check-outcome.js';
 
@@ -17,8 +18,9 @@ export const runGrpcCheck = (check: ServiceCheck, target: CheckTarget): Promise<
 
 function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<CheckOutcome> {
   const scheme = check.grpcUseTls ? 'https' : 'http';
-  const authority = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
-  return new Promise((resolve) => {
+  const authority = joinHostPort(host, port);
+  let unsubscribe: (() => void) | undefined;
+  return new Promise<CheckOutcome>((resolve) => {
     const session = connect(`${scheme}://${authority}`, {
       ...(check.grpcUseTls && clientTls({ verify: !check.tlsSkipVerify })),
       ...(check.tlsServerName === '' ? {} : { servername: check.tlsServerName }),
@@ -29,7 +31,6 @@ function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<
     };
     const fail = (error: unknown): void =>
       end(failed(`nomad: ${signal.aborted ? `connection to ${authority} timed out` : errorMessage(error)}`));
-    signal.addEventListener('abort', () => fail(signal.reason), { once: true });
     session.on('error', (error: Error) => fail(withTrustProblems(error)));
     const stream = session.request({
       ':method': 'POST',
@@ -57,7 +58,8 @@ function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<
       end(isServing ? succeeded('nomad: grpc ok') : failed(`nomad: ${reason || `service is ${status ?? 'UNKNOWN'}`}`));
     });
     stream.end(requestFor(check.grpcService));
-  });
+    unsubscribe = onAbort(signal, fail);
+  }).finally(() => unsubscribe?.());
 }
 
 const textOf = (value: string | readonly string[] | undefined): string => [value ?? ''].flat().join();

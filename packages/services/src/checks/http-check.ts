@@ -1,8 +1,10 @@
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { onAbort } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import type { Socket } from 'node:net';
-import { connect, isIP, isIPv6 } from 'node:net';
+import { connect, isIP } from 'node:net';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed, succeeded } from './check-outcome.js';
@@ -19,7 +21,7 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
   const path = check.path.startsWith('/') ? check.path : `/${check.path}`;
   try {
     let request: HttpRequest = {
-      url: new URL(`${protocol}://${isIPv6(host) ? `[${host}]` : host}:${port}${path}`),
+      url: new URL(`${protocol}://${joinHostPort(host, port)}${path}`),
       method: check.method.toUpperCase() || 'GET',
       headers: Object.entries(check.header).flatMap(([name, values]) => values.map((value) => [name, value] as const)),
       body: check.body,
@@ -32,7 +34,9 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
     }
     return failed(`nomad: stopped after ${MAX_REDIRECTS} redirects`);
   } catch (error) {
-    return failed(`nomad: ${signal.aborted ? `connection to ${host}:${port} timed out` : errorMessage(error)}`);
+    return failed(
+      `nomad: ${signal.aborted ? `connection to ${joinHostPort(host, port)} timed out` : errorMessage(error)}`,
+    );
   }
 }
 
@@ -41,8 +45,7 @@ async function exchange(request: HttpRequest, check: ServiceCheck, signal: Abort
   const text = requestText(request);
   const reader = new HttpReplyReader(request.method);
   const socket = open(request, check);
-  const abort = (): void => void socket.destroy(new Error('the response timed out'));
-  signal.addEventListener('abort', abort);
+  const unsubscribe = onAbort(signal, () => socket.destroy(new Error('the response timed out')));
   try {
     return await new Promise<HttpReply>((resolve, reject) => {
       const read = (next: () => HttpReply | undefined): void => {
@@ -60,7 +63,7 @@ async function exchange(request: HttpRequest, check: ServiceCheck, signal: Abort
       socket.write(text);
     });
   } finally {
-    signal.removeEventListener('abort', abort);
+    unsubscribe();
     socket.destroy();
   }
 }

@@ -2,6 +2,7 @@ import type { AllocHookContext } from '@steppe/client';
 import type { CheckResult, ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { CheckHealth } from './check-health.js';
 import { checkId } from './check-id.js';
@@ -124,14 +125,9 @@ export class ScheduledCheck {
     this.#arm(outcome === undefined ? Math.min(TASK_PAUSE_MS, this.check.intervalMs) : this.check.intervalMs);
   }
 
-  async #probeWithTimeout(): Promise<CheckOutcome | undefined> {
-    const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(this.check.timeoutMs, () => late.abort(new Error('the check timed out')));
-    try {
-      return await this.#ask(AbortSignal.any([late.signal, this.#end.signal]));
-    } finally {
-      timer.cancel();
-    }
+  #probeWithTimeout(): Promise<CheckOutcome | undefined> {
+    const deadline = { clock: this.#deps.clock, timeoutMs: this.check.timeoutMs, signals: [this.#end.signal] };
+    return withDeadline(deadline, (signal) => this.#ask(signal));
   }
 
   /** @returns `undefined` if the check cannot run now */

@@ -1,6 +1,7 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { onAbort } from '@steppe/runtime/internal';
 import type { Readable } from 'node:stream';
 import { boundedInterpolation } from '../registration/offered-service.js';
 import type { CheckOutcome } from './check-outcome.js';
@@ -24,8 +25,7 @@ export async function runScriptCheck(
     const command = [check.command, ...check.args].map(boundedInterpolation(task));
     const running = await task.execute({ command, hasTerminal: false });
     const kill = (): void => void running.kill().catch(() => undefined);
-    signal.addEventListener('abort', kill, { once: true });
-    if (signal.aborted) kill();
+    const unsubscribe = onAbort(signal, kill);
     running.stdin.end();
     let read = 0;
     const onRead = (bytes: number): void => {
@@ -36,8 +36,7 @@ export async function runScriptCheck(
       beginning(running.stdout, onRead),
       beginning(running.stderr, onRead),
       running.exitCode,
-    ]);
-    signal.removeEventListener('abort', kill);
+    ]).finally(unsubscribe);
     if (signal.aborted) return failed(`nomad: ${check.command} took longer than ${check.timeoutMs / 1_000}s`);
     if (read > MAX_READ) return failed(`nomad: ${check.command} wrote more than ${MAX_READ} bytes`);
     const status = exitCode === 0 ? 'success' : exitCode === 1 ? 'warning' : 'failure';

@@ -1,19 +1,21 @@
 import { errorMessage } from '@steppe/domain';
+import { abortable } from '@steppe/runtime/internal';
+import { joinHostPort } from '@steppe/values/internal';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed, succeeded } from './check-outcome.js';
 
 /** Opens a connection and closes it again. */
-export function runTcpCheck({ host, port, signal }: CheckTarget): Promise<CheckOutcome> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, signal });
-    const end = (outcome: CheckOutcome): void => {
-      socket.destroy();
-      resolve(outcome);
-    };
-    socket.once('connect', () => end(succeeded('nomad: tcp ok')));
-    socket.once('error', (error) =>
-      end(failed(signal.aborted ? `connection to ${host}:${port} timed out` : errorMessage(error))),
-    );
-  });
+export async function runTcpCheck({ host, port, signal }: CheckTarget): Promise<CheckOutcome> {
+  // Not the `signal` option of `connect`, whose listener outlives the socket.
+  const socket = connect({ host, port });
+  try {
+    await abortable(once(socket, 'connect'), signal);
+    return succeeded('nomad: tcp ok');
+  } catch (error) {
+    return failed(signal.aborted ? `connection to ${joinHostPort(host, port)} timed out` : errorMessage(error));
+  } finally {
+    socket.destroy();
+  }
 }

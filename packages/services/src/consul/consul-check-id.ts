@@ -1,6 +1,6 @@
 import type { ServiceCheck } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
-import { goDurationOf } from './go-duration.js';
 
 /** Prefix of the ids of checks that nodes register. */
 export const CHECK_ID_PREFIX = '_nomad-check-';
@@ -21,8 +21,8 @@ export function consulCheckId(serviceId: string, check: ServiceCheck): string {
     check.path,
     check.protocol,
     check.portLabel,
-    goDurationOf(check.intervalMs),
-    goDurationOf(check.timeoutMs),
+    formatDurationMs(check.intervalMs),
+    formatDurationMs(check.timeoutMs),
     check.method,
     check.body,
     check.onUpdate || 'require_healthy',

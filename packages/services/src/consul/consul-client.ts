@@ -3,16 +3,13 @@ import type { ConsulSettings } from '@steppe/config';
 import { consulUrl } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
-import { clientTls } from '@steppe/runtime/tls/internal';
+import type { HttpRequest } from '@steppe/runtime/http/internal';
+import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { readFile } from 'node:fs/promises';
-import type { IncomingMessage, RequestOptions } from 'node:http';
-import { request as httpRequest } from 'node:http';
-import type { RequestOptions as TlsRequestOptions } from 'node:https';
-import { request as httpsRequest } from 'node:https';
 
 /** Consul waits at most ten minutes for changes. */
 const MAX_WAIT_MS = 11 * 60_000;
-const MAX_REPLY_MIB = 64;
+const MAX_REPLY_BYTES = 64 * 2 ** 20;
 /** How long a stopping agent waits for the next response. */
 const CLOSING_MS = 1_000;
 /** The same if the last request has failed, or none has been answered yet. */
@@ -34,9 +31,8 @@ export class ConsulClient implements ConsulApi {
   readonly #settings: ConsulSettings;
   readonly #url: URL;
   readonly #clock: Clock;
-  readonly #pending = new Set<AbortController>();
+  readonly #closed = new AbortController();
   #isResponding = false;
-  #isClosed = false;
   #closeTimer: Timer | undefined;
 
   constructor(settings: ConsulSettings, { clock }: { readonly clock: Clock }) {
@@ -99,10 +95,9 @@ export class ConsulClient implements ConsulApi {
   }
 
   #close(): void {
-    this.#isClosed = true;
     this.#closeTimer?.cancel();
     this.#closeTimer = undefined;
-    for (const request of this.#pending) request.abort(new Error('the agent is stopping'));
+    this.#closed.abort(new Error('the agent is stopping'));
   }
 
   async #ask(call: Pick<Call, 'method' | 'path' | 'body'>): Promise<string> {
@@ -112,58 +107,44 @@ export class ConsulClient implements ConsulApi {
   }
 
   async #send({ method, path, body, token, timeoutMs, signal }: Call): Promise<TaskApiReply> {
-    if (this.#isClosed) throw new Error('the connection to Consul is closed, because the agent is stopping');
-    const end = new AbortController();
-    this.#pending.add(end);
-    const timer = this.#clock.setTimer(timeoutMs, () => end.abort(new Error('it took too long')));
-    const content = body === undefined ? undefined : JSON.stringify(body);
-    const options = {
+    if (this.#closed.signal.aborted)
+      throw new Error('the connection to Consul is closed, because the agent is stopping');
+    const request = {
       method,
       path,
-      signal: signal === undefined ? end.signal : AbortSignal.any([signal, end.signal]),
+      body: body === undefined ? undefined : JSON.stringify(body),
       headers: {
         ...(token !== undefined && { 'X-Consul-Token': token }),
-        ...(content !== undefined && {
-          'Content-Type': 'application/json',
-          'Content-Length': `${Buffer.byteLength(content)}`,
-        }),
+        ...(body !== undefined && { 'Content-Type': 'application/json' }),
       },
       ...(!this.#settings.auth.isEmpty && { auth: this.#settings.auth.reveal() }),
     };
-    try {
-      const answer = await this.#responseTo(options, content);
-      const text = await textOf(answer);
-      this.#isResponding = true;
-      if (this.#closeTimer !== undefined) this.#closeSoon();
-      return { status: answer.statusCode ?? 0, index: Number(answer.headers['x-consul-index']) || 0, body: text };
-    } catch (error) {
-      signal?.throwIfAborted();
-      this.#isResponding = false;
-      const reason = this.#withoutSecrets(errorMessage(end.signal.aborted ? end.signal.reason : error));
-      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
-    } finally {
-      timer.cancel();
-      this.#pending.delete(end);
-    }
-  }
-
-  async #responseTo(options: RequestOptions, content: string | undefined): Promise<IncomingMessage> {
+    const limits = {
+      clock: this.#clock,
+      timeoutMs,
+      reason: () => new Error('it took too long'),
+      signals: [signal, this.#closed.signal],
+      maxBytes: MAX_REPLY_BYTES,
+    };
     const { hostname, pathname, port, protocol } = this.#url;
     const target =
       protocol === 'unix:' ? { socketPath: pathname } : { host: hostname.replace(/^\[(.*)\]$/, '$1'), port };
-    const tls = protocol === 'https:' ? await this.#tls() : undefined;
-    return new Promise((resolve, reject) => {
-      const request =
-        tls === undefined
-          ? httpRequest({ ...target, ...options }, resolve)
-          : httpsRequest({ ...target, ...options, ...tls }, resolve);
-      request.on('error', reject);
-      request.end(content);
-    });
+    try {
+      const tls = protocol === 'https:' ? await this.#tls() : undefined;
+      const reply = await httpRequest({ ...target, ...request, tls }, limits);
+      this.#isResponding = true;
+      if (this.#closeTimer !== undefined) this.#closeSoon();
+      return { status: reply.status, index: Number(reply.headers['x-consul-index']) || 0, body: reply.body.toString() };
+    } catch (error) {
+      signal?.throwIfAborted();
+      this.#isResponding = false;
+      const reason = this.#withoutSecrets(errorMessage(error));
+      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
+    }
   }
 
   /** Reads the files for each connection, because certificates are rotated. */
-  async #tls(): Promise<TlsRequestOptions> {
+  async #tls(): Promise<HttpRequest['tls']> {
     const { caFile, certFile, keyFile, verifySsl } = this.#settings;
     const [ca, cert, key] = await Promise.all(
       [caFile, certFile, keyFile].map(async (file) => (file === '' ? undefined : readFile(file))),
@@ -179,15 +160,4 @@ export class ConsulClient implements ConsulApi {
     const secrets = [this.#settings.token, this.#settings.auth].filter(({ isEmpty }) => !isEmpty);
     return secrets.reduce((clean, secret) => clean.replaceAll(secret.reveal(), '[redacted]'), text);
   }
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_REPLY_MIB * 2 ** 20) throw new Error(`the response is larger than ${MAX_REPLY_MIB} MiB`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }

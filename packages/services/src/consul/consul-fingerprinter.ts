@@ -1,7 +1,8 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
+import { abortable, raceDeadline } from '@steppe/runtime/internal';
+import { isObject } from '@steppe/values/internal';
 import type { ConsulClient } from './consul-client.js';
-import { isObject } from './consul-json.js';
 import type { ConsulSync } from './consul-sync.js';
 
 interface ConsulFingerprinterDeps {
@@ -27,24 +28,17 @@ export class ConsulFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const found = await new Promise<Fingerprint | undefined>((resolve) => {
-      const timer = this.#deps.clock.setTimer(START_WAIT_MS, () => resolve(undefined));
-      void this.#read()
-        .then(resolve)
-        .finally(() => timer.cancel());
-    });
+    const deadline = { clock: this.#deps.clock, timeoutMs: START_WAIT_MS };
+    const found = await raceDeadline(deadline, () => this.#read()).catch(() => undefined);
     this.#isKnown = found !== undefined;
     return found ?? { attributes: CONFIGURED };
   }
 
   /** Consul may start after this agent, or be slow. */
   async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const end = new Promise<undefined>((resolve) => {
-      signal.addEventListener('abort', () => resolve(undefined), { once: true });
-    });
-    await Promise.race([this.#deps.sync.found, end]);
+    await abortable(this.#deps.sync.found, signal).catch(() => undefined);
     if (this.#isKnown || signal.aborted) return;
-    const later = await Promise.race([this.#read(), end]);
+    const later = await abortable(this.#read(), signal).catch(() => undefined);
     if (later !== undefined) found(later);
   }
 

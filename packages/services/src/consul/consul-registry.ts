@@ -1,7 +1,7 @@
 import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { CheckLimiter } from '../checks/check-limiter.js';
 import type { PlacedCheck } from '../checks/check-target.js';
 import { checksOf, namedTask } from '../checks/check-target.js';
@@ -121,10 +121,7 @@ class ServicesInConsul implements FollowedServices {
   }
 
   async #inTime(told: Promise<void>): Promise<void> {
-    const over = new AbortController();
-    const late = sleep(this.#deps.clock, WAIT_MS, { signal: over.signal }).catch(() => undefined);
-    await Promise.race([told, late]);
-    over.abort();
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: WAIT_MS }, () => told).catch(() => undefined);
   }
 }
 

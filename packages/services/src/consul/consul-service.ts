@@ -1,9 +1,8 @@
 import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
-import { isIPv6 } from 'node:net';
+import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
 import { checkAddress } from '../checks/check-target.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import { consulCheckId } from './consul-check-id.js';
-import { goDurationOf } from './go-duration.js';
 
 /** Prefix of the ids of services that nodes register. */
 export const SERVICE_ID_PREFIX = '_nomad-task-';
@@ -76,14 +75,14 @@ function consulCheck(offered: OfferedService, check: ServiceCheck, node: NodeReg
     CheckID: consulCheckId(offered.id, check),
     Name: check.name,
     ...withValues({
-      Timeout: goDurationOf(check.timeoutMs),
+      Timeout: formatDurationMs(check.timeoutMs),
       Status: check.initialStatus,
       SuccessBeforePassing: check.successBeforePassing,
       FailuresBeforeWarning: check.failuresBeforeWarning,
       FailuresBeforeCritical: check.failuresBeforeCritical,
       ...(check.type === 'script'
-        ? { TTL: goDurationOf(check.intervalMs + TTL_RESERVE_MS) }
-        : { Interval: goDurationOf(check.intervalMs), ...requestOf(offered, check, node) }),
+        ? { TTL: formatDurationMs(check.intervalMs + TTL_RESERVE_MS) }
+        : { Interval: formatDurationMs(check.intervalMs), ...requestOf(offered, check, node) }),
     }),
   };
 }
@@ -92,7 +91,7 @@ function consulCheck(offered: OfferedService, check: ServiceCheck, node: NodeReg
 function requestOf(offered: OfferedService, check: ServiceCheck, node: NodeRegistration): object {
   const { host, port } = checkAddress(offered, check, node);
   if (port === 0) throw new Error(`failed to add check "${check.name}": ${check.type} checks require an address`);
-  const place = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  const place = joinHostPort(host, port);
   if (check.type === 'tcp') return { TCP: place };
   const tls = { TLSServerName: check.tlsServerName, TLSSkipVerify: check.tlsSkipVerify };
   if (check.type === 'grpc') {

@@ -2,6 +2,7 @@ import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
 import type { PlacedCheck } from '../checks/check-target.js';
@@ -60,14 +61,9 @@ export class ScriptReport {
     }
   }
 
-  async #runWithTimeout(task: TaskHookContext): Promise<CheckOutcome> {
-    const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () => late.abort(new Error('the check timed out')));
-    const outcome = await runScriptCheck(this.#check, task, {
-      signal: AbortSignal.any([this.#end.signal, late.signal]),
-    });
-    timer.cancel();
-    return outcome;
+  #runWithTimeout(task: TaskHookContext): Promise<CheckOutcome> {
+    const deadline = { clock: this.#deps.clock, timeoutMs: this.#check.timeoutMs, signals: [this.#end.signal] };
+    return withDeadline(deadline, (signal) => runScriptCheck(this.#check, task, { signal }));
   }
 
   /** Retries the report until Consul has accepted it, or the script is due again. */

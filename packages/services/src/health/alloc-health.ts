@@ -1,8 +1,8 @@
 import type { AllocationHook, AttachedHook, AllocHookContext, ServicesHealth, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { formatDurationMs } from '@steppe/values/internal';
 import { isAcceptable, withCheck } from '../checks/failing-check.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 
@@ -211,7 +211,7 @@ function lateTasks(
   bad: readonly string[],
   { healthyDeadlineMs, minHealthyTimeMs }: HealthRules,
 ): readonly Fault[] {
-  const deadline = durationText(healthyDeadlineMs);
+  const deadline = formatDurationMs(healthyDeadlineMs);
   const pending = tasks.filter((task) => task.state().state === 'pending');
   if (pending.length > 0) {
     return pending.map((task) => ({ task, fault: `Task not running by healthy_deadline of ${deadline}` }));
@@ -219,8 +219,6 @@ function lateTasks(
   const fault =
     bad.length > 0
       ? `Services not healthy by deadline: ${bad.join(', ')}`
-      : `Task not running for min_healthy_time of ${durationText(minHealthyTimeMs)} by healthy_deadline of ${deadline}`;
+      : `Task not running for min_healthy_time of ${formatDurationMs(minHealthyTimeMs)} by healthy_deadline of ${deadline}`;
   return tasks.map((task) => ({ task, fault }));
 }
-
-const durationText = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

@@ -1,3 +1,0 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
-
-export const goDurationOf = (ms: number): string => formatGoDuration(msToNanoseconds(ms));
