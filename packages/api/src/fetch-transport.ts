@@ -89,7 +89,9 @@ async function openSocket(base: string, { path, headers, signal }: ApiRequest): 
   }
   const url = `${base.replace(/^http/, 'ws')}${path}${path.includes('?') ? '&' : '?'}ws_handshake=true`;
   const socket = new WebSocket(url);
-  signal?.addEventListener('abort', () => socket.close(), { once: true });
+  const close = (): void => socket.close();
+  signal?.addEventListener('abort', close, { once: true });
+  socket.addEventListener('close', () => signal?.removeEventListener('abort', close));
   const messages = readMessages(socket);
   await messages.opened.catch((error: unknown) => {
     throw new ConnectionFailed(`WebSocket "${url}": the connection failed`, { cause: error });
@@ -98,6 +100,6 @@ async function openSocket(base: string, { path, headers, signal }: ApiRequest): 
   return {
     send: (message) => Promise.resolve(socket.send(JSON.stringify(message))),
     messages: messages.read,
-    close: () => socket.close(),
+    close,
   };
 }

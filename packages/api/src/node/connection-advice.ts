@@ -1,4 +1,4 @@
-import { certificateFault, expiredOn, timestamp } from '#client-tls';
+import { certificateFault, expiredOn, timestamp } from '#http-request';
 import type { RequestOptions } from 'node:https';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { ConnectionOptions } from './connection-options.js';

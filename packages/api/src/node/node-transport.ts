@@ -1,13 +1,12 @@
+import type { HttpRequest } from '#http-request';
+import { openHttpRequest } from '#http-request';
 import { channel } from 'node:diagnostics_channel';
 import type { Agent, IncomingMessage } from 'node:http';
-import { request as httpRequest } from 'node:http';
 import type { RequestOptions } from 'node:https';
-import { request as httpsRequest } from 'node:https';
-import { Readable } from 'node:stream';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { ConnectionFailed } from '../errors.js';
-import type { ApiRequest, ApiResponse, RequestContent, Transport } from '../transport.js';
+import type { ApiRequest, ApiResponse, Transport } from '../transport.js';
 import { connectionAdvice } from './connection-advice.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { openWebSocket } from './node-web-socket.js';
@@ -43,11 +42,12 @@ export class NodeTransport implements Transport {
 
   async send(request: ApiRequest): Promise<ApiResponse> {
     const { method, signal, body } = request;
-    const { options, target } = await this.#request(request);
+    const { options, tls, target } = await this.#request(request);
     let peer: DetailedPeerCertificate | undefined;
-    const onPeer = (certificate: DetailedPeerCertificate): void => void (peer = certificate);
-    const sent = exchange({ ...options, ...(signal && { signal }) }, body, { isSecure: target.isSecure, onPeer });
-    const incoming = await sent.catch((error: unknown) => {
+    const onHandshake = (socket: TLSSocket): void => void (peer = socket.getPeerCertificate(true));
+    const sent = openHttpRequest({ ...options, tls, body, signal, onHandshake });
+    const incoming = await sent.catch((reason: unknown) => {
+      const error = signal?.aborted === true ? abortError(signal) : reason;
       const verb = `${method[0]}${method.slice(1).toLowerCase()}`;
       const way = target.proxy === undefined ? '' : `through the proxy ${target.proxy.host}: `;
       const problem = transportProblem(error, target);
@@ -88,55 +88,33 @@ export class NodeTransport implements Transport {
   }
 
   /** The target, and the options common to all requests. */
-  async #request({
-    method,
-    path,
-    headers,
-  }: ApiRequest): Promise<{ readonly target: Target; readonly options: RequestOptions }> {
+  async #request({ method, path, headers }: ApiRequest): Promise<{
+    readonly target: Target;
+    readonly options: RequestOptions;
+    readonly tls: HttpRequest['tls'];
+  }> {
     const { httpAuth } = this.#options;
     const target = (this.#target ??= targetOf(this.#options));
     const { proxy, isSecure } = target;
     this.#agent ??= proxy === undefined ? undefined : proxyAgent(proxy, { isSecure });
     const agent = await this.#agent;
+    const tls = isSecure ? tlsOptions(this.#options) : undefined;
     const options: RequestOptions = {
       ...target.options,
-      ...(isSecure ? tlsOptions(this.#options) : {}),
+      ...tls,
       method,
       path: `${target.folder}${path}`,
       headers: { ...(target.isSocket ? { Host: '127.0.0.1' } : {}), 'Accept-Encoding': 'gzip', ...headers },
       ...(httpAuth === '' ? {} : { auth: httpAuth }),
       ...(agent === undefined ? {} : { agent }),
     };
-    return { target, options };
+    return { target, options, tls };
   }
 }
 
-function exchange(
-  options: RequestOptions,
-  body: RequestContent | undefined,
-  { isSecure, onPeer }: { readonly isSecure: boolean; readonly onPeer: (peer: DetailedPeerCertificate) => void },
-): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    const outgoing = isSecure ? httpsRequest(options, resolve) : httpRequest(options, resolve);
-    outgoing.once('socket', (socket) => {
-      if (!isSecure || outgoing.reusedSocket) return;
-      // Before the verification, whose failure closes the socket and discards the certificate.
-      socket.prependOnceListener('secure', () => onPeer((socket as TLSSocket).getPeerCertificate(true)));
-    });
-    // An agent may reject a request before reading the whole body. Its response then takes precedence over the upload error.
-    outgoing.on('error', reject);
-    if (body === undefined) outgoing.end();
-    else if (typeof body === 'string' || body instanceof Uint8Array) {
-      // Node would send the body of a DELETE request without its length, so that agents ignore it.
-      outgoing.setHeader('Content-Length', Buffer.byteLength(body));
-      outgoing.end(body);
-    } else {
-      Readable.from(body)
-        .once('error', (error) => outgoing.destroy(error))
-        .pipe(outgoing);
-    }
-  });
-}
+/** The error of Node's own APIs, because the reason of a signal can be any value. */
+const abortError = ({ reason }: AbortSignal): Error =>
+  Object.assign(new Error('The operation was aborted', { cause: reason }), { name: 'AbortError', code: 'ABORT_ERR' });
 
 /** Response body without its content encoding. */
 async function* decodedBody(response: IncomingMessage): AsyncGenerator<Uint8Array> {

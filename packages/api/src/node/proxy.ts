@@ -1,4 +1,4 @@
-import { proxyTls } from '#client-tls';
+import { proxyTls } from '#http-request';
 import type { Agent } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 

@@ -1,4 +1,4 @@
-import { clientTls } from '#client-tls';
+import { clientTls } from '#http-request';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';

@@ -13,6 +13,9 @@ interface NetworkError extends NodeJS.ErrnoException {
 
 /** Why there is no response. A refused connection is worded as in Nomad. */
 export function transportProblem(error: unknown, target: Target): string {
+  // A host with several addresses fails with an error for each, and no message.
+  const { errors } = error as { readonly errors?: unknown };
+  if (Array.isArray(errors)) return errors.map((each) => transportProblem(each, target)).join('; ');
   const { code = '', message, address, port, rawPacket } = error as NetworkError;
   if (code === 'ECONNREFUSED') {
     const peer =

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
-import { withoutOomProtection } from '@steppe/runtime/internal';
+import { AbortScope, onAbort, withoutOomProtection } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 
@@ -35,30 +35,24 @@ export async function runProcess(
   const child = withoutOomProtection(() =>
     spawn(program, args, { env: environment, detached: true, stdio: ['pipe', 'pipe', 'pipe'] }),
   );
-  const timers: Timer[] = [];
-  const end = (): void => {
+  const reason = (): Error => new Error(`${program} took too long`);
+  const scope = new AbortScope({ clock, timeoutMs, reason, signals: [signal] });
+  let grace: Timer | undefined;
+  onAbort(scope.signal, () => {
     signalGroup(child.pid, 'SIGTERM');
-    timers.push(clock.setTimer(GRACE_MS, () => signalGroup(child.pid, 'SIGKILL')));
-  };
-  let isLate = false;
-  timers.push(
-    clock.setTimer(timeoutMs, () => {
-      isLate = true;
-      end();
-    }),
-  );
-  signal?.addEventListener('abort', end, { once: true });
+    grace = clock.setTimer(GRACE_MS, () => signalGroup(child.pid, 'SIGKILL'));
+  });
   try {
     // A program that fails at once does not read its input.
     child.stdin.on('error', () => undefined).write(input);
     const ended = new Promise<number | null>((resolve, reject) => child.once('error', reject).once('close', resolve));
     const [code, output, problems] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
     signal?.throwIfAborted();
-    if (isLate) throw new Error(`${program} took too long`);
+    scope.signal.throwIfAborted();
     return { code, output, problems };
   } finally {
-    for (const timer of timers) timer.cancel();
-    signal?.removeEventListener('abort', end);
+    grace?.cancel();
+    scope.release();
   }
 }
 

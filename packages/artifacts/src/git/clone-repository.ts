@@ -1,3 +1,5 @@
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { promisify } from 'node:util';
@@ -21,7 +23,6 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   if (ref.startsWith('-')) throw new Error(`invalid ref ${JSON.stringify(ref)}`);
   if (!/^\d+$/.test(depth)) throw new Error(`invalid depth ${JSON.stringify(depth)}`);
   const isShallow = Number(depth) > 0;
-  const deadline = AbortSignal.timeout(clone.timeoutMs);
   const ssh = await sshCommand(sshkey, clone);
   const env = {
     ...process.env,
@@ -32,17 +33,22 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
     // Neither the repository nor its submodules may come from the node itself.
     GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
   };
+  const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: clone.timeoutMs });
   const git = async (...args: readonly string[]): Promise<void> => {
     try {
-      await promisify(execFile)('git', args, { cwd: clone.folder, env, signal: deadline });
+      await promisify(execFile)('git', args, { cwd: clone.folder, env, signal: deadline.signal });
     } catch (error) {
-      throw deadline.aborted ? new Error('the download took longer than git_timeout') : gitError(error);
+      throw deadline.isExpired ? new Error('the download took longer than git_timeout') : gitError(error);
     }
   };
   const shallow = isShallow ? ['--depth', depth, ...(ref === '' ? [] : ['--branch', ref])] : [];
-  await git('clone', '--quiet', ...shallow, '--', url.href, '.');
-  if (ref !== '' && !isShallow) await git('checkout', '--quiet', ref, '--');
-  await git('submodule', '--quiet', 'update', '--init', '--recursive', ...(isShallow ? ['--depth', depth] : []));
+  try {
+    await git('clone', '--quiet', ...shallow, '--', url.href, '.');
+    if (ref !== '' && !isShallow) await git('checkout', '--quiet', ref, '--');
+    await git('submodule', '--quiet', 'update', '--init', '--recursive', ...(isShallow ? ['--depth', depth] : []));
+  } finally {
+    deadline.release();
+  }
 }
 
 /** Variables that make git send the headers to the server of the repository, and not to those of submodules. */

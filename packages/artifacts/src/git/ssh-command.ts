@@ -1,3 +1,4 @@
+import { shellQuote } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -20,7 +21,7 @@ export async function sshCommand(
   if (!text.includes('PRIVATE KEY')) throw new Error('sshkey is not a private key in base64');
   // ssh rejects a key without its last line break, which variables often lose.
   writeFileSync(keyFile, `${text.trimEnd()}\n`, { mode: 0o600, flag: 'wx' });
-  return `${own || DEFAULT_COMMAND} -i '${keyFile.replaceAll("'", String.raw`'\''`)}'`;
+  return `${own || DEFAULT_COMMAND} -i ${shellQuote(keyFile)}`;
 }
 
 /** Empty if there is none. With `GIT_DIR`, git does not search the parent directories for a repository. */

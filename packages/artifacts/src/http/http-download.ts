@@ -1,3 +1,5 @@
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -30,7 +32,8 @@ export async function downloadFile(
   path: string,
   request: HttpDownload,
 ): Promise<SavedFile & { readonly encoding: string | undefined }> {
-  const signal = AbortSignal.timeout(request.timeoutMs);
+  const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: request.timeoutMs });
+  const { signal } = deadline;
   try {
     const answer = await httpGet({ ...request, signal });
     refuseLarge(Number(answer.headers['content-length'] ?? 0), request.maxBytes);
@@ -40,6 +43,9 @@ export async function downloadFile(
     return { ...saved, encoding: answer.headers['content-encoding'] };
   } catch (error) {
     throw signal.aborted ? new Error('the download took longer than this node allows') : error;
+  } finally {
+    // Also closes a response that was refused unread.
+    deadline.abort();
   }
 }
 

@@ -1,9 +1,7 @@
-import { clientTls, proxyTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { clientTls, openHttpRequest, proxyTls } from '@steppe/runtime/http/internal';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
-import http from 'node:http';
-import https from 'node:https';
 import { getProxyForUrl } from 'proxy-from-env';
 import { notSupported } from '../source/full-address.js';
 
@@ -54,7 +52,10 @@ function redirected(location: string, from: URL): URL {
   throw notSupported(url.protocol.slice(0, -1));
 }
 
-function getOnce(url: URL, { url: first, headers, insecure, credentials, signal }: HttpRequest) {
+function getOnce(
+  url: URL,
+  { url: first, headers, insecure, credentials, signal }: HttpRequest,
+): Promise<IncomingMessage> {
   const isFirstHost = url.host === first.host;
   const sent: OutgoingHttpHeaders = { 'user-agent': 'steppe', accept: '*/*' };
   for (const [name, value] of Object.entries(headers)) {
@@ -62,16 +63,13 @@ function getOnce(url: URL, { url: first, headers, insecure, credentials, signal 
   }
   const known = url.username === '' ? credentials(url.hostname) : userOf(url);
   if (known !== undefined) sent['authorization'] ??= `Basic ${Buffer.from(known).toString('base64')}`;
-  return new Promise<IncomingMessage>((resolve, reject) => {
-    // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
-    const proxy = getProxyForUrl(url.href);
-    const options = { headers: sent, ...(signal === undefined ? {} : { signal }) };
-    const isSecure = url.protocol === 'https:';
-    const ProxyAgent = isSecure ? HttpsProxyAgent : HttpProxyAgent;
-    const routed = proxy === '' ? options : { ...options, agent: new ProxyAgent(proxy, proxyTls(new URL(proxy))) };
-    const asked = isSecure ? https.get(url, { ...routed, ...clientTls({ verify: !insecure }) }) : http.get(url, routed);
-    asked.once('response', resolve).once('error', (error) => reject(withTrustProblems(error)));
-  });
+  // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
+  const proxy = getProxyForUrl(url.href);
+  const isSecure = url.protocol === 'https:';
+  const ProxyAgent = isSecure ? HttpsProxyAgent : HttpProxyAgent;
+  const agent = proxy === '' ? undefined : new ProxyAgent(proxy, proxyTls(new URL(proxy)));
+  const tls = isSecure ? clientTls({ verify: !insecure }) : undefined;
+  return openHttpRequest({ url, headers: sent, agent, tls, signal });
 }
 
 const userOf = ({ username, password }: URL): string =>

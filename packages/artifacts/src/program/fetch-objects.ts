@@ -1,3 +1,5 @@
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UnpackLimits } from '../archive/unpack-limits.js';
@@ -63,18 +65,25 @@ async function fetchIfObject(
 
 async function hasObjectsBelow(source: ArtifactSource, request: DownloadRequest): Promise<boolean> {
   try {
-    return (await objectsBelow(source, request).next()).done !== true;
+    for await (const _ of objectsBelow(source, request)) return true;
+    return false;
   } catch (error) {
     if (error instanceof BadResponse && error.status < 500) return false;
     throw error;
   }
 }
 
-const objectsBelow = (
+async function* objectsBelow(
   source: ArtifactSource,
   { headers, insecure, limits }: DownloadRequest,
-): AsyncGenerator<FoundObject> =>
-  listObjects(source, { headers, insecure, credentials, signal: AbortSignal.timeout(limits.s3TimeoutMs) });
+): AsyncGenerator<FoundObject> {
+  const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: limits.s3TimeoutMs });
+  try {
+    yield* listObjects(source, { headers, insecure, credentials, signal: deadline.signal });
+  } finally {
+    deadline.release();
+  }
+}
 
 /** `.netrc` is not for S3. */
 const credentials = (): undefined => undefined;

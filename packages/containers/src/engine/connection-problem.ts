@@ -29,5 +29,5 @@ export function connectionProblem(error: unknown): string {
   }
   if (/CERT|UNABLE_TO_VERIFY/.test(code)) return `the TLS certificate of the engine is not accepted: ${message}`;
   if (code.startsWith('HPE_')) return 'not a container engine: the response is not HTTP';
-  return BY_CODE[code] ?? (message || code);
+  return BY_CODE[code] ?? message;
 }

@@ -1,11 +1,13 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { clientTls } from '@steppe/runtime/tls/internal';
-import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
-import { request as plainRequest } from 'node:http';
-import { request as tlsRequest } from 'node:https';
+import type { HttpRequest } from '@steppe/runtime/http/internal';
+import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
+import type { Deadline } from '@steppe/runtime/internal';
+import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
+import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
-import { Duplex, pipeline } from 'node:stream';
+import { Duplex } from 'node:stream';
+import { createSecureContext } from 'node:tls';
 import { containersError } from '../errors.js';
 import { connectionProblem } from './connection-problem.js';
 import type { EngineEndpoint } from './endpoint.js';
@@ -28,8 +30,6 @@ export interface EngineCall {
    */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
-  /** Called instead of a response if the engine upgrades the connection. */
-  readonly onUpgrade?: (socket: Duplex) => void;
 }
 
 /** What the response to a ping says about the engine. */
@@ -45,6 +45,7 @@ const TIMEOUT_MS = 5 * 60_000;
 const NEWEST_API = 1.44;
 /** Maximum size of an error body that is read. */
 const MAX_ERROR_BYTES = 64 * 1_024;
+const MAX_JSON_BYTES = 64 * 2 ** 20;
 
 /**
  * Sends requests to a container engine with Docker's HTTP API. Every request has its own connection, so that calls that
@@ -94,8 +95,7 @@ export class EngineClient {
   async json(call: EngineCall): Promise<unknown> {
     const answer = await this.open(call);
     const { timeoutMs = Number.POSITIVE_INFINITY } = call;
-    const timer = this.#limit(call, timeoutMs, answer);
-    const text = await this.#textOf(answer).finally(() => timer?.cancel());
+    const text = await this.#readText(answer, this.#deadline(call, timeoutMs));
     return text === '' ? undefined : parsedJson(text);
   }
 
@@ -103,14 +103,9 @@ export class EngineClient {
   async connect(call: EngineCall): Promise<Duplex> {
     const headers = { ...call.headers, connection: 'Upgrade', upgrade: 'tcp' };
     const { version } = await this.dialect();
-    return new Promise((resolve, reject) => {
-      const onUpgrade = (socket: Duplex): void => resolve(socket);
-      this.#send({ ...call, headers, onUpgrade }, version).then(
-        // Some engines do not upgrade, and stream the data as the response body.
-        (answer) => resolve(Duplex.from({ readable: answer, writable: answer.socket })),
-        reject,
-      );
-    });
+    const answer = await this.#send({ ...call, headers }, version);
+    // Some engines do not upgrade, and stream the data as the response body.
+    return answer.statusCode === 101 ? answer.socket : Duplex.from({ readable: answer, writable: answer.socket });
   }
 
   /** Returns the response as a stream, which the caller must consume. Rejects with the `ENGINE_…` errors. */
@@ -151,20 +146,19 @@ export class EngineClient {
     const answer = await this.#responseTo(call, version);
     const { statusCode: status = 0 } = answer;
     if (status < 400) return answer;
-    const timer = this.#limit(call, call.timeoutMs ?? this.#timeoutMs, answer);
-    const text = await this.#textOf(answer, MAX_ERROR_BYTES).finally(() => timer?.cancel());
+    const text = await this.#readText(answer, this.#deadline(call, call.timeoutMs ?? this.#timeoutMs));
     const message = textAt(parsedJson(text), 'message') || text.trim() || `status ${status}`;
     throw containersError({ code: 'ENGINE_REFUSED', status }, `Error response from daemon: ${message}`);
   }
 
-  #responseTo(call: EngineCall, version: string): Promise<IncomingMessage> {
+  async #responseTo(call: EngineCall, version: string): Promise<IncomingMessage> {
     const { method = 'GET', path, query = {}, body, archive, signal, timeoutMs = this.#timeoutMs } = call;
     const { target, tls } = this.#endpoint;
     const parameters = new URLSearchParams();
     for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value);
     const search = parameters.size === 0 ? '' : `?${parameters.toString()}`;
     const content = body === undefined ? undefined : JSON.stringify(body);
-    const options: RequestOptions = {
+    const request: HttpRequest = {
       ...target,
       method,
       path: `${version}${path}${search}`,
@@ -172,67 +166,53 @@ export class EngineClient {
       headers: {
         // Go servers require a `Host` header, even on a Unix socket. With TLS, the certificate must have that name.
         ...(tls === undefined || 'socketPath' in target ? { host: 'docker' } : {}),
-        ...(content === undefined
-          ? {}
-          : { 'content-type': 'application/json', 'content-length': `${Buffer.byteLength(content)}` }),
+        ...(content === undefined ? {} : { 'content-type': 'application/json' }),
         ...(archive === undefined ? {} : { 'content-type': 'application/x-tar' }),
         ...call.headers,
       },
-      ...(signal === undefined ? {} : { signal }),
+      body: archive ?? content,
+      tls: this.#tls(),
     };
-    return new Promise((resolve, reject) => {
-      const request = this.#request(options);
-      const timer = this.#limit(call, timeoutMs, request);
-      request.on('response', (answer) => {
-        timer?.cancel();
-        resolve(answer);
-      });
-      request.on('upgrade', (_answer, socket, head) => {
-        timer?.cancel();
-        if (head.length > 0) socket.unshift(head);
-        call.onUpgrade?.(socket);
-      });
-      request.on('error', (error) => {
-        timer?.cancel();
-        reject(this.#failure(error, signal));
-      });
-      send(request, { content, archive });
-    });
+    const scope = new AbortScope({ ...this.#deadline(call, timeoutMs), signals: [signal] });
+    try {
+      const answer = await openHttpRequest({ ...request, signal: scope.signal });
+      // The caller's signal still ends the body.
+      scope.clearDeadline();
+      answer.socket.once('close', () => scope.release());
+      return answer;
+    } catch (error) {
+      scope.release();
+      throw this.#failure(error, signal);
+    }
   }
 
-  #request(options: RequestOptions): ClientRequest {
+  #tls(): HttpRequest['tls'] {
     const { text, tls } = this.#endpoint;
-    if (tls === undefined) return plainRequest(options);
+    if (tls === undefined) return undefined;
     try {
-      return tlsRequest({ ...options, ...clientTls(tls) });
+      const options = clientTls(tls);
+      return { ...options, secureContext: options.secureContext ?? createSecureContext(options) };
     } catch (error) {
       throw invalidEndpoint(text, `cannot use the TLS certificate and key: ${errorMessage(error)}`);
     }
   }
 
-  async #textOf(answer: IncomingMessage, maxBytes = Number.POSITIVE_INFINITY): Promise<string> {
-    const chunks: Buffer[] = [];
-    let size = 0;
+  async #readText(answer: IncomingMessage, deadline: Deadline): Promise<string> {
+    const isError = (answer.statusCode ?? 0) >= 400;
+    const maxBytes = isError ? MAX_ERROR_BYTES : MAX_JSON_BYTES;
     try {
-      for await (const chunk of answer) {
-        const bytes = Buffer.from(chunk);
-        chunks.push(bytes);
-        size += bytes.length;
-        if (size > maxBytes) break;
-      }
+      return (await raceDeadline(deadline, () => readBody(answer, maxBytes, { truncate: isError }))).toString();
     } catch (error) {
+      answer.destroy();
       throw this.#failure(error);
     }
-    return Buffer.concat(chunks).toString('utf8');
   }
 
-  /** Ends a request or a response with ENGINE_TIMEOUT, unless the timer is cancelled. */
-  #limit({ method = 'GET', path }: EngineCall, timeoutMs: number, stream: { destroy(error: Error): unknown }) {
-    if (timeoutMs === Number.POSITIVE_INFINITY) return undefined;
+  #deadline({ method = 'GET', path }: EngineCall, timeoutMs: number): Deadline {
     const call = `${method} ${path}`;
-    return this.#clock.setTimer(timeoutMs, () =>
-      stream.destroy(containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not respond in time: ${call}`)),
-    );
+    const reason = (): Error =>
+      containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not respond in time: ${call}`);
+    return { clock: this.#clock, timeoutMs, reason };
   }
 
   #failure(error: unknown, signal?: AbortSignal): unknown {
@@ -242,13 +222,4 @@ export class EngineClient {
     const message = `Cannot connect to the Docker daemon at ${text}: ${connectionProblem(error)}`;
     return containersError({ code: 'ENGINE_UNREACHABLE', endpoint: text }, message, error);
   }
-}
-
-function send(
-  request: ClientRequest,
-  { content, archive }: { readonly content: string | undefined; readonly archive: Readable | undefined },
-): void {
-  if (archive === undefined) request.end(content);
-  // A failure of either stream ends the request with an error.
-  else pipeline(archive, request, () => undefined);
 }

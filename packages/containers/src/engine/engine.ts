@@ -1,6 +1,6 @@
 import type { ContainerReadings, TaskCommand } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import type { Duplex, Readable } from 'node:stream';
 import { containersError, engineStatus, isUnanswered } from '../errors.js';
 import type { EngineClient } from './engine-client.js';
@@ -330,15 +330,9 @@ export class Engine {
   }
 
   /** Retries a call that got no response, because an engine that restarts is soon available again. */
-  async #retry<T>(call: () => Promise<T>): Promise<T> {
-    for (let repeats = 0; ; repeats += 1) {
-      try {
-        return await call();
-      } catch (error) {
-        if (!isUnanswered(error) || repeats === MAX_REPEATS) throw error;
-        await sleep(this.#clock, FIRST_REPEAT_MS * 2 ** repeats);
-      }
-    }
+  #retry<T>(call: () => Promise<T>): Promise<T> {
+    const backoff = { baseMs: FIRST_REPEAT_MS, maxMs: Number.POSITIVE_INFINITY };
+    return retry({ clock: this.#clock, backoff, maxAttempts: MAX_REPEATS + 1, isRetryable: isUnanswered }, call);
   }
 }
 

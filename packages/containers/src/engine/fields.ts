@@ -1,20 +1,19 @@
+import { isObject } from '@steppe/values/internal';
+
 /** An object of unknown content, such as a response of the engine. */
 export type Fields = Readonly<Record<string, unknown>>;
-
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns the value at the end of a path of keys; `undefined` if a part is missing. */
 export function valueAt(value: unknown, ...path: readonly string[]): unknown {
   let found = value;
-  for (const key of path) found = isFields(found) && Object.hasOwn(found, key) ? found[key] : undefined;
+  for (const key of path) found = isObject(found) && Object.hasOwn(found, key) ? found[key] : undefined;
   return found;
 }
 
 /** An object; empty if it is missing. */
 export function fieldsAt(value: unknown, ...path: readonly string[]): Fields {
   const found = valueAt(value, ...path);
-  return isFields(found) ? found : {};
+  return isObject(found) ? found : {};
 }
 
 /** A string; empty if it is missing. */

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 import type { Fields } from '../engine/fields.js';
-import { fieldsAt, isFields, parsedJson, textAt } from '../engine/fields.js';
+import { fieldsAt, parsedJson, textAt } from '../engine/fields.js';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
@@ -63,7 +64,7 @@ export const authHeader = (credentials: Credentials | undefined): string =>
 /** Reads a file in the format of Docker's `config.json`. */
 async function fromFile(path: string, key: string, sources: CredentialSources): Promise<Credentials | undefined> {
   const content = parsedJson(await sources.readFile(path));
-  if (!isFields(content)) throw new Error(`${path} is not a JSON object`);
+  if (!isObject(content)) throw new Error(`${path} is not a JSON object`);
   const entry = entryOf(fieldsAt(content, 'auths'), key);
   const stored = entry === undefined ? undefined : storedCredentials(entry);
   if (stored !== undefined) return stored;
@@ -94,7 +95,7 @@ async function fromHelper(helper: string, key: string, { run }: CredentialSource
   });
   if (['', NO_ENTRY].includes(output.trim())) return undefined;
   const answer = parsedJson(output);
-  if (!isFields(answer)) throw new Error(`${program} did not answer with a JSON object`);
+  if (!isObject(answer)) throw new Error(`${program} did not answer with a JSON object`);
   const [username, secret] = [textAt(answer, 'Username'), textAt(answer, 'Secret')];
   // Helpers mark tokens with this name.
   if (username === '<token>') return { identitytoken: secret };

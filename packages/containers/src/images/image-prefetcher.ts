@@ -1,5 +1,6 @@
 import type { TaskPrefetch } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { Fields } from '../engine/fields.js';
 import { containerName } from '../request/container-request.js';
@@ -59,8 +60,7 @@ export class ImagePrefetcher {
     };
     collector.use(imageId, user);
     this.#pulled.set(name, { settings, atMs: clock.monotonic() });
-    if (signal.aborted) release();
-    else signal.addEventListener('abort', release, { once: true });
+    onAbort(signal, release);
   }
 
   /** Whether a prefetch has done the pull of this start. It counts only for the first start of a task. */

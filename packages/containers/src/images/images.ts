@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { join } from 'node:path';
 import type { Engine } from '../engine/engine.js';
 import { containersError, startRefused } from '../errors.js';
@@ -39,7 +40,7 @@ interface Pull {
   readonly done: Promise<void>;
   /** Its waiters. The pull is cancelled when there are none. */
   readonly users: Set<ImageUser>;
-  readonly abort: AbortController;
+  readonly abort: AbortScope;
 }
 
 const PROGRESS_INTERVAL_MS = 2 * 60_000;
@@ -106,7 +107,7 @@ export class Images {
     const pull = this.#pulls.get(key) ?? this.#begin(key, name, user, auth);
     pull.users.add(user);
     try {
-      await unlessAborted(pull.done, user.signal);
+      await abortable(pull.done, user.signal);
     } catch (error) {
       if (user.signal?.aborted === true) throw error;
       const isHere = (await this.#deps.engine.image(image).catch(() => undefined)) !== undefined;
@@ -143,10 +144,9 @@ export class Images {
     const { clock, engine } = this.#deps;
     const users: Pull['users'] = new Set();
     const progress = new PullProgress({ clock });
-    const abort = new AbortController();
     const timeoutMs = durationMs(settings.imagePullTimeout) ?? this.#plugin.imagePullTimeoutMs;
+    const abort = new AbortScope({ clock, timeoutMs, reason: () => new Error('context deadline exceeded') });
     const timers = [
-      clock.setTimer(timeoutMs, () => abort.abort(new Error('context deadline exceeded'))),
       clock.setTicker(ACTIVITY_CHECK_MS, () => {
         if (progress.idleMs > this.#plugin.pullActivityTimeoutMs) abort.abort(new Error('context canceled'));
       }),
@@ -163,6 +163,7 @@ export class Images {
       onProgress: (report) => progress.add(report),
     });
     const done = pulled.finally(() => {
+      abort.release();
       for (const timer of timers) timer.cancel();
       this.#forget(key, pull);
     });
@@ -172,15 +173,4 @@ export class Images {
     this.#pulls.set(key, pull);
     return pull;
   }
-}
-
-/** Resolves like `promise`, but rejects with the reason of the signal as soon as it aborts. */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return promise;
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    if (signal.aborted) onAbort();
-    signal.addEventListener('abort', onAbort);
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
 }

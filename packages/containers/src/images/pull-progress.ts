@@ -1,5 +1,5 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { formatDurationMs } from '@steppe/values/internal';
 import { numberAt, textAt } from '../engine/fields.js';
 
 interface Layer {
@@ -56,7 +56,7 @@ export class PullProgress {
     return [
       `Pulled ${count('pulled')}/${layers.length} (${mebibytes(current)}/${mebibytes(total)})`,
       `layers: ${count('waiting')} waiting/${count('pulling')} pulling`,
-      `- est ${formatGoDuration(msToNanoseconds(leftMs))} remaining`,
+      `- est ${formatDurationMs(leftMs)} remaining`,
     ].join(' ');
   }
 }

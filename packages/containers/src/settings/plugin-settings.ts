@@ -1,4 +1,4 @@
-import { isFields } from '../engine/fields.js';
+import { isObject } from '@steppe/values/internal';
 import type { Fields } from '../engine/fields.js';
 import { containersError } from '../errors.js';
 import { DEFAULT_CAPABILITIES } from '@steppe/client';
@@ -42,7 +42,7 @@ export const pluginInvalid = (plugin: string, problem: string) =>
 
 /** In JSON, a block may be a list of objects. */
 export const blockOf = (config: unknown): Fields =>
-  Object.assign({}, ...(Array.isArray(config) ? config : [config]).filter(isFields));
+  Object.assign({}, ...(Array.isArray(config) ? config : [config]).filter(isObject));
 
 function settingsFrom(reader: SettingsReader, problem: (text: string) => void) {
   /** Reads a duration. @param key - its name in error messages */

@@ -1,4 +1,4 @@
-import { isFields } from '../engine/fields.js';
+import { isObject } from '@steppe/values/internal';
 import type { Fields } from '../engine/fields.js';
 
 /**
@@ -113,7 +113,7 @@ export class SettingsReader {
     const value = this.#take(name);
     if (value === undefined) return [];
     const objects = (Array.isArray(value) ? value : [value]).filter((item: unknown) => item !== null);
-    const known = objects.filter(isFields);
+    const known = objects.filter(isObject);
     return known.length === objects.length ? known : this.#wrong(name, 'object required', []);
   }
 

@@ -1,5 +1,6 @@
 import { coresText, errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import type { Engine } from '../engine/engine.js';
 import type { EngineHealth } from '../fingerprint/engine-health.js';
 
@@ -25,7 +26,7 @@ export class ContainerCores {
   #shared: string | undefined;
   /** The cores that the engine has refused. */
   #refused = '';
-  #work: Promise<void> = Promise.resolve();
+  readonly #updates = new SerialQueue();
 
   constructor(deps: ContainerCoresDeps) {
     this.#deps = deps;
@@ -71,8 +72,7 @@ export class ContainerCores {
   /** Retries changes that the engine has not applied yet. Never rejects. */
   align(): Promise<void> {
     // Serialized, so that an older change never overwrites a newer one.
-    this.#work = this.#work.then(() => this.#align());
-    return this.#work;
+    return this.#updates.run(() => this.#align());
   }
 
   async #align(): Promise<void> {

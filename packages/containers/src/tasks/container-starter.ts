@@ -1,6 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/domain';
+import { backoffMs } from '@steppe/runtime/internal';
 import type { Container, Engine } from '../engine/engine.js';
 import { containersError, engineStatus, isUnanswered, startRefused } from '../errors.js';
 
@@ -16,7 +17,7 @@ export interface NewContainer {
   readonly attempts: number;
 }
 
-const FIRST_RETRY_MS = 100;
+const RETRY = { baseMs: 100, maxMs: 60_000 };
 /** Podman has no specific HTTP status for this. */
 const TAKEN = /name .* already in use/;
 
@@ -41,7 +42,7 @@ export class ContainerStarter {
         const holder = await this.#engine.inspect(name);
         if (holder?.isRunning === true) return holder.id;
         if (holder !== undefined) await this.#engine.remove(holder.id);
-        await sleep(this.#clock, FIRST_RETRY_MS * 2 ** attempt);
+        await sleep(this.#clock, backoffMs(RETRY, attempt + 1));
       }
     }
   }

@@ -1,8 +1,10 @@
 import type { TaskExit } from '@steppe/client';
 import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { replaceFileSync } from '@steppe/runtime/internal';
+import { isObject } from '@steppe/values/internal';
+import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fieldsAt, flagAt, isFields, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
+import { fieldsAt, flagAt, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
 import type { LogPositions } from '../logs/container-logs.js';
 import type { LogPosition } from '../logs/task-log.js';
 import { containerName } from '../request/container-request.js';
@@ -53,7 +55,7 @@ export class ContainerStateFile {
     const name = containerName({ taskName: basename(this.#taskDir), allocId: basename(dirname(this.#taskDir)) });
     const byName = claimed.exit === undefined ? '' : name;
     const logs = legacy('logs');
-    if (isFields(logs)) this.#write('logs', logs);
+    if (isObject(logs)) this.#write('logs', logs);
     this.write({
       ...claimed,
       name,
@@ -110,12 +112,11 @@ export class ContainerStateFile {
     return undefined;
   }
 
-  /** Replaces a file atomically. */
   #write(name: string, value: object): void {
     const path = this.#path(name);
     this.#create();
-    writeFileSync(`${path}.new`, JSON.stringify(value), { mode: 0o600 });
-    renameSync(`${path}.new`, path);
+    // Log positions change with all output, and losing them only repeats some of it.
+    replaceFileSync(path, JSON.stringify(value), { flush: name === 'logs' ? 'none' : 'file' });
   }
 
   #create(): string {
@@ -130,7 +131,7 @@ export class ContainerStateFile {
 }
 
 function recordOf(record: unknown): ContainerRecord | undefined {
-  if (!isFields(record)) return undefined;
+  if (!isObject(record)) return undefined;
   const exit = valueAt(record, 'exit');
   return {
     containerId: textAt(record, 'containerId'),

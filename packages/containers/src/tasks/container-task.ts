@@ -2,6 +2,7 @@ import type { DriverNetwork, RunningCommand, RunningTask, TaskCommand, TaskExit,
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, Deferred, sleep } from '@steppe/runtime';
+import { raceDeadline, retry } from '@steppe/runtime/internal';
 import type { Container, Engine } from '../engine/engine.js';
 import { engineStatus } from '../errors.js';
 import type { ContainerLogs } from '../logs/container-logs.js';
@@ -177,24 +178,17 @@ export class ContainerTask implements RunningTask {
   /** Retries a call until it succeeds, the container has exited, or the agent detaches. */
   async #retry(call: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#deps;
-    const delays = new Backoff({ baseMs: 500, maxMs: 10_000 });
     let logged = '';
-    while (!this.#isOver && !this.#detached.signal.aborted) {
-      try {
-        return await call();
-      } catch (error) {
-        if (errorMessage(error) !== logged) logger.warn('failed to stop container', { error: errorMessage(error) });
-        logged = errorMessage(error);
-        await sleep(clock, delays.next(), { signal: this.#detached.signal }).catch(() => undefined);
-      }
-    }
+    const onRetry = (error: unknown): void => {
+      if (errorMessage(error) !== logged) logger.warn('failed to stop container', { error: errorMessage(error) });
+      logged = errorMessage(error);
+    };
+    const options = { clock, backoff: { baseMs: 500, maxMs: 10_000 }, signal: this.#detached.signal, onRetry };
+    await retry(options, async () => (this.#isOver ? undefined : call())).catch(() => undefined);
   }
 
   /** Waits for the event, but not longer than the timeout. */
   async #within(timeoutMs: number, event: Promise<unknown>): Promise<void> {
-    const over = new AbortController();
-    const waited = sleep(this.#deps.clock, timeoutMs, over).catch(() => undefined);
-    await Promise.race([waited, event]);
-    over.abort();
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs }, () => event).catch(() => undefined);
   }
 }

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { SystemClock } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { ContainerModule } from 'inversify';
 import { inspect } from 'node:util';
 import type { ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
@@ -57,22 +58,14 @@ export async function loadExtension(
     return { ...source, ...resolved, modules: containerModules(returned) };
   };
   try {
-    return await withinTime(clock, timeoutMs, load);
+    // The timer also keeps the process alive, which would otherwise end silently if a promise never settles.
+    const reason = (): Error => new Error(`did not load within ${timeoutMs / 1000}s`);
+    return await raceDeadline({ clock, timeoutMs, reason }, load);
   } catch (cause) {
     const error = extensionError(name, errorMessage(cause), cause);
     failure.abort(error);
     throw error;
   }
-}
-
-/** The timer also keeps the process alive, which would otherwise end silently if a promise never settles. */
-function withinTime<T>(clock: Clock, timeoutMs: number, work: () => Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(timeoutMs, () => reject(new Error(`did not load within ${timeoutMs / 1000}s`)));
-    void work()
-      .then(resolve, reject)
-      .finally(() => timer.cancel());
-  });
 }
 
 function containerModules(returned: unknown): readonly ContainerModule[] {

@@ -1,8 +1,9 @@
-import { clientTls } from '@steppe/runtime/tls/internal';
+import { SystemClock } from '@steppe/runtime';
+import type { HttpRequest } from '@steppe/runtime/http/internal';
+import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
+import { withDeadline } from '@steppe/runtime/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import type { Endpoint } from '../plan/endpoint.js';
 
@@ -28,28 +29,27 @@ export async function callAgent(
   path: string,
   { body, token }: { readonly body?: object; readonly token?: string } = {},
 ): Promise<AgentReply> {
-  const sent = request({
+  const request: HttpRequest = {
     host,
     port,
     path,
     method: body === undefined ? 'GET' : 'POST',
     headers: token === undefined ? {} : { 'X-Nomad-Token': token },
+    body: body === undefined ? undefined : JSON.stringify(body),
     agent: false,
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-    ...(trust === undefined
-      ? clientTls({ verify: false })
-      : { ...clientTls({ ca: trust.ca }), checkServerIdentity: (_, peer) => nameError(peer, trust.name) }),
+    tls:
+      trust === undefined
+        ? clientTls({ verify: false })
+        : { ...clientTls({ ca: trust.ca }), checkServerIdentity: (_, peer) => nameError(peer, trust.name) },
+  };
+  const reason = (): Error =>
+    Object.assign(new Error(`no response within ${formatDurationMs(TIMEOUT_MS)}`), { code: 'ABORT_ERR' });
+  return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS, reason }, async (signal) => {
+    const response = await openHttpRequest({ ...request, signal });
+    const certificate = (response.socket as TLSSocket).getPeerX509Certificate();
+    const received = await readBody(response, MAX_REPLY_BYTES);
+    return { status: response.statusCode ?? 0, body: received.toString(), certificate };
   });
-  // Errors after the headers also end the loop over the body.
-  sent.on('error', () => undefined).end(body === undefined ? undefined : JSON.stringify(body));
-  const [response] = (await once(sent, 'response')) as [IncomingMessage];
-  const certificate = (response.socket as TLSSocket).getPeerX509Certificate();
-  let received = Buffer.alloc(0);
-  for await (const chunk of response) {
-    received = Buffer.concat([received, chunk as Buffer]);
-    if (received.length > MAX_REPLY_BYTES) throw new Error('the reply is too long');
-  }
-  return { status: response.statusCode ?? 0, body: received.toString(), certificate };
 }
 
 /** Neither wildcards nor the common name count, so that no other certificate of the CA passes for a role. */

@@ -1,10 +1,11 @@
 import { shellWord } from '@steppe/command-line';
+import { renameDurablySync } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
 import type { Administration } from '../cluster/administration.js';
 import { bootstrapAcls, createJoinToken } from '../cluster/administration.js';
 import { saveConnection } from '../connection/save-connection.js';
 import { failure, refuseIfAny } from '../errors.js';
-import { move, readIfPresent } from '../machine/files.js';
+import { readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
 import { untrustedDirectory } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -47,7 +48,7 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
     } else {
       const commands = await joinCommands(installation, administration, flags);
       // Last, so that an interrupted run is finished with the same output.
-      move(layout.pendingToken, layout.token);
+      renameDurablySync(layout.pendingToken, layout.token);
       rmSync(layout.bootstrapDigest, { force: true });
       host.print(`${commands}\n${backupAdvice(installation)}`);
     }

@@ -1,21 +1,15 @@
+import { createFileSync, renameDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import {
   accessSync,
   chmodSync,
-  closeSync,
   constants,
   existsSync,
-  fchmodSync,
   fchownSync,
-  fsyncSync,
-  linkSync,
   lstatSync,
   mkdirSync,
-  openSync,
   readFileSync,
-  renameSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { systemCode } from '../errors.js';
@@ -44,19 +38,15 @@ export function readIfPresent(path: string): string | undefined {
 
 /** Creates a file that is either complete or absent, even after a crash. @throws EEXIST */
 export function createFile(path: string, text: string, mode: number): void {
-  stage(path, text, mode);
-  try {
-    linkSync(path + STAGED, path);
-  } finally {
-    rmSync(path + STAGED);
-  }
-  syncDirectory(dirname(path));
+  createFileSync(path, text, { mode, temporary: path + STAGED });
 }
 
 /** Replaces a file at once. @param owner - for a file that root writes for another user */
 export function replaceFile(path: string, text: string, mode: number, owner?: Owner): void {
-  stage(path, text, mode, owner);
-  move(path + STAGED, path);
+  const prepare = (file: number): void => {
+    if (owner !== undefined && process.geteuid?.() === 0) fchownSync(file, owner.uid, owner.gid);
+  };
+  replaceFileSync(path, text, { mode, prepare, temporary: path + STAGED });
 }
 
 /** Creates a private directory that appears with all its files. @throws ENOTEMPTY */
@@ -65,17 +55,11 @@ export function createDirectory(path: string, files: Readonly<Record<string, str
   rmSync(staged, { recursive: true, force: true });
   mkdirSync(staged, { mode: 0o700 });
   try {
-    for (const [name, text] of Object.entries(files)) write(join(staged, name), text, 0o600);
-    syncDirectory(staged);
-    move(staged, path);
+    for (const [name, text] of Object.entries(files)) replaceFile(join(staged, name), text, 0o600);
+    renameDurablySync(staged, path);
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
-}
-
-export function move(from: string, to: string): void {
-  renameSync(from, to);
-  syncDirectory(dirname(to));
 }
 
 /** Creates a directory unless it exists. Only the last one of the path gets the mode. */
@@ -103,30 +87,4 @@ export function isPublic(path: string, bit = 0o004): boolean {
 interface Owner {
   readonly uid: number;
   readonly gid: number;
-}
-
-function stage(path: string, text: string, mode: number, owner?: Owner): void {
-  rmSync(path + STAGED, { force: true });
-  write(path + STAGED, text, mode, owner);
-}
-
-function write(path: string, text: string, mode: number, owner?: Owner): void {
-  const file = openSync(path, 'wx', mode);
-  try {
-    fchmodSync(file, mode);
-    if (owner !== undefined && process.geteuid?.() === 0) fchownSync(file, owner.uid, owner.gid);
-    writeFileSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-}
-
-function syncDirectory(path: string): void {
-  const directory = openSync(path, 'r');
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
 }

@@ -1,3 +1,4 @@
+import { isAlive, processId } from '@steppe/runtime';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const hasProc = (): boolean => existsSync('/proc/self/stat');
@@ -14,9 +15,7 @@ function attempt(read: () => string): string | undefined {
 /** Tells a process from later ones with its ID, where the system has `/proc`. `undefined` if it has ended. */
 export function startOf(pid: number): string | undefined {
   if (!hasProc()) return attempt(() => (process.kill(pid, 0) ? '0' : ''));
-  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields?.[0] === 'Z' ? undefined : fields?.[19];
+  return (isAlive(pid) && processId(pid).start) || undefined;
 }
 
 /** Whether a process runs with a file as its standard output. */

@@ -1,4 +1,5 @@
 import { isHost } from '@steppe/certificates/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 
 export interface Endpoint {
@@ -11,7 +12,7 @@ export const isPort = (port: number): boolean => Number.isInteger(port) && port 
 
 export const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.');
 
-export const formatEndpoint = ({ host, port }: Endpoint): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+export const formatEndpoint = ({ host, port }: Endpoint): string => joinHostPort(host, port);
 
 /** Parses `HOST`, `HOST:PORT`, an IPv6 address with or without brackets, or an `https` URL without a path. */
 export function parseEndpoint(text: string, defaultPort?: number): Endpoint | undefined {

@@ -1,13 +1,12 @@
-export type JsonObject = Readonly<Record<string, unknown>>;
+import { isObject } from '@steppe/values/internal';
 
-export const isJsonObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+export type JsonObject = Readonly<Record<string, unknown>>;
 
 /** `undefined` for any other text. The error of the parser is dropped, because it quotes the text. */
 export function parseJsonObject(text: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    return isJsonObject(value) ? value : undefined;
+    return isObject(value) ? value : undefined;
   } catch {
     return undefined;
   }

@@ -92,7 +92,7 @@ test.each<[string, (response: ServerResponse) => unknown]>([
   ['is not a JSON object', (response) => response.end('{"password": hunter2}')],
   ['is not a JSON object', (response) => response.end()],
   ['it has status 403 and', (response) => response.writeHead(403).end('<p>hunter2</p>')],
-  ['it is larger than 8 MiB', (response) => response.write(Buffer.alloc(9 * 1_024 * 1_024))],
+  ['the response is larger than 8 MiB', (response) => response.write(Buffer.alloc(9 * 1_024 * 1_024))],
   ['socket hang up', (response) => response.destroy()],
   ['aborted', (response) => response.write('{', () => response.destroy())],
   ['it redirects too often', (response) => response.writeHead(307, { Location: '/again' }).end()],

@@ -1,22 +1,21 @@
 import type { VaultSettings } from '@steppe/config';
 import { vaultUrl } from '@steppe/config/internal';
-import { errorMessage, formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { FairSemaphore } from '@steppe/runtime/internal';
-import { withTrustProblems } from '@steppe/runtime/tls/internal';
+import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';
+import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
-import { request as httpRequest } from 'node:http';
 import { apiPath } from './api-path.js';
 import type { JsonObject } from './json-object.js';
 import { parseJsonObject } from './json-object.js';
 import { oneLine, refusalOf } from './refusal-text.js';
 import type { VaultApi, VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
-import type { StartRequest } from './vault-tls.js';
-import { withTls } from './vault-tls.js';
+import { readTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
-const MAX_RESPONSE_MIB = 8;
+const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 const MAX_REDIRECTS = 2;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 /** Concurrent requests: in total, for the urgent ones and for the others, and with one token or without any. */
@@ -63,23 +62,18 @@ export class VaultClient implements VaultApi {
   async #sendInTime(target: Target, request: VaultRequest): Promise<JsonObject> {
     const { signal, timeoutMs = TIMEOUT_MS } = request;
     signal?.throwIfAborted();
-    // Not `AbortSignal.any`, which leaks in the long-lived signal of a task.
-    const end = new AbortController();
-    const abort = (): void => end.abort();
-    const timer = this.#clock.setTimer(timeoutMs, abort);
-    signal?.addEventListener('abort', abort);
+    const scope = new AbortScope({ clock: this.#clock, timeoutMs, signals: [signal] });
     try {
-      return await this.#follow(target, request, end.signal);
+      return await this.#follow(target, request, scope.signal);
     } catch (error) {
       signal?.throwIfAborted();
       if (error instanceof VaultRefusal) throw error;
-      const limit = formatGoDuration(msToNanoseconds(Math.round(timeoutMs)));
-      const reason = end.signal.aborted ? `it took longer than ${limit}` : reasonOf(error);
+      const limit = formatDurationMs(Math.round(timeoutMs));
+      const reason = scope.isExpired ? `it took longer than ${limit}` : oneLine(errorMessage(error)).slice(0, 500);
       const place = target.socketPath ?? target.url.origin;
       throw new Error(`no valid response from Vault at ${place}: ${reason}`, { cause: error });
     } finally {
-      timer.cancel();
-      signal?.removeEventListener('abort', abort);
+      scope.release();
     }
   }
 
@@ -87,7 +81,7 @@ export class VaultClient implements VaultApi {
   async #follow(first: Target, request: VaultRequest, signal: AbortSignal): Promise<JsonObject> {
     let target = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-      const response = await this.#responseOf(target, request, signal);
+      const response = await this.#open(target, request, signal);
       if (!REDIRECTS.has(response.statusCode ?? 0)) return contentOf(response, target.url, request);
       response.destroy();
       target = redirected(target, response.headers.location);
@@ -95,7 +89,7 @@ export class VaultClient implements VaultApi {
     throw new Error('it redirects too often');
   }
 
-  async #responseOf({ url, ...socket }: Target, request: VaultRequest, signal: AbortSignal): Promise<IncomingMessage> {
+  async #open({ url, ...socket }: Target, request: VaultRequest, signal: AbortSignal): Promise<IncomingMessage> {
     const { method, path, body, token } = request;
     const { namespace } = this.#settings;
     const content = body === undefined ? undefined : JSON.stringify(body);
@@ -106,16 +100,9 @@ export class VaultClient implements VaultApi {
       ...(namespace !== '' && path !== SEAL_STATUS && { 'X-Vault-Namespace': namespace }),
       ...(content !== undefined && { 'Content-Type': 'application/json' }),
     };
-    const start: StartRequest = url.protocol === 'https:' ? await withTls(this.#settings) : httpRequest;
+    const tls = url.protocol === 'https:' ? await readTls(this.#settings) : undefined;
     // Requests are minutes apart, so no connection is kept.
-    const options = { method, headers, signal, agent: false, ...socket };
-    return new Promise((resolve, reject) => {
-      start(url, options)
-        .on('response', resolve)
-        .on('error', reject)
-        .on('close', () => reject(new Error('the connection was closed')))
-        .end(content);
-    });
+    return openHttpRequest({ url, ...socket, method, headers, body: content, tls, signal, agent: false });
   }
 }
 
@@ -130,7 +117,7 @@ function redirected(from: Target, location: string | undefined): Target {
 
 async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
   const status = response.statusCode ?? 0;
-  const text = await textOf(response);
+  const text = (await readBody(response, MAX_RESPONSE_BYTES)).toString();
   const content = status === 204 ? {} : parseJsonObject(text);
   if (content === undefined) {
     // Not a refusal: a proxy may respond with 403 or 404 while Vault is down. Its page may repeat the request.
@@ -140,21 +127,4 @@ async function contentOf(response: IncomingMessage, url: URL, request: VaultRequ
   if (status < 300) return content;
   if (status < 400) throw new Error(`it has status ${status}`);
   throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, errors: content['errors'] });
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_MIB * 1_024 * 1_024) throw new Error(`it is larger than ${MAX_RESPONSE_MIB} MiB`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
-}
-
-function reasonOf(error: unknown): string {
-  // A host with several addresses fails with an error for each, and no message.
-  const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  return oneLine(errorMessage(first instanceof Error ? withTrustProblems(first) : first)).slice(0, 500);
 }

@@ -1,12 +1,10 @@
 import type { VaultSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
-import { clientTls } from '@steppe/runtime/tls/internal';
+import type { HttpRequest } from '@steppe/runtime/http/internal';
+import { clientTls } from '@steppe/runtime/http/internal';
 import { readdir, readFile, stat } from 'node:fs/promises';
-import type { ClientRequest, RequestOptions } from 'node:http';
-import { request } from 'node:https';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import type { ConnectionOptions } from 'node:tls';
 import { checkServerIdentity } from 'node:tls';
 
 type TlsSettings = Pick<
@@ -14,17 +12,15 @@ type TlsSettings = Pick<
   'caFile' | 'caPath' | 'certFile' | 'keyFile' | 'tlsServerName' | 'tlsSkipVerify'
 >;
 
-export type StartRequest = (url: URL, options: RequestOptions) => ClientRequest;
-
-/** Prepares one request over TLS. The files are read each time, because certificates are rotated. */
-export async function withTls(settings: TlsSettings): Promise<StartRequest> {
+/** The TLS options of one request. The files are read each time, because certificates are rotated. */
+export async function readTls(settings: TlsSettings): Promise<HttpRequest['tls']> {
   const { caFile, caPath, certFile, keyFile, tlsServerName: name, tlsSkipVerify } = settings;
   const [ca, cert, key] = await Promise.all([
     caFile === '' ? read('ca_path', caPath, filesBelow) : read('ca_file', caFile, readPem),
     read('cert_file', certFile, readPem),
     read('key_file', keyFile, readPem),
   ]);
-  const tls: ConnectionOptions = {
+  return {
     ...clientTls({ ca, cert, key, verify: !tlsSkipVerify }),
     ...(name !== '' && {
       // SNI does not allow addresses.
@@ -32,7 +28,6 @@ export async function withTls(settings: TlsSettings): Promise<StartRequest> {
       checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
     }),
   };
-  return (url, options) => request(url, { ...tls, ...options });
 }
 
 async function read<T>(key: string, path: string, load: (path: string) => Promise<T>): Promise<T | undefined> {

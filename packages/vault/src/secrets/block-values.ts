@@ -1,4 +1,5 @@
-import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
+import { isObject } from '@steppe/values/internal';
+import { parseJsonObject } from '../connection/json-object.js';
 import type { HeldSecret } from './held-secret.js';
 
 /**
@@ -8,10 +9,10 @@ import type { HeldSecret } from './held-secret.js';
  */
 export function blockValues(held: HeldSecret, engine: string | undefined): Readonly<Record<string, string>> {
   const { data } = parseJsonObject(held.json) ?? {};
-  if (!isJsonObject(data)) return {};
+  if (!isObject(data)) return {};
   const { data: inner, metadata } = data;
-  const isVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1' && isJsonObject(metadata);
-  const values = isVersioned && isJsonObject(inner) ? inner : data;
+  const isVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1' && isObject(metadata);
+  const values = isVersioned && isObject(inner) ? inner : data;
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value === null ? '' : goText(value)]));
 }
 
@@ -19,7 +20,7 @@ export function blockValues(held: HeldSecret, engine: string | undefined): Reado
 function goText(value: unknown): string {
   if (typeof value === 'string') return value;
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;
-  if (!isJsonObject(value)) return value === null ? '<nil>' : JSON.stringify(value);
+  if (!isObject(value)) return value === null ? '<nil>' : JSON.stringify(value);
   const keys = Object.keys(value).toSorted();
   return `map[${keys.map((key) => `${key}:${goText(value[key])}`).join(' ')}]`;
 }

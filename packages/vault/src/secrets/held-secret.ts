@@ -1,5 +1,6 @@
+import { isObject } from '@steppe/values/internal';
 import { hash } from 'node:crypto';
-import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
+import { parseJsonObject } from '../connection/json-object.js';
 import type { Schedule } from './schedule.js';
 import type { Engine } from './secret-requests.js';
 import type { Lease } from './secret-response.js';
@@ -42,7 +43,7 @@ export function decodeHeld(text: string): HeldSecret | undefined {
 }
 
 function decodeSchedule(value: unknown): Schedule | undefined {
-  if (!isJsonObject(value)) return undefined;
+  if (!isObject(value)) return undefined;
   const { action, dueMs, expiresMs, termMs, isRenewed } = value;
   if ((action !== 'renew' && action !== 'replace') || typeof isRenewed !== 'boolean') return undefined;
   if (!isTime(dueMs) || !isTime(termMs) || (expiresMs !== undefined && !isTime(expiresMs))) return undefined;

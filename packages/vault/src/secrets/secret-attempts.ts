@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import type { StoreFailure } from '@steppe/extension/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
 import { causeOf, isOutage } from '../connection/vault-api.js';
 import type { VaultSession } from '../tokens/vault-sessions.js';
 import { NoSuchSecret } from './secret-requests.js';
@@ -24,13 +24,14 @@ export class SecretAttempts {
   readonly #backoff: Backoff;
   readonly #sleep: WakeableSleep;
   readonly #end = new AbortController();
+  readonly #unsubscribe: () => void;
   #refusals = 0;
 
   constructor({ session, retry, clock, random }: SecretAttemptsDeps, signal: AbortSignal) {
     this.#maxRefusals = retry.attempts > 0 ? retry.attempts : Number.POSITIVE_INFINITY;
     this.#backoff = new Backoff({ baseMs: retry.backoffMs, maxMs: retry.maxBackoffMs, spread: [1, 1.25] }, random);
     this.#sleep = new WakeableSleep({ clock });
-    signal.addEventListener('abort', () => this.#sleep.wake(), { signal: this.#end.signal });
+    this.#unsubscribe = onAbort(signal, () => this.#sleep.wake());
     session.onReplaced(() => {
       this.reset();
       this.#sleep.wake();
@@ -63,6 +64,7 @@ export class SecretAttempts {
   }
 
   close(): void {
+    this.#unsubscribe();
     this.#end.abort();
   }
 }

@@ -1,6 +1,6 @@
 import type { StoreRequest } from '@steppe/extension/internal';
+import { isObject } from '@steppe/values/internal';
 import type { JsonObject } from '../connection/json-object.js';
-import { isJsonObject } from '../connection/json-object.js';
 import type { VaultApi, VaultRequest } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import type { Life } from './schedule.js';
@@ -74,9 +74,9 @@ export async function renewLease(api: VaultApi, { kind, id }: Lease, access: Acc
 async function mountOf(api: VaultApi, path: string, access: Access): Promise<Mount> {
   try {
     const { data } = await api.send({ ...access, method: 'GET', path: `sys/internal/ui/mounts/${path}` });
-    if (!isJsonObject(data) || typeof data['path'] !== 'string') throw malformed('data');
+    if (!isObject(data) || typeof data['path'] !== 'string') throw malformed('data');
     if (data['type'] !== 'kv' && data['type'] !== 'generic') return UNKNOWN_MOUNT;
-    const version = isJsonObject(data['options']) ? data['options']['version'] : undefined;
+    const version = isObject(data['options']) ? data['options']['version'] : undefined;
     // The path may begin with a namespace, which the name of the mount lacks.
     const at = `/${path}/`.indexOf(`/${data['path']}`);
     if (at === -1) return UNKNOWN_MOUNT;
@@ -103,7 +103,7 @@ const unlessAbsent = (sent: Promise<JsonObject>): Promise<JsonObject | undefined
   });
 
 function namesIn({ data }: JsonObject): readonly string[] {
-  const keys: unknown = isJsonObject(data) ? (data['keys'] ?? []) : undefined;
+  const keys: unknown = isObject(data) ? (data['keys'] ?? []) : undefined;
   if (!Array.isArray(keys) || !keys.every((key): key is string => typeof key === 'string')) throw malformed('keys');
   return keys.toSorted();
 }

@@ -1,6 +1,6 @@
+import { isObject } from '@steppe/values/internal';
 import { X509Certificate } from 'node:crypto';
 import type { JsonObject } from '../connection/json-object.js';
-import { isJsonObject } from '../connection/json-object.js';
 import type { Life } from './schedule.js';
 
 /** What can be renewed: a lease by its id, or a token that Vault has created. */
@@ -23,8 +23,8 @@ const MAX_SECONDS = 100 * 365 * 86_400;
 
 /** @throws an `Error` that names a field, and quotes no value */
 export function decodeResponse(json: JsonObject): SecretResponse {
-  const data = field(json, 'data', isJsonObject);
-  const auth = field(json, 'auth', isJsonObject);
+  const data = field(json, 'data', isObject);
+  const auth = field(json, 'auth', isObject);
   const durationMs = millisecondsOf(field(json, 'lease_duration', isSeconds));
   const lease = leaseIn(json, 'lease', 'lease_id') ?? (auth && leaseIn(auth, 'token', 'client_token'));
   return { data, lease, durationMs };
@@ -32,7 +32,7 @@ export function decodeResponse(json: JsonObject): SecretResponse {
 
 /** What a renewal has granted. @throws an `Error` if the response does not say */
 export function decodeRenewal(json: JsonObject, kind: Lease['kind']): Life {
-  const holder = kind === 'token' ? field(json, 'auth', isJsonObject) : json;
+  const holder = kind === 'token' ? field(json, 'auth', isObject) : json;
   if (!isSeconds(holder?.['lease_duration'])) throw malformed('lease_duration');
   return lifeIn(holder);
 }

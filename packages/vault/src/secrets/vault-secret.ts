@@ -7,8 +7,9 @@ import type {
   StoreRequest,
   StoreTask,
 } from '@steppe/extension/internal';
+import { isObject } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { isJsonObject, parseJsonObject } from '../connection/json-object.js';
+import { parseJsonObject } from '../connection/json-object.js';
 import type { VaultApi } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import { blockValues } from './block-values.js';
@@ -248,5 +249,4 @@ const isStoredValue = ({ operation }: StoreRequest, { engine }: HeldSecret): boo
 
 /** Each response has an id of its own, which must not count as a change. */
 const isSameResponse = (before: string, after: unknown): boolean =>
-  isJsonObject(after) &&
-  isDeepStrictEqual({ ...parseJsonObject(before), request_id: '' }, { ...after, request_id: '' });
+  isObject(after) && isDeepStrictEqual({ ...parseJsonObject(before), request_id: '' }, { ...after, request_id: '' });

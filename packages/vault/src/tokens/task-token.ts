@@ -2,6 +2,7 @@ import type { TaskHook, TaskHookContext, TaskStartContext, Variables } from '@st
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { CatchUp } from '@steppe/extension/internal';
+import { raceDeadline, SerialQueue, withSignals } from '@steppe/runtime/internal';
 import { EventEmitter, once } from 'node:events';
 import { causeOf } from '../connection/vault-api.js';
 import { applyChangeMode } from './change-mode.js';
@@ -44,7 +45,8 @@ export class TaskToken implements TaskHook, VaultSession {
   #startedWith = '';
   /** Whether `setUp` waits for a token. */
   #isSettingUp = false;
-  #writes: Promise<unknown> = Promise.resolve();
+  /** Serialized, so that an earlier token cannot overwrite a later one. */
+  readonly #writes = new SerialQueue();
 
   constructor(deps: TaskTokenDeps) {
     this.#deps = deps;
@@ -91,7 +93,7 @@ export class TaskToken implements TaskHook, VaultSession {
     try {
       if (keeper.isLive) {
         keeper.check();
-        await this.#atMost(CHECK_WAIT_MS, (late) => this.#nextResult(AbortSignal.any([signal, late])));
+        await this.#atMost(CHECK_WAIT_MS, (late) => withSignals([signal, late], (either) => this.#nextResult(either)));
         signal.throwIfAborted();
       }
       while (!keeper.isLive) {
@@ -150,7 +152,7 @@ export class TaskToken implements TaskHook, VaultSession {
   discard(): Promise<void> {
     this.release();
     this.#token = undefined;
-    return this.#write(() => this.#deps.files.discard());
+    return this.#writes.run(() => this.#deps.files.discard());
   }
 
   #attend(kind: 'start' | 'resume'): TokenKeeper {
@@ -204,10 +206,7 @@ export class TaskToken implements TaskHook, VaultSession {
 
   /** Waits until the work has settled, or the time is over. Never rejects. */
   async #atMost(ms: number, work: (late: AbortSignal) => Promise<unknown>): Promise<void> {
-    const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(ms, () => late.abort());
-    await Promise.race([work(late.signal), once(late.signal, 'abort')]).catch(() => undefined);
-    timer.cancel();
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: ms }, work).catch(() => undefined);
   }
 
   async #nextResult(signal: AbortSignal): Promise<unknown> {
@@ -233,32 +232,29 @@ export class TaskToken implements TaskHook, VaultSession {
   /** Never rejects: without the record, a restarted agent logs in again. */
   async #save(): Promise<void> {
     const { files, logger } = this.#deps;
-    await this.#write(async () => {
-      const token = this.#token;
-      const isChangePending = this.#announced !== undefined && this.#announced !== token?.value;
-      if (token !== undefined) await files.save({ token, isChangePending });
-    }).catch((error: unknown) => logger.warn('failed to store Vault token', { error: errorMessage(error) }));
+    await this.#writes
+      .run(async () => {
+        const token = this.#token;
+        const isChangePending = this.#announced !== undefined && this.#announced !== token?.value;
+        if (token !== undefined) await files.save({ token, isChangePending });
+      })
+      .catch((error: unknown) => logger.warn('failed to store Vault token', { error: errorMessage(error) }));
   }
 
   async #deliver(): Promise<void> {
     const { files, task } = this.#deps;
-    await this.#write(async () => {
-      const isVisible = task.task().vault?.disableFile === false;
-      if (this.#token !== undefined) await files.deliver(this.#token.value, { isVisible });
-    }).catch((error: unknown) => {
-      throw new Error(`failed to write Vault token: ${errorMessage(error)}`, { cause: error });
-    });
+    await this.#writes
+      .run(async () => {
+        const isVisible = task.task().vault?.disableFile === false;
+        if (this.#token !== undefined) await files.deliver(this.#token.value, { isVisible });
+      })
+      .catch((error: unknown) => {
+        throw new Error(`failed to write Vault token: ${errorMessage(error)}`, { cause: error });
+      });
   }
 
   async #deliverToRunning(): Promise<void> {
     const { task } = this.#deps;
     await this.#deliver().catch((error: unknown) => task.note(TASK_EVENTS.hookFailed('vault', errorMessage(error))));
-  }
-
-  /** One at a time, so that an earlier token cannot overwrite a later one. */
-  #write(work: () => Promise<void>): Promise<void> {
-    const done = this.#writes.then(work);
-    this.#writes = done.catch(() => undefined);
-    return done;
   }
 }

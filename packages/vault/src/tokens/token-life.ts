@@ -1,3 +1,5 @@
+import { backoffMs } from '@steppe/runtime/internal';
+
 /** A token with what Vault has said about it. Times are monotonic milliseconds. */
 export interface HeldToken {
   readonly value: string;
@@ -145,7 +147,7 @@ const earliestRequest = ({ askedAtMs }: TokenLife, nowMs: number): number =>
 
 /** Backs off, but leaves time for further attempts while the token lives. */
 function retryMs(life: TokenLife, { nowMs, random }: TokenContext): number {
-  const backoffMs = Math.min(MAX_RETRY_MS, 1_000 * 2 ** Math.min(life.failures, 10)) * (0.5 + random / 2);
+  const delayMs = backoffMs({ baseMs: 1_000, maxMs: MAX_RETRY_MS }, life.failures + 1, random);
   const leftMs = life.token !== undefined && isLive(life, nowMs) ? life.token.expiresAtMs - nowMs : NEVER;
-  return Math.max(REQUEST_GAP_MS, Math.min(backoffMs, leftMs / 2));
+  return Math.max(REQUEST_GAP_MS, Math.min(delayMs, leftMs / 2));
 }

@@ -1,8 +1,8 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { VaultSettings } from '@steppe/config';
 import { errorMessage, isSteppeError } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 import type { JsonObject } from '../connection/json-object.js';
-import { isJsonObject } from '../connection/json-object.js';
 import type { VaultApi } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import type { Grant, HeldToken } from './token-life.js';
@@ -96,7 +96,7 @@ export class TokenRequests {
 }
 
 function authOf({ auth }: JsonObject): JsonObject {
-  if (!isJsonObject(auth)) throw malformed('auth');
+  if (!isObject(auth)) throw malformed('auth');
   return auth;
 }
 
