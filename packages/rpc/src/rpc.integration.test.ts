@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { isSteppeError, SteppeError } from '@steppe/domain';
+import { SimClock } from '@steppe/testing';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -112,9 +113,12 @@ describe('calls between agents', () => {
   });
 
   test('a call that exceeds its deadline fails on both sides', async () => {
-    await expect(client.call(address, Hang, null, { timeoutMs: 50 })).rejects.toMatchObject({
-      code: 'RPC_DEADLINE_EXCEEDED',
-    });
+    const clock = new SimClock();
+    const call = agents
+      .client({ clock, keepAliveIntervalMs: 3_600_000 })
+      .call(address, Hang, null, { timeoutMs: 120_000 });
+    await until(() => hanging.length === 1);
+    await Promise.all([expect(call).rejects.toMatchObject({ code: 'RPC_DEADLINE_EXCEEDED' }), clock.advance(120_000)]);
     await until(() => hanging[0]?.aborted === true);
   });
 

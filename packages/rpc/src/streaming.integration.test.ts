@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SteppeError } from '@steppe/domain';
+import { SimClock } from '@steppe/testing';
 import type { Http2RpcClient } from './client/rpc-client.js';
 import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
@@ -161,9 +162,12 @@ describe('streams', () => {
   });
 
   test('a stream with a deadline ends on both sides when it is reached', async () => {
-    await expect(collect(client.stream(address, Follow, null, { timeoutMs: 50 }))).rejects.toMatchObject({
-      code: 'RPC_DEADLINE_EXCEEDED',
-    });
+    const clock = new SimClock();
+    const caller = agents.client({ clock, keepAliveIntervalMs: 3_600_000 });
+    const read = async (): Promise<void> => {
+      for await (const _ of caller.stream(address, Follow, null, { timeoutMs: 120_000 })) await clock.advance(120_000);
+    };
+    await expect(read()).rejects.toMatchObject({ code: 'RPC_DEADLINE_EXCEEDED' });
     await until(() => produced.cleanedUp === 1);
   });
 

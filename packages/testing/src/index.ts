@@ -16,7 +16,7 @@ export { programOnPath } from './program-on-path.js';
 export { skipUnless } from './skip-unless.js';
 export { removeDirectory } from './remove-directory.js';
 export { closedPort } from './closed-port.js';
-export { ownLoopbackHost } from './loopback-host.js';
+export { ownLoopbackHost, ownLoopbackNetwork } from './loopback-host.js';
 export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';
 export type { SerfMember } from './serf-agent.js';
 export { hasVault, VaultServer } from './vault-server.js';

@@ -1,13 +1,36 @@
-const HOSTS_PER_NET = 250;
+import { randomInt } from 'node:crypto';
+import { createServer } from 'node:net';
+
+const HOSTS_PER_NETWORK = 250;
+const MAX_ATTEMPTS = 100;
+let current = '';
 let hosts = 0;
 
 /**
- * Returns an unused loopback address, so that several agents can use the same fixed ports. The first parts depend on
- * the process id, to avoid conflicts between processes.
+ * Returns the first three bytes of a loopback network that no other test uses. The choice is random, so that a test file does not
+ * meet what an earlier one has left running. Fixed addresses in tests stay outside of 127.100 to 127.239.
  */
+export function ownLoopbackNetwork(): string {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    const network = `127.${randomInt(100, 240)}.${randomInt(1, 251)}`;
+    if (process.platform !== 'linux' || reserve(network)) return network;
+  }
+  throw new Error('failed to reserve a loopback network');
+}
+
+/** Returns an unused loopback address, so that several agents can use the same fixed ports. */
 export function ownLoopbackHost(): string {
-  const net = Math.floor(process.pid / 200) + Math.floor(hosts / HOSTS_PER_NET);
-  const host = `127.${1 + (process.pid % 200)}.${1 + (net % HOSTS_PER_NET)}.${1 + (hosts % HOSTS_PER_NET)}`;
+  const index = hosts % HOSTS_PER_NETWORK;
+  if (index === 0) current = ownLoopbackNetwork();
   hosts += 1;
-  return host;
+  return `${current}.${1 + index}`;
+}
+
+/** An abstract socket is the lock, because the kernel releases it when the process ends. */
+function reserve(network: string): boolean {
+  const lock = createServer()
+    .listen({ path: `\0steppe-test-${network}`, exclusive: true })
+    .unref();
+  if (!lock.listening) lock.once('error', () => undefined);
+  return lock.listening;
 }

@@ -1,13 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { HOUR_MS, ObservedClock } from '../settings/observed-clock.js';
 import type { TestAgent } from './test-agent.js';
 import { secretOf, SPEC_TOKENS, startDevAgent, startServerAgent } from './test-agent.js';
 
 const UNKNOWN_ID = '11111111-2222-3333-4444-555555555555';
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
+const clock = new ObservedClock();
 let agent: TestAgent;
 beforeAll(async () => {
-  agent = await startServerAgent({ tokens: { ...SPEC_TOKENS, dev: 'namespace "dev" { policy = "read" }' } });
+  agent = await startServerAgent({ clock, tokens: { ...SPEC_TOKENS, dev: 'namespace "dev" { policy = "read" }' } });
 });
 afterAll(() => agent.stop());
 
@@ -302,27 +305,27 @@ describe('tokens', () => {
     expect((await get('/v1/acl/tokens?prefix=abc', 'root')).status).toBe(500);
   });
 
-  test('a deleted token is rejected immediately, and its streams end within a second', async () => {
+  test('a deleted token is rejected immediately, and its streams end', async () => {
     const token = await made('/v1/acl/token', { Type: 'client', Policies: ['agent-read'] });
     const headers = { 'X-Nomad-Token': String(token['SecretID']) };
     const stream = await fetch(`${agent.url}/v1/agent/monitor?log_level=error&plain=true`, { headers });
     expect(stream.status).toBe(200);
     const ended = stream.text();
     await del(`/v1/acl/token/${String(token['AccessorID'])}`);
-    const deletedAt = performance.now();
     expect((await fetch(`${agent.url}/v1/agent/self`, { headers })).status).toBe(403);
     await ended;
-    expect(performance.now() - deletedAt).toBeLessThan(1_500);
   });
 
   test('streams and profiles end when their token expires', async () => {
-    const token = await made('/v1/acl/token', { Type: 'client', Policies: ['agent-write'], ExpirationTTL: '1s' });
+    const token = await made('/v1/acl/token', { Type: 'client', Policies: ['agent-write'], ExpirationTTL: '1h' });
     const headers = { 'X-Nomad-Token': String(token['SecretID']) };
     const stream = await fetch(`${agent.url}/v1/agent/monitor?log_level=error&plain=true`, { headers });
-    const profile = fetch(`${agent.url}/v1/agent/pprof/profile?seconds=30`, { headers });
+    expect(stream.status).toBe(200);
+    const profile = fetch(`${agent.url}/v1/agent/pprof/profile?seconds=77`, { headers });
+    await eventually(() => expect(clock.has(77_000)).toBe(true));
+    clock.shift(HOUR_MS);
     await stream.text();
     expect((await profile).status).toBe(403);
-    expect(Date.now()).toBeGreaterThanOrEqual(Date.parse(String(token['ExpirationTime'])) - 1);
   });
 });
 

@@ -2,13 +2,16 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { Agent as ConnectionPool, request } from 'node:http';
 import { closedPort, eventually } from '@steppe/testing';
+import { ObservedClock } from '../settings/observed-clock.js';
 import { firstFormat, recordsOf } from './snapshot-text.js';
 import type { TestAgent } from './test-agent.js';
 import { startDevAgent } from './test-agent.js';
 
+const clock = new ObservedClock();
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({
+    clock,
     settings: { client: { enabled: true, nodePool: 'dev' } },
     environment: {
       LANG: 'C',
@@ -421,8 +424,10 @@ describe('nodes', () => {
 
   test('a caller who leaves a blocking query is no error', async () => {
     const leave = new AbortController();
-    const left = agent.request('/v1/nodes?index=98765&wait=60s', { signal: leave.signal });
-    setTimeout(() => leave.abort(), 50);
+    const left = agent.request('/v1/nodes?index=98765&wait=200s', { signal: leave.signal });
+    // The agent adds up to a sixteenth to the wait.
+    await eventually(() => expect(clock.has(199_000, 212_500)).toBe(true));
+    leave.abort();
     await expect(left).rejects.toThrow();
     await eventually(() => expect(agent.log.join('')).toMatch(/request complete: .*index=98765/));
     expect(agent.log.join('')).not.toContain('request failed: error="the caller disconnected"');

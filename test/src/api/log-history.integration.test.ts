@@ -7,6 +7,7 @@ import { ContainerModule } from 'inversify';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ObservedClock } from '../settings/observed-clock.js';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
 import type { TestAgent } from './test-agent.js';
@@ -248,8 +249,10 @@ test('an agent with a system log sends its lines there with their severities', a
 describe('the level of a logger', () => {
   let agent: TestAgent;
   let log: LoggerType;
+  const clock = new ObservedClock();
   beforeAll(async () => {
     ({ agent, log } = await startAgent({
+      clock,
       tokens: SPEC_TOKENS,
       settings: { logLevel: 'WARN', logRing: { enabled: false } },
     }));
@@ -262,7 +265,7 @@ describe('the level of a logger', () => {
 
   test('can be changed for a limited time, is visible to readers, and expires', async () => {
     log.debug('unseen');
-    const reply = await put({ Logger: 'test', Level: 'debug', TTL: '400ms' });
+    const reply = await put({ Logger: 'test', Level: 'debug', TTL: '7h' });
     expect(reply.status).toBe(200);
     expect(reply.json()).toEqual({
       Level: 'WARN',
@@ -273,6 +276,7 @@ describe('the level of a logger', () => {
     log.named('below').debug('seen, too');
     expect(agent.log.join('')).toMatch(/test: seen\n.*test\.below: seen, too\n/);
     expect(agent.log.join('')).not.toContain('unseen');
+    await clock.fireHours(7);
     await eventually(async () => expect(await get()).toEqual({ Level: 'WARN', Loggers: [] }));
     log.debug('over');
     expect(agent.log.join('')).not.toContain('over');

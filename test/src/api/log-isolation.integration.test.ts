@@ -107,7 +107,7 @@ describe('limits on the number of streams', () => {
     return stream.response.status;
   };
 
-  test('apply per token and in total, and a disconnected reader frees its place within a second', async () => {
+  test('apply per token and in total, and a disconnected reader frees its place', async () => {
     for (let i = 0; i < 3; i += 1) expect(await open('agent-read', i === 1 ? 'logger=x' : '')).toBe(200);
     expect(await agent.request('/v1/agent/monitor', { token: 'agent-read' })).toMatchObject({
       status: 429,
@@ -162,18 +162,15 @@ describe('a stalled reader', () => {
     ['fin', ''],
     ['reset', ''],
     ['reset', 'logger=burst'],
-  ] as const)(
-    'is removed within a second after it disconnects (%s) during heavy logging: monitor?%s',
-    async (how, search) => {
-      const reader = await StallingReader.open(agent, `/v1/agent/monitor?${search}`);
-      reader.stall();
-      burst(2_000, 8_000);
-      expect(hub.subscribers).toBe(1);
-      reader.leave(how);
-      if (how === 'fin') reader.resume();
-      await eventually(async () => expect(hub.subscribers).toBe(0));
-    },
-  );
+  ] as const)('is removed after it disconnects (%s) during heavy logging: monitor?%s', async (how, search) => {
+    const reader = await StallingReader.open(agent, `/v1/agent/monitor?${search}`);
+    reader.stall();
+    burst(2_000, 8_000);
+    expect(hub.subscribers).toBe(1);
+    reader.leave(how);
+    if (how === 'fin') reader.resume();
+    await eventually(async () => expect(hub.subscribers).toBe(0));
+  });
 
   test('does not affect other readers', async () => {
     const stalled = await StallingReader.open(agent, '/v1/agent/monitor?logger=burst&plain=true');

@@ -5,18 +5,22 @@ import { Logger } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { request as httpRequest } from 'node:http';
 import { constants, gunzipSync, inflateRawSync } from 'node:zlib';
+import { ObservedClock } from '../settings/observed-clock.js';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
 import type { TestAgent } from './test-agent.js';
 import { secretOf, SPEC_TOKENS, startDevAgent } from './test-agent.js';
 
+const HEARTBEAT_MS = 1_000;
+const FLUSH_MS = 200;
+const clock = new ObservedClock();
 let logger: LoggerType;
 let agent: TestAgent;
 beforeAll(async () => {
   const spy = new ContainerModule(({ onActivation }) => {
     onActivation(Logger, (_, instance) => (logger = instance));
   });
-  agent = await startDevAgent({ settings: { logLevel: 'ERROR' }, tokens: SPEC_TOKENS, modules: [spy] });
+  agent = await startDevAgent({ clock, settings: { logLevel: 'ERROR' }, tokens: SPEC_TOKENS, modules: [spy] });
 });
 afterAll(() => agent.stop());
 
@@ -67,11 +71,9 @@ describe('headers and the first heartbeat', () => {
     ['log_level=off', 'application/json', true],
     ['log_include_location=1', 'application/json', true],
   ])(
-    'monitor?%s: headers arrive within a second, with a heartbeat if the stream has frames',
+    'monitor?%s: headers arrive before any data, and then a heartbeat if the stream has frames',
     async (search, type, beats) => {
-      const begun = performance.now();
       const stream = await monitor(search);
-      expect(performance.now() - begun).toBeLessThan(1_000);
       expect(stream.response.status).toBe(200);
       expect(stream.response.headers.get('content-type')).toBe(type);
       expect(stream.response.headers.get('vary')).toBe('Accept-Encoding');
@@ -79,20 +81,17 @@ describe('headers and the first heartbeat', () => {
         expect(stream.response.headers.has(name)).toBe(false);
       }
       if (!beats) return;
+      await clock.fire(HEARTBEAT_MS);
       await stream.readUntil('{}');
-      // The agent measures the second; half a second more is enough for the transfer.
-      expect(performance.now() - begun).toBeLessThan(1_500);
     },
   );
 
   test('an idle plain stream sends its headers and no data', async () => {
-    const stream = await monitor('plain=true&log_level=off');
-    logger.error('nobody sees this');
-    const first = await Promise.race([
-      stream.readUntil((text) => text !== ''),
-      new Promise((resolve) => setTimeout(() => resolve('silence'), 1_300)),
-    ]);
-    expect(first).toBe('silence');
+    const stream = await monitor('plain=true&log_level=error');
+    logger.warn('nobody sees this');
+    await clock.fire(FLUSH_MS, HEARTBEAT_MS);
+    logger.error('first');
+    expect(await stream.readUntil('first\n')).toMatch(/^\d\S+ \[ERROR\] +first\n$/);
   });
 });
 

@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { RPC_HOLD_MS } from '@steppe/region';
 import { closedPort, eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
+import { ObservedClock } from '../settings/observed-clock.js';
 import type { TestAgent } from './test-agent.js';
 import { startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
 
@@ -210,8 +212,9 @@ describe('the enable_debug setting', () => {
 
 describe('a region without a leader', () => {
   test('the server runs and reports that there is no leader', async () => {
-    const agent = await started(startServerAgent({ settings: { server: { bootstrapExpect: 3 } } }));
-    const begun = performance.now();
+    // Nomad waits for a leader. With this clock, such a wait would never end.
+    const clock = new ObservedClock([RPC_HOLD_MS]);
+    const agent = await started(startServerAgent({ clock, settings: { server: { bootstrapExpect: 3 } } }));
     expect(await agent.request('/v1/agent/health')).toMatchObject({
       status: 500,
       text: '{"server":{"ok":false,"message":"No cluster leader"}}',
@@ -220,8 +223,6 @@ describe('a region without a leader', () => {
       status: 500,
       text: '{"server":{"ok":false,"message":"no leader"}}',
     });
-    // Nomad would have waited five seconds for a leader.
-    expect(performance.now() - begun).toBeLessThan(5_000);
     expect((await agent.request('/v1/status/leader?stale')).text).toBe('""');
     const nodes = await agent.request('/v1/nodes?stale');
     expect([nodes.text, nodes.headers.get('x-nomad-knownleader')]).toEqual(['[]', 'false']);

@@ -84,12 +84,12 @@ test('services of groups and tasks are registered while they run', async () => {
 
 test('checks report what they see, and decide about the health of their allocation', async () => {
   const checks = [
-    { Name: 'agent', Type: 'http', Path: '/v1/agent/health?type=client', Interval: 1e9, Timeout: 1e9 },
-    { Name: 'nobody', Type: 'tcp', PortLabel: 'empty', Interval: 1e9, Timeout: 1e9, OnUpdate: 'ignore' },
+    { Name: 'agent', Type: 'http', Path: '/v1/agent/health?type=client', Interval: 1e9, Timeout: 60e9 },
+    { Name: 'nobody', Type: 'tcp', PortLabel: 'empty', Interval: 1e9, Timeout: 60e9, OnUpdate: 'ignore' },
   ];
   const { port } = new URL(agent.url);
   const { ID } = await runJob(agent, 'checked', [shellTask('main', WAITING)], {
-    Migrate: { MinHealthyTime: 1e9, HealthyDeadline: 20e9 },
+    Migrate: { MinHealthyTime: 1e9, HealthyDeadline: 120e9 },
     Networks: [{ DynamicPorts: [{ Label: 'empty' }] }],
     Services: [{ Name: 'agent', Address: '127.0.0.1', PortLabel: port, Provider: 'nomad', Checks: checks }],
   });
@@ -124,7 +124,7 @@ test('scripts check a service as soon as its task runs, however long their inter
     Command: '/bin/sh',
     Args: ['-c', 'echo seen by $NOMAD_TASK_NAME'],
     Interval: 3600e9,
-    Timeout: 10e9,
+    Timeout: 120e9,
   });
   const main = shellTask('main', WAITING, { Services: [{ Name: 'own', Checks: [script('task')] }] });
   const { ID } = await runJob(agent, 'scripts', [main], {

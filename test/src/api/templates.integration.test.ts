@@ -87,7 +87,7 @@ test('a signal, a script or nothing tells a task that a file has changed', async
   await write('nomad/jobs/news', { text: 'one' });
   const text = '{{ with nomadVar "nomad/jobs/news" }}{{ .text }}{{ end }}';
   const script = 'trap "cat local/signal >> local/log" USR1; while :; do sleep 0.1; done';
-  const ChangeScript = { Command: '/bin/sh', Args: ['-c', 'cat local/script > local/told'], Timeout: 5e9 };
+  const ChangeScript = { Command: '/bin/sh', Args: ['-c', 'cat local/script > local/told'], Timeout: 120e9 };
   const main = shellTask('main', script, {
     Templates: [
       template(text, 'local/signal', { ChangeMode: 'signal', ChangeSignal: 'SIGUSR1' }),

@@ -2,9 +2,10 @@ import type { Agent } from '@steppe/agent';
 import { nodeHost } from '@steppe/agent';
 import type { AgentConfig, Layer } from '@steppe/config';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+import { Clock } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
 import { createWorkerAgent } from '@steppe/worker';
-import type { ContainerModule } from 'inversify';
+import { ContainerModule } from 'inversify';
 import { createHash } from 'node:crypto';
 
 /** A reply that was read completely. */
@@ -18,6 +19,7 @@ interface Reply {
 export interface TestAgentOptions {
   /** Merged into the default settings of this kind of agent. */
   readonly settings?: Layer;
+  readonly clock?: Clock;
   readonly modules?: readonly ContainerModule[];
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Maximum number of scheduler workers; default: the number of CPUs. */
@@ -90,7 +92,10 @@ async function start(
     ...(options.cpuCount === undefined ? {} : { cpuCount: options.cpuCount }),
     ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
   };
-  const agent = create({ config, host, modules: options.modules ?? [] });
+  const time = new ContainerModule(({ rebind }) => {
+    if (options.clock !== undefined) rebind(Clock).toConstantValue(options.clock);
+  });
+  const agent = create({ config, host, modules: [time, ...(options.modules ?? [])] });
   await agent.start();
   const address = agent.httpAddresses[0];
   const url = `http${config.tls.http ? 's' : ''}://127.0.0.1:${address?.port}`;

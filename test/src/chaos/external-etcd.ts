@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@steppe/testing';
 import { EtcdCluster } from '@steppe/state/testing';
-import { ownLoopbackHost, TcpProxy } from '@steppe/testing';
+import { ownLoopbackNetwork, TcpProxy } from '@steppe/testing';
 import type { Fault } from './faults.js';
 import { cutOff } from './faults.js';
 import type { ChaosRegion, Member } from './region.js';
@@ -18,8 +18,7 @@ export class ExternalEtcd implements RegionStorage {
   readonly #proxies = new Map<string, readonly TcpProxy[]>();
 
   constructor(random: SeededRandom) {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    this.#etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 150) % 250}`, size: SIZE });
+    this.#etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: SIZE });
     this.#random = random;
   }
 

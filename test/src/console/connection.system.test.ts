@@ -17,8 +17,6 @@ import { PrefixProxy } from './prefix-proxy.js';
 const consoleFolder = join(root, 'apps/server/dist/bundle/console');
 /** As many as a browser has connections. */
 const TABS = 6;
-/** All those tabs are slow on a busy machine. */
-const TABS_MS = 240_000;
 /** Of the browser's six connections. */
 const MAX_HELD = 4;
 const JOB_COUNT = 10_000;
@@ -197,7 +195,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
       const held = heldBy(page.context());
       const open = async (path: string): Promise<Page> => {
         const tab = await page.context().newPage();
-        tab.setDefaultTimeout(TABS_MS / 4);
         await tab.goto(`${agent.url}/ui/${path}`);
         await tab.getByRole('heading', { level: 1 }).waitFor();
         return tab;

@@ -12,7 +12,7 @@ import { JOBS } from './console-jobs.js';
 const require = createRequire(import.meta.url);
 const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 /** Well above what any step takes on a busy machine, and below the time of a test, so that the failed step is named. */
-const STEP_MS = 20_000;
+const STEP_MS = 120_000;
 /** Between requests that keep an agent from being idle. */
 const PAUSE_MS = 10;
 /** A blocking query answers 404 when its object is deleted, which can happen before the page has left it. */
@@ -58,7 +58,7 @@ export class ConsoleBrowser {
     const { expected, otherHost, ...rest } = options;
     const context = await this.#browser.newContext(rest);
     const page = await context.newPage();
-    page.setDefaultTimeout(STEP_MS);
+    context.setDefaultTimeout(STEP_MS);
     const faults = faultsOf(page, [new URL(address).host, otherHost], expected);
     try {
       await page.goto(address);

@@ -7,8 +7,6 @@ import { serviceJob } from './console-jobs.js';
 import { ConsoleCluster, PHONE } from './console-page.js';
 import { heading, press } from './page-actions.js';
 
-const STEP_MS = 20_000;
-
 const draftIn = (page: Page): Promise<string> => page.evaluate<string>('sessionStorage.getItem("steppe.job-file")');
 
 /** A service on a port where nothing listens. */
@@ -57,7 +55,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
       await press(page, 'Submit');
       await heading(page, 'hello').waitFor();
       await page.getByRole('navigation').getByRole('link', { name: 'Services' }).click();
-      await page.getByRole('row', { name: /^hello healthy 1 hello/ }).waitFor({ timeout: 2 * STEP_MS });
+      await page.getByRole('row', { name: /^hello healthy 1 hello/ }).waitFor();
     }));
 
   test('open a file, correct the lines with mistakes, and submit it', () =>

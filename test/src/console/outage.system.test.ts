@@ -11,8 +11,6 @@ import { CHROMIUM } from '../interop/describe-with-program.js';
 import { ConsoleBrowser } from './console-page.js';
 import { heading } from './page-actions.js';
 
-/** Elections and the detection of a failed server are slow on a busy machine. */
-const REGION_MS = 90_000;
 const viewport = { width: 1280, height: 720 };
 const NAMES = ['alder', 'birch', 'cedar'];
 
@@ -62,7 +60,6 @@ skipUnless(
     });
 
     const visit = async (page: Page): Promise<void> => {
-      page.setDefaultTimeout(REGION_MS);
       const banner = page.getByRole('complementary', { name: 'Outage' });
       await showsServers(page, ['healthy', 'healthy', 'healthy']);
       expect(await page.evaluate(GREEN)).toContain('healthy');
@@ -116,7 +113,6 @@ skipUnless(
     killTasksIn(join(agents.folder, other.name));
 
     const visit = async (page: Page): Promise<void> => {
-      page.setDefaultTimeout(REGION_MS);
       await page.getByLabel('Secret ID').fill(secret);
       await page.getByRole('button', { name: 'Sign in', exact: true }).click();
       await page.getByRole('complementary', { name: 'Outage' }).getByText('The region has lost its quorum').waitFor();

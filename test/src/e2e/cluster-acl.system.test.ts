@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
@@ -36,8 +36,7 @@ async function grant(agent: RunningAgent, ttl: string): Promise<{ root: Token; r
 describeWithEtcd('three servers that share tokens through etcd, and a worker', () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}`, size: 3 });
+    etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 3 });
     await etcd.start();
   });
   afterAll(() => etcd.stop());
@@ -45,7 +44,7 @@ describeWithEtcd('three servers that share tokens through etcd, and a worker', (
   test('a token works on all servers from its creation until it expires, whichever server leads', async () => {
     const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
     const [seed = ''] = hosts;
-    const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} prefix = "/acl" lease_ttl = "2s" } }`;
+    const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} prefix = "/acl" lease_ttl = "6s" } }`;
     const start = (i: number, host: string) =>
       agents.server({ name: `s${i}`, host, seeds: [seed], region: 'one', server: state, rest: ACL });
     const servers: RunningAgent[] = [];

@@ -130,8 +130,8 @@ export interface PlainReply {
   readonly text: string;
 }
 
-/** Time limit for replies: slightly more than the wait for a leader, 5 s. */
-const REPLY_WITHIN_MS = 15_000;
+/** The time limit for replies is generous, and still lets `eventually` repeat a request that hangs. */
+const REPLY_WITHIN_MS = 60_000;
 
 export interface RequestSettings {
   readonly method?: string;

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { finished, steppe } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
@@ -43,15 +43,14 @@ async function letAllLead({ hosts, run }: Region): Promise<void> {
 describeWithEtcd('administrators of three servers choose the leader, and see when a server has died', () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 75) % 250}` });
+    etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
     await etcd.start();
   });
   afterAll(() => etcd.stop());
 
   test('if the servers share an etcd', async () => {
     const addresses = JSON.stringify(etcd.addresses);
-    const region = await startThree(`state { engine = "etcd" etcd { addresses = ${addresses} lease_ttl = "2s" } }`);
+    const region = await startThree(`state { engine = "etcd" etcd { addresses = ${addresses} lease_ttl = "6s" } }`);
     const { hosts, servers, run, healthShows } = region;
     await healthShows(0, /^Healthy: true\nFailureTolerance: 2\n/);
     await letAllLead(region);

@@ -77,6 +77,8 @@ function suite(engine: ContainerEngine): void {
       );
       const ids = wanted.map(({ ID }) => ID).toSorted();
       expect(await containers()).toEqual(ids.map((id) => `${id} running`));
+      // A container runs before its shell has written anything.
+      expect(starts(ids)).not.toContain(0);
       return ids;
     });
 
@@ -104,13 +106,13 @@ function suite(engine: ContainerEngine): void {
       host: serverHost,
       seeds: [],
       region: 'one',
-      server: 'bootstrap_expect = 1 min_heartbeat_ttl = "1s" heartbeat_grace = "1s"',
+      server: 'bootstrap_expect = 1 min_heartbeat_ttl = "1s" heartbeat_grace = "10s"',
       // Nodes learn this address, and must not find a way around the proxy.
       rest: `advertise { rpc = "${wayHost}" }`,
     });
     node = await startNode();
     await nodeIs('ready');
-    // The node counts as lost after a second, and the job waits for it.
+    // This job waits for a node that misses its heartbeats.
     await run('steady', { Disconnect: { LostAfter: 3_600e9, Replace: false } });
   });
   afterAll(() => way.stop());

@@ -57,7 +57,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
   function page({ AllocatedResources }: Alloc): string {
     const [port] = AllocatedResources?.Shared.Ports ?? [];
     const [program, ...args] = [...enter, 'busybox', 'wget', '-qO-', '-Yoff', `http://${port?.HostIP}:${port?.Value}/`];
-    return spawnSync(program, args, { encoding: 'utf8', timeout: 15_000 }).stdout;
+    return spawnSync(program, args, { encoding: 'utf8', timeout: 60_000 }).stdout;
   }
 
   const ask = <T>(path: string): Promise<T> => getJson<T>(`${agent.url}${path}`);

@@ -108,7 +108,7 @@ const JOB = {
           Name: 'web',
           Provider: 'nomad',
           PortLabel: 'http',
-          Checks: [{ Type: 'http', Path: '/', Interval: 1e9, Timeout: 1e9 }],
+          Checks: [{ Type: 'http', Path: '/', Interval: 1e9, Timeout: 30e9 }],
         },
       ],
       Tasks: [

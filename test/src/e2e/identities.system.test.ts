@@ -60,7 +60,7 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
       method,
       headers: { 'X-Nomad-Token': token },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      signal: AbortSignal.timeout(15_000),
+      signal: AbortSignal.timeout(60_000),
     });
     return { status: reply.status, text: await reply.text() };
   };
@@ -89,8 +89,10 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
   const [first = '', second = ''] = await noted();
   const { iat = 0, exp } = claimsOf(second);
   expect([exp, first === second]).toEqual([iat + TTL_SECONDS, false]);
-  // The token is valid, but has no policies.
-  expect(await call('GET', '/v1/acl/policies', second)).toEqual({ status: 200, text: '[]' });
+  // The newest token is valid, but has no policies.
+  await eventually(async () => {
+    expect(await call('GET', '/v1/acl/policies', (await noted()).at(-1) ?? '')).toEqual({ status: 200, text: '[]' });
+  });
 
   expect((await call('PUT', '/v1/operator/keyring/rotate', management)).status).toBe(200);
   await eventually(async () => expect(keyOf((await noted()).at(-1) ?? '')).not.toBe(keyOf(first)));

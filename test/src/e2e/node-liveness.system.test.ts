@@ -1,6 +1,6 @@
 import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson } from './cluster-agents.js';
@@ -57,8 +57,7 @@ test('a leader that was paused for longer than the TTL expires only the node tha
 });
 
 testWithEtcd('nodes learn of added servers, and each is served by the one that it prefers', async () => {
-  const [a, b, c = '0'] = ownLoopbackHost().split('.');
-  const etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 100) % 250}`, size: 1 });
+  const etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 1 });
   await etcd.start();
   try {
     const seed = ownLoopbackHost();

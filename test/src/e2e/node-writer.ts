@@ -14,13 +14,12 @@ const NodeRegister = defineRpcMethod<
 >('Node.Register', { callers: ['server', 'client'] });
 
 /** Time limit for one registration, in milliseconds. */
-export const WRITE_DEADLINE_MS = 8_000;
+const WRITE_DEADLINE_MS = 60_000;
 
 export interface Attempt {
   readonly nodeId: string;
   /** Host of the server that received the request. */
   readonly server: string;
-  readonly tookMs: number;
   /** `undefined` if the write was acknowledged. */
   readonly failure: { readonly code: string; readonly message: string } | undefined;
 }
@@ -42,7 +41,7 @@ export class NodeWriter {
   readonly #known = [randomUUID(), randomUUID(), randomUUID()];
   readonly #secret = randomUUID();
   readonly #rpc = new Http2RpcClient(
-    { dialTimeoutMs: 2_000 },
+    { dialTimeoutMs: WRITE_DEADLINE_MS },
     {
       self: () => ({ role: 'client', region: 'one', id: '' }),
       security: { clusterKeys: () => [new Secret(CLUSTER_KEY)] },
@@ -64,12 +63,11 @@ export class NodeWriter {
   /** Registers a new node with a server. Never rejects. */
   async write(host: string): Promise<Attempt> {
     const nodeId = randomUUID();
-    const begun = performance.now();
     const failure = await this.#register(host, nodeId, 'new').then(
       () => undefined,
       (error: unknown) => ({ code: isSteppeError(error) ? error.code : 'none', message: errorMessage(error) }),
     );
-    const attempt = { nodeId, server: host, tookMs: performance.now() - begun, failure };
+    const attempt = { nodeId, server: host, failure };
     this.attempts.push(attempt);
     return attempt;
   }

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, ServiceLoad, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, ServiceLoad, skipUnless } from '@steppe/testing';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents } from './cluster-agents.js';
 import { SecretService } from './secret-service.js';
@@ -75,12 +75,11 @@ test('without servers, waiting instances restart after unreachable_timeout', asy
 
 describeWithEtcd('with three servers', () => {
   test('a bad secret stops at one instance, through a change of leader and restarts of the client agents', async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    const etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}` });
+    const etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
     await etcd.start();
     try {
       const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
-      const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2s" } }`;
+      const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "6s" } }`;
       const servers = await Promise.all(
         hosts.map((host, i) =>
           agents.server({ name: `s${i}`, host, seeds: hosts.slice(0, 1), region: 'one', server, rest: ACL }),

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
@@ -8,14 +8,14 @@ import { ClusterAgents, getJson } from './cluster-agents.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const JOBS = 120;
-const LEASE_SECONDS = 2;
+const LEASE_SECONDS = 6;
 const agents = new ClusterAgents();
 const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
 /**
  * Short intervals, so that lost nodes are detected within seconds, even by a new leader, which would otherwise wait for
  * minutes.
  */
-const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
+const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "15s" failover_heartbeat_ttl = "20s"';
 
 afterEach(() => agents.killAll());
 afterAll(() => agents.removeFiles());
@@ -32,7 +32,7 @@ async function send(url: string, method: string, body?: object): Promise<void> {
   const reply = await fetch(url, {
     method,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(15_000),
+    signal: AbortSignal.timeout(60_000),
   });
   if (reply.status !== 200) throw new Error(`${method} ${url}: ${reply.status} ${await reply.text()}`);
 }
@@ -75,8 +75,7 @@ const job = (i: number, type: string) => ({
 describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}`, size: 1 });
+    etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 1 });
     await etcd.start();
   });
   afterAll(() => etcd.stop());
@@ -115,7 +114,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     for (const [i, type] of types.entries()) {
       if (i === Math.floor(JOBS * 0.3)) killed.push(agents.end(workers[0] as RunningAgent, 'SIGKILL'));
       if (i === Math.floor(JOBS * 0.6)) {
-        const leader = await ask<string>('/v1/status/leader');
+        const leader = await eventually(() => ask<string>('/v1/status/leader'));
         const lost = servers.find(({ host }) => leader === `${host}:4647`) as RunningAgent;
         await agents.end(lost, 'SIGKILL');
       }
@@ -132,7 +131,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
       const all = await ask<AllocStub[]>('/v1/allocations');
       return new Map(types.map((_, i) => [`job-${i}`, all.filter(({ JobID }) => JobID === `job-${i}`)]));
     };
-    const deadNode = await ask<{ ID: string; Name: string }[]>('/v1/nodes').then(
+    const deadNode = await eventually(() => ask<{ ID: string; Name: string }[]>('/v1/nodes')).then(
       (nodes) => nodes.find(({ Name }) => Name === 'w0')?.ID,
     );
     await eventually(async () => {
@@ -162,7 +161,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     });
     for (const [i, type] of types.entries()) {
       if (type === 'service')
-        await send(`${servers.find((s) => agents.running.has(s))?.url}/v1/job/job-${i}`, 'DELETE');
+        await eventually(() => send(`${servers.find((s) => agents.running.has(s))?.url}/v1/job/job-${i}`, 'DELETE'));
     }
     await eventually(async () => {
       expect(await stillRunning()).toEqual([]);

@@ -43,7 +43,7 @@ const jobOf = (folder: string): object => ({
           Name: 'web',
           Provider: 'nomad',
           PortLabel: 'http',
-          Checks: [{ Type: 'http', Path: '/health', Interval: 1e9, Timeout: 2e9 }],
+          Checks: [{ Type: 'http', Path: '/health', Interval: 1e9, Timeout: 30e9 }],
         },
       ],
       Tasks: [

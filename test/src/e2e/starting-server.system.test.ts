@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { ClusterAgents, get } from './cluster-agents.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
@@ -11,7 +11,7 @@ afterEach(() => agents.killAll());
 afterAll(() => agents.removeFiles());
 
 describeWithEtcd('a server that restarts while its etcd cannot be reached', () => {
-  const etcd = new EtcdCluster({ network: `127.247.${1 + (process.pid % 250)}` });
+  const etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
   afterAll(() => etcd.stop());
 
   test('says that it is starting, and never answers from its empty state', async () => {

@@ -18,7 +18,7 @@ export async function ask(
     method,
     headers: token === '' ? {} : { 'X-Nomad-Token': token },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(15_000),
+    signal: AbortSignal.timeout(60_000),
   });
   return { status: reply.status, headers: reply.headers, text: await reply.text() };
 }

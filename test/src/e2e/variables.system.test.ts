@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningAgent } from './cluster-agents.js';
@@ -85,8 +85,7 @@ const job = (id: string) => ({
 describeWithEtcd('with three servers and a worker', () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}` });
+    etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
     await etcd.start();
   });
   afterAll(() => etcd.stop());
@@ -94,7 +93,7 @@ describeWithEtcd('with three servers and a worker', () => {
   test('tasks read the variables of their job through any agent, and locks survive a change of the leader', async () => {
     const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
     const [seed = ''] = hosts;
-    const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2s" } }`;
+    const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "6s" } }`;
     const servers = await Promise.all(
       hosts.map((host, i) =>
         agents.server({ name: `s${i}`, host, seeds: [seed], region: 'one', server: state, rest: ACL }),

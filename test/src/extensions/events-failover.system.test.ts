@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { join } from 'node:path';
 import type { RunningAgent } from '../e2e/cluster-agents.js';
 import { ClusterAgents, getJson } from '../e2e/cluster-agents.js';
@@ -20,8 +20,7 @@ afterAll(async () => {
 });
 
 async function startServers(): Promise<readonly [RunningAgent, ...RunningAgent[]]> {
-  const [a, b, c = '0'] = ownLoopbackHost().split('.');
-  etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 75) % 250}` });
+  etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
   await etcd.start();
   const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "5s" } }`;
   const rest = `extension "webhook" {

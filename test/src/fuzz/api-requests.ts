@@ -8,7 +8,7 @@ const CONCURRENCY = 16;
 /** Streams, long polls and calls to other addresses are aborted after this time, in milliseconds. */
 const LASTING_MS = 300;
 /** Time limit for all other requests, which should respond immediately even on a busy machine. */
-const HANGING_MS = 20_000;
+const HANGING_MS = 120_000;
 
 interface Generated {
   readonly method: string;

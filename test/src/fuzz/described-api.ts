@@ -9,7 +9,7 @@ import type { RequestFuzzReport } from './api-requests.js';
 
 const CONCURRENCY = 16;
 /** Longer than any request takes, even on a busy machine. */
-const HANGING_MS = 20_000;
+const HANGING_MS = 120_000;
 /** No task drivers, because the machine must not run random tasks. */
 const SETTINGS = { logLevel: 'ERROR', client: { enabled: true, options: { 'driver.allowlist': 'none' } } };
 

@@ -75,18 +75,23 @@ describeWithSerf('events and queries with real serf agents', () => {
 
   test('queries are acknowledged and answered in both directions', async () => {
     const { a, s } = await pool({ zone: 'east' });
-    const asked = JSON.parse(await a.run('query', '-format=json', '-timeout=3s', 'load', 'now')) as {
-      readonly Acks: readonly string[];
-      readonly Responses: Readonly<Record<string, string>>;
-    };
-    expect(asked.Acks.toSorted()).toEqual(['r1', 'r2', 's']);
-    expect(asked.Responses).toMatchObject({ s: 'from s' });
+    // Queries are repeated, because gossip may miss a member and answers after the timeout are dropped.
+    await eventually(async () => {
+      const asked = JSON.parse(await a.run('query', '-format=json', '-timeout=3s', 'load', 'now')) as {
+        readonly Acks: readonly string[];
+        readonly Responses: Readonly<Record<string, string>>;
+      };
+      expect(asked.Acks.toSorted()).toEqual(['r1', 'r2', 's']);
+      expect(asked.Responses).toMatchObject({ s: 'from s' });
+    });
 
-    const { acks, responses } = await s.serf.query('load', bytes('now'), { ack: true, timeoutMs: 3_000 }).done;
-    expect([...acks].toSorted()).toEqual(['r1', 'r2', 's']);
-    expect(
-      Object.fromEntries([...responses].map(([name, payload]) => [name, Buffer.from(payload).toString()])),
-    ).toEqual({ r1: 'r1\n', r2: 'r2\n', s: 'from s' });
+    await eventually(async () => {
+      const { acks, responses } = await s.serf.query('load', bytes('now'), { ack: true, timeoutMs: 3_000 }).done;
+      expect([...acks].toSorted()).toEqual(['r1', 'r2', 's']);
+      expect(
+        Object.fromEntries([...responses].map(([name, payload]) => [name, Buffer.from(payload).toString()])),
+      ).toEqual({ r1: 'r1\n', r2: 'r2\n', s: 'from s' });
+    });
   });
 
   test('queries support node filters, tag filters and relays', async () => {
@@ -96,21 +101,27 @@ describeWithSerf('events and queries with real serf agents', () => {
         readonly Acks: readonly string[];
         readonly Responses: Readonly<Record<string, string>>;
       };
-    expect((await asJson('-node=s')).Acks).toEqual(['s']);
-    expect((await asJson('-tag', 'zone=^ea')).Acks.toSorted()).toEqual(['r1', 's']);
-    expect((await asJson('-relay-factor=2', '-node=s')).Responses).toEqual({ s: 'from s' });
+    await eventually(async () => expect((await asJson('-node=s')).Acks).toEqual(['s']));
+    await eventually(async () => expect((await asJson('-tag', 'zone=^ea')).Acks.toSorted()).toEqual(['r1', 's']));
+    await eventually(async () =>
+      expect((await asJson('-relay-factor=2', '-node=s')).Responses).toEqual({ s: 'from s' }),
+    );
 
     const ask = async (options: Parameters<SteppeMember['serf']['query']>[2]) =>
       [...(await s.serf.query('load', bytes('x'), { timeoutMs: 2_000, ...options }).done).responses.keys()].toSorted();
-    expect(await ask({ filters: [{ type: 'node', names: ['r2'] }] })).toEqual(['r2']);
-    expect(await ask({ filters: [{ type: 'tag', tag: 'zone', expression: '^west$' }] })).toEqual(['r2']);
-    expect(await ask({ relayFactor: 2 })).toEqual(['r1', 'r2', 's']);
+    await eventually(async () => expect(await ask({ filters: [{ type: 'node', names: ['r2'] }] })).toEqual(['r2']));
+    await eventually(async () =>
+      expect(await ask({ filters: [{ type: 'tag', tag: 'zone', expression: '^west$' }] })).toEqual(['r2']),
+    );
+    await eventually(async () => expect(await ask({ relayFactor: 2 })).toEqual(['r1', 'r2', 's']));
     expect(b.program.output).not.toMatch(/panic|Failed to decode/);
   });
 
   test('a reachability test finds the Steppe member', async () => {
     const { a } = await pool();
-    expect(await a.run('reachability')).toContain('Successfully contacted all live nodes');
+    await eventually(async () =>
+      expect(await a.run('reachability')).toContain('Successfully contacted all live nodes'),
+    );
   });
 
   test('both kinds estimate the round-trip time between them', async () => {

@@ -7,7 +7,7 @@ import type { SteppeMember } from './steppe-member.js';
  * Maximum time for news to reach all members, in milliseconds. It usually takes less than a second. But gossip goes to
  * random peers a limited number of times, so a member may miss it until the next exchange of the full state 30 s later.
  */
-export const SPREAD_MS = 40_000;
+const SPREAD_MS = 120_000;
 
 /** A member of either kind. */
 export type AnyMember = SerfAgent | SteppeMember;

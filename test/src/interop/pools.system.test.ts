@@ -116,8 +116,10 @@ describeWithSerf('mixed pools', () => {
     const pruned = a.run('force-leave', '-prune', 's');
     await eventually(() => expect(a.program.output).toMatch(/EventMemberReap \(forced\): s /));
     // The Steppe member keeps responding and lists all members.
-    const { acks } = await s.serf.query('anyone', Buffer.from(''), { ack: true, timeoutMs: 1_000 }).done;
-    expect([...acks]).toContain('s');
+    await eventually(async () => {
+      const { acks } = await s.serf.query('anyone', Buffer.from(''), { ack: true, timeoutMs: 1_000 }).done;
+      expect([...acks]).toContain('s');
+    });
     expect(s.statuses()).toEqual(alive('r1', 'r2', 's'));
     await pruned;
     expect(s.statuses()).toEqual(alive('r1', 'r2', 's'));

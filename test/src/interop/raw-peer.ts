@@ -39,8 +39,8 @@ export class RawPeer {
   }
 
   /** Waits for the first message that matches, including earlier ones. */
-  async hears<T extends PacketMessage>(isIt: (message: PacketMessage) => message is T, withinMs = 10_000): Promise<T> {
-    return eventually(withinMs, () => {
+  async hears<T extends PacketMessage>(isIt: (message: PacketMessage) => message is T): Promise<T> {
+    return eventually(() => {
       const found = this.received.find(isIt);
       if (found === undefined) throw new Error(`heard only ${this.received.map(({ type }) => type).join(', ')}`);
       return found;

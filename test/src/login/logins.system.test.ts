@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, OidcProvider, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
+import { eventually, OidcProvider, ownLoopbackHost, ownLoopbackNetwork, Program, skipUnless } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -36,8 +36,7 @@ skipUnless(
   let ci: string;
 
   beforeAll(async () => {
-    const [a, b, c = '0'] = ownLoopbackHost().split('.');
-    etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 125) % 250}`, size: 1 });
+    etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 1 });
     [provider] = await Promise.all([OidcProvider.start({ tls: TLS }), etcd.start()]);
     const hosts = [ownLoopbackHost(), ownLoopbackHost()] as const;
     const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} } }`;

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, programOnPath, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, ownLoopbackNetwork, programOnPath, skipUnless } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -18,7 +18,7 @@ afterAll(() => agents.removeFiles());
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 
 describeWithEtcd('an external etcd', () => {
-  const etcd = new EtcdCluster({ network: `127.249.${1 + (process.pid % 250)}` });
+  const etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
   const [address = ''] = etcd.addresses;
   beforeAll(() => etcd.start());
   afterAll(() => etcd.stop());

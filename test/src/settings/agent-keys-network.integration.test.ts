@@ -187,7 +187,7 @@ test('a server with rejoin_after_leave finds its pool again without addresses', 
   const stays = await agents.server('region = "a" server { gossip_profile = "local" }');
   const text = 'region = "b" server { gossip_profile = "local" rejoin_after_leave = true }';
   const leaves = await agents.server(`${text} server { start_join = ["${stays.host}"] }`);
-  await leaves.agent.leave({ signal: AbortSignal.timeout(20_000) });
+  await leaves.agent.leave({ signal: AbortSignal.timeout(120_000) });
   const back = await agents.server(text, { host: leaves.host });
   await soon(async () => expect(await back.json('/v1/regions')).toEqual(['a', 'b']));
 });

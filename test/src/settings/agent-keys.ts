@@ -85,7 +85,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   api('log-isolation.integration')(
     'log_stream',
     'max_per_token max_total',
-    'apply per token and in total, and a disconnected reader frees its place within a second',
+    'apply per token and in total, and a disconnected reader frees its place',
   ),
   api('events.integration')(
     'event_stream',

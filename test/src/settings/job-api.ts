@@ -1,9 +1,6 @@
 import { eventually } from '@steppe/testing';
 import { getJson, request } from '../e2e/cluster-agents.js';
 
-/** Generous, because the machine may be overloaded. */
-const WAIT_MS = 60_000;
-
 interface TaskState {
   readonly State: string;
   readonly Restarts: number;
@@ -74,7 +71,7 @@ export class JobApi {
 
   /** @throws an `Error` with the text of a refusal */
   async put<T>(path: string, body: object = {}, method = 'PUT'): Promise<T> {
-    const { status, text } = await request(`${this.#url()}/v1/${path}`, { method, body, withinMs: WAIT_MS });
+    const { status, text } = await request(`${this.#url()}/v1/${path}`, { method, body });
     if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
     return (text === '' ? undefined : JSON.parse(text)) as T;
   }

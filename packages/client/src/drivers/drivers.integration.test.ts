@@ -323,7 +323,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
         writeFileSync(${ready}, 'x');
       });`);
     await written('ready');
-    await task.stop({ signal: '', timeoutMs: 5_000 });
+    await task.stop({ signal: '', timeoutMs: 120_000 });
     expect(await task.exit).toMatchObject({ exitCode: 0 });
     expect(log('stdout')).toBe('bye\n');
   });

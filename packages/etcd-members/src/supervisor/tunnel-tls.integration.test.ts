@@ -2,13 +2,14 @@ import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { Deferred, SystemClock } from '@steppe/runtime';
-import type { AddressInfo } from 'node:net';
-import { createConnection, createServer } from 'node:net';
+import { ownLoopbackHost } from '@steppe/testing';
+import { createConnection } from 'node:net';
 import { connect } from 'node:tls';
 import { clusterTls } from '../certificates/cluster-certificate.js';
 import { refusedCertificate, TUNNEL_PROTOCOL } from './tunnel-tls.js';
 import { Tunnels } from './tunnels.js';
 
+const PORT = 4_649;
 const CLUSTER_KEY = new Secret(Buffer.alloc(32, 1).toString('base64'));
 
 test.each([
@@ -26,19 +27,11 @@ test.each([
   },
 );
 
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 /** The first line that the tunnel sends to the holder of a key; empty if it closes the connection. */
-function greet(port: number, secret: Secret): Promise<string> {
+function greet(host: string, secret: Secret): Promise<string> {
   const { cert, key } = clusterTls([secret]);
   const options = { cert, key, rejectUnauthorized: false, ALPNProtocols: [TUNNEL_PROTOCOL] };
-  const socket = connect({ host: '127.0.0.1', port, ...options });
+  const socket = connect({ host, port: PORT, ...options });
   socket.write(`${JSON.stringify({ from: 'b', to: 'a', region: 'global', channel: 'questions', cluster: '' })}\n`);
   return new Promise<string>((resolve) => {
     socket.once('data', (line) => resolve(String(line).trim()));
@@ -52,15 +45,15 @@ test('the cluster key opens the tunnel, and no part of its client key does', asy
     onPeerRequest: async () => null,
     onWarning: () => undefined,
   });
-  const port = await freePort();
+  const host = ownLoopbackHost();
   const tls = clusterTls([CLUSTER_KEY]);
-  await tunnels.update({ self: 'a', region: 'global', host: '127.0.0.1', port, tls, cluster: '', servers: {} });
+  await tunnels.update({ self: 'a', region: 'global', host, port: PORT, tls, cluster: '', servers: {} });
   try {
-    expect(await greet(port, CLUSTER_KEY)).toBe('{}');
+    expect(await greet(host, CLUSTER_KEY)).toBe('{}');
     const clientKey = deriveClientKey(CLUSTER_KEY);
     const bytes = Buffer.from(clientKey.reveal().split('.')[1] ?? '', 'base64url');
     const halves = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => new Secret(half.toString('base64')));
-    for (const key of [clientKey, ...halves]) expect(await greet(port, key)).toBe('');
+    for (const key of [clientKey, ...halves]) expect(await greet(host, key)).toBe('');
   } finally {
     tunnels.close();
   }
@@ -78,10 +71,10 @@ test.each([
     onWarning: () => logged.resolve('warn'),
     onDebug: () => logged.resolve('debug'),
   });
-  const port = await freePort();
+  const host = ownLoopbackHost();
   const tls = clusterTls([CLUSTER_KEY]);
-  await tunnels.update({ self: 'a', region: 'global', host: '127.0.0.1', port, tls, cluster: '', servers: {} });
-  const socket = createConnection({ host: '127.0.0.1', port }).on('error', () => undefined);
+  await tunnels.update({ self: 'a', region: 'global', host, port: PORT, tls, cluster: '', servers: {} });
+  const socket = createConnection({ host, port: PORT }).on('error', () => undefined);
   try {
     socket.end(data);
     expect(await logged.promise).toBe(level);

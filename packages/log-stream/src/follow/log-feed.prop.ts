@@ -6,8 +6,8 @@ import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing } from '../history/log-ring.js';
 import type { FeedItem } from '../hub/record-queue.js';
 
-/** This many empty reads in a row take seconds. */
-const MAX_IDLE_READS = 500;
+/** This many empty reads in a row take a minute. */
+const MAX_IDLE_READS = 7_500;
 
 type Step =
   /** Logs this many records in one turn. */

@@ -173,35 +173,27 @@ describe('BlockedEvals', () => {
     expect(enqueued).toEqual([]);
   });
 
-  /** Blocks ten thousand evaluations while 144 callers free capacity. @returns the CPU time of the longest call, in milliseconds */
-  const unblockAll = async (): Promise<number> => {
+  test('releases ten thousand evaluations with little work for each, although 144 callers free capacity', () => {
     const clock = new SimClock();
     const broker = new EvalBroker({}, { clock, random: new SeededRandom(1) });
     broker.setEnabled(true);
     const blocked = new BlockedEvals({ clock, enqueue: (evaluation, token) => broker.enqueue(evaluation, token) });
     blocked.setEnabled(true);
-    for (let i = 0; i < 10_000; i += 1) {
-      blocked.block(blockedOf(`e${i}`, { jobId: `j${i}`, escapedComputedClass: true }));
-    }
-    let slowestMs = 0;
-    const caller = async (number: number): Promise<void> => {
-      for (let call = 0; call < 10; call += 1) {
-        const before = process.cpuUsage();
-        blocked.unblockClass(`v1:${number}-${call}`, 1_000 + call);
-        const { user, system } = process.cpuUsage(before);
-        slowestMs = Math.max(slowestMs, (user + system) / 1_000);
-        await new Promise(setImmediate);
-      }
+    let reads = 0;
+    const get = (target: Evaluation, key: keyof Evaluation): unknown => {
+      reads += 1;
+      return target[key];
     };
-    await Promise.all(Array.from({ length: 144 }, (_, number) => caller(number)));
+    for (let i = 0; i < 10_000; i += 1) {
+      blocked.block(new Proxy(blockedOf(`e${i}`, { jobId: `j${i}`, escapedComputedClass: true }), { get }));
+    }
+    reads = 0;
+    for (let call = 0; call < 10; call += 1) {
+      for (let caller = 0; caller < 144; caller += 1) blocked.unblockClass(`v1:${caller}-${call}`, 1_000 + call);
+    }
     expect(broker.stats().ready).toBe(10_000);
     expect(blocked.stats()).toEqual({ blocked: 0, escaped: 0, quotaLimit: 0 });
-    return slowestMs;
-  };
-
-  test('releases ten thousand evaluations without delaying 144 callers that free capacity', async () => {
-    // Garbage may be collected during a call, but not every time.
-    const slowestMs = [await unblockAll(), await unblockAll(), await unblockAll()];
-    expect(Math.min(...slowestMs)).toBeLessThan(100);
+    // A search for each call or each evaluation would read them thousands of times.
+    expect(reads / 10_000).toBeLessThan(100);
   });
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { isSteppeError } from '@steppe/domain';
 import type { NetworkFault } from '@steppe/testing';
-import { RegisterHistory, SeededRandom, TcpProxy, skipUnless } from '@steppe/testing';
+import { eventually, RegisterHistory, SeededRandom, skipUnless, TcpProxy } from '@steppe/testing';
 import { EtcdCluster, HAS_ETCD } from '../testing/etcd-cluster.js';
 import { leaderOf, NoteServer, NOTES, until } from '../testing/note-server.js';
 
@@ -100,8 +100,8 @@ suite('three servers whose connections to etcd fail and recover', () => {
       await transfer;
       const after = history.counts.known;
       await until(() => leader.leadership.leader() !== undefined && history.counts.known > after + 20);
-      // Without a fault.
-      await leaderOf(servers)?.leadership.transfer();
+      // This transfer has no fault, but the short lease may expire during it.
+      await eventually(() => leaderOf(servers)?.leadership.transfer());
       await until(() => leaderOf(servers) !== undefined);
     }
     over.abort();

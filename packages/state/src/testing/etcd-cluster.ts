@@ -121,7 +121,7 @@ export class EtcdCluster {
 
 /** Resolves once the member accepts connections. */
 async function answers(host: string): Promise<void> {
-  for (let attempt = 0; attempt < 200; attempt += 1) {
+  for (let attempt = 0; attempt < 2_400; attempt += 1) {
     const isUp = await new Promise<boolean>((resolve) => {
       const socket = connect({ host, port: 2379 }, () => resolve(true));
       socket.once('error', () => resolve(false));

@@ -306,7 +306,7 @@ if (detected) {
       const task = await driver.start(startOf('trap "exit 5" INT; echo >/local/ready; while :; do sleep 0.02; done'));
       while (!isThere(join(allocation, 'main', 'local', 'ready')))
         await new Promise((resolve) => setTimeout(resolve, 5));
-      await task.stop({ signal: '', timeoutMs: 10_000 });
+      await task.stop({ signal: '', timeoutMs: 120_000 });
       expect(await task.exit).toMatchObject({ exitCode: 5 });
     });
   });

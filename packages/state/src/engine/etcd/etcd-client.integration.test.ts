@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { Secret } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import { RecordingLogger, TcpProxy, skipUnless } from '@steppe/testing';
+import { eventually, RecordingLogger, skipUnless, TcpProxy } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -32,7 +32,7 @@ const storeOf = (options: EtcdClientOptions, logger: Logger) => {
     { ...deps, engine: createEtcdState({ ...options, ...server }, deps).engine },
   );
 };
-const write = (client: EtcdClient, key: string, timeoutMs = 2_000) =>
+const write = (client: EtcdClient, key: string, timeoutMs = 60_000) =>
   client.txn({ compare: [], success: [{ put: { key, value: 'x' } }], failure: [] }, { timeoutMs });
 afterAll(() => clients.forEach((client) => client.close()));
 
@@ -96,7 +96,7 @@ describeWithEtcd('etcd with users', () => {
     await write(client, 'k');
     // A restart invalidates all tokens.
     await cluster.restartMember(0);
-    expect((await write(client, 'k', 10_000)).succeeded).toBe(true);
+    expect((await write(client, 'k')).succeeded).toBe(true);
   });
 });
 
@@ -202,8 +202,9 @@ describeWithEtcd('connection to etcd', () => {
     const client = clientOf({ addresses: [`127.0.0.1:${port}`], attemptTimeoutMs: 500 });
     const value = 'x'.repeat(500_000);
     const change = { compare: [], success: [{ put: { key: 'large', value } }], failure: [] };
-    expect(await client.txn(change, { timeoutMs: 1_000 })).toMatchObject({ attempts: 1 });
-    const { kvs } = await client.range({ key: 'large' }, { timeoutMs: 1_000 });
+    // Each transfer outlasts both timeouts. It is repeated if a busy machine interrupts the flow.
+    await eventually(async () => expect(await client.txn(change, { timeoutMs: 1_000 })).toMatchObject({ attempts: 1 }));
+    const { kvs } = await eventually(() => client.range({ key: 'large' }, { timeoutMs: 1_000 }));
     expect(kvs[0]?.value.toString()).toBe(value);
     client.close();
     await proxy.stop();
