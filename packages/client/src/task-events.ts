@@ -1,5 +1,6 @@
 import type { TaskEvent } from '@steppe/domain';
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { msToNanoseconds } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { TaskExit } from './drivers/task-driver.js';
 
 /** An event without its time. */
@@ -11,8 +12,6 @@ const event = (
   details: Readonly<Record<string, string>> = {},
   message = '',
 ): UntimedEvent => ({ type, message, displayMessage, details });
-
-const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(Math.round(ms)));
 
 const restartSignaled = (reason: string): UntimedEvent => event('Restart Signaled', reason, { restart_reason: reason });
 
@@ -52,7 +51,7 @@ export const TASK_EVENTS = {
   restarting: (delayMs: number, reason: string) =>
     event(
       'Restarting',
-      `${reason === '' || reason === WITHIN_POLICY ? '' : `${reason} - `}Task restarting in ${goDuration(delayMs)}`,
+      `${reason === '' || reason === WITHIN_POLICY ? '' : `${reason} - `}Task restarting in ${formatDurationMs(Math.round(delayMs))}`,
       { restart_reason: reason, start_delay: `${msToNanoseconds(Math.round(delayMs))}` },
     ),
   restartSignaled,
@@ -63,8 +62,8 @@ export const TASK_EVENTS = {
       ...(reason === '' ? {} : { task_signal_reason: reason }),
     }),
   killing: (timeoutMs: number) =>
-    event('Killing', `Sent interrupt. Waiting ${goDuration(timeoutMs)} before force killing`, {
-      kill_timeout: goDuration(timeoutMs),
+    event('Killing', `Sent interrupt. Waiting ${formatDurationMs(Math.round(timeoutMs))} before force killing`, {
+      kill_timeout: formatDurationMs(Math.round(timeoutMs)),
     }),
   /** A kill for a reason other than a user's request. */
   killingBecause: (reason: string) => event('Killing', reason),
@@ -76,10 +75,13 @@ export const TASK_EVENTS = {
   waitingForDelay: (delayMs: number) =>
     event(
       'Waiting for shutdown delay',
-      `Waiting for shutdown_delay of ${goDuration(delayMs)} before killing the task.`,
+      `Waiting for shutdown_delay of ${formatDurationMs(Math.round(delayMs))} before killing the task.`,
     ),
   skippingDelay: (delayMs: number) =>
-    event('Skipping shutdown delay', `Skipping shutdown_delay of ${goDuration(delayMs)} before killing the task.`),
+    event(
+      'Skipping shutdown delay',
+      `Skipping shutdown_delay of ${formatDurationMs(Math.round(delayMs))} before killing the task.`,
+    ),
   killed: () => event('Killed', 'Task successfully killed'),
   siblingFailed: (sibling: string) =>
     event('Sibling Task Failed', `Task's sibling "${sibling}" failed`, { failed_sibling: sibling }),
@@ -93,5 +95,8 @@ export const RUNNER_EVENTS = {
   shuttingDown: () => restartSignaled('The node is shutting down'),
   networkReplaced: () => restartSignaled('The network of the group has been replaced'),
   poststopLimit: (limitMs: number) =>
-    event('Killing', `The allocation has been deleted, and its poststop tasks have exceeded ${goDuration(limitMs)}`),
+    event(
+      'Killing',
+      `The allocation has been deleted, and its poststop tasks have exceeded ${formatDurationMs(Math.round(limitMs))}`,
+    ),
 } as const;

@@ -1,4 +1,5 @@
-import { formatGoDuration, goQuote, msToNanoseconds, SteppeError } from '@steppe/domain';
+import { goQuote, SteppeError } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 
 /** Error codes of this package. */
 export type SchedulerErrorDetail =
@@ -55,7 +56,7 @@ export function ruleInvalid(rule: string, problem: string): SchedulerError {
 
 /** @param timeoutMs - shown as a Go duration, such as `5s` */
 export function stateBehind(index: number, timeoutMs: number): SchedulerError {
-  const shown = formatGoDuration(msToNanoseconds(timeoutMs));
+  const shown = formatDurationMs(timeoutMs);
   return new SteppeError({ code: 'STATE_BEHIND', index }, `timed out after ${shown} waiting for index=${index}`);
 }
 

@@ -1,3 +1,5 @@
+import { SerialQueue } from '@steppe/runtime/internal';
+
 export interface BatchesDeps<Item> {
   /** Waits for more items; should end early when the signal aborts. */
   readonly collect: (signal: AbortSignal) => Promise<void>;
@@ -14,7 +16,7 @@ interface Batch<Item> {
 export class Batches<Item> {
   readonly #deps: BatchesDeps<Item>;
   #open: Batch<Item> | undefined;
-  #latest: Promise<unknown> = Promise.resolve();
+  readonly #runs = new SerialQueue();
 
   constructor(deps: BatchesDeps<Item>) {
     this.#deps = deps;
@@ -24,8 +26,9 @@ export class Batches<Item> {
   add(item: Item): Promise<unknown> {
     if (this.#open === undefined) {
       const [items, hurry] = [[], new AbortController()];
-      this.#latest = this.#runAfter(this.#latest, items, hurry.signal);
-      this.#open = { items, hurry, failure: this.#latest };
+      // Collecting overlaps with the previous batch.
+      const collected = this.#deps.collect(hurry.signal).catch(() => undefined);
+      this.#open = { items, hurry, failure: this.#runs.run(() => this.#runAfter(collected, items)) };
     }
     this.#open.items.push(item);
     return this.#open.failure;
@@ -34,11 +37,11 @@ export class Batches<Item> {
   /** Ends the wait for more items. Resolves when all batches are done. */
   async flush(): Promise<void> {
     this.#open?.hurry.abort();
-    await this.#latest;
+    await this.#runs.drained();
   }
 
-  async #runAfter(previous: Promise<unknown>, items: readonly Item[], signal: AbortSignal): Promise<unknown> {
-    await Promise.allSettled([previous, this.#deps.collect(signal)]);
+  async #runAfter(collected: Promise<void>, items: readonly Item[]): Promise<unknown> {
+    await collected;
     this.#open = undefined;
     try {
       await this.#deps.run(items);

@@ -2,9 +2,9 @@ import { expect, test } from '@jest/globals';
 import type { AssignedAllocation, TaskGroup } from '@steppe/domain';
 import { TASK_GROUP_WIRE } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { unlessAborted } from '../handover/local-allocation.js';
 import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { hook, NO_NETWORKS } from '../testing/example-runner.js';
@@ -217,7 +217,7 @@ class World {
         hooks: [invariants],
         boot: { id: `${host.boot}`, startedAtMs: 0 },
         folders: new MemoryAllocDirs(),
-        handovers: { receive: (_, { signal }) => unlessAborted(agent.latency(), signal) },
+        handovers: { receive: (_, { signal }) => abortable(agent.latency(), signal) },
         networks: { ...NO_NETWORKS, own: host.networks(agent) },
         read: textFiles({}),
         node: () => EXAMPLE_NODE,

@@ -2,7 +2,7 @@ import type { AllocationIndexes, AssignedAllocation } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { AbortScope } from '@steppe/runtime/internal';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -35,6 +35,14 @@ export interface AllocWatchDeps {
   readonly logger: Logger;
 }
 
+/** What the node knows of the servers' list. A poll blocks until that changes. */
+interface Cursor {
+  /** 0 makes the poll return at once. */
+  readonly minIndex: number;
+  /** Number of allocations; absent before the first list. */
+  readonly count?: number;
+}
+
 const MAX_WAIT_MS = 300_000;
 const MIN_POLL_INTERVAL_MS = 1_000;
 const MISSING_RETRY_MS = 2_000;
@@ -43,15 +51,12 @@ const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
 /** Polls the servers for the allocations that the node should run. */
 export class AllocWatch {
   readonly #deps: AllocWatchDeps;
-  #index = 0;
-  /** Number of allocations in the last list; `undefined` before the first. */
-  #count: number | undefined;
+  #cursor: Cursor = { minIndex: 0 };
   readonly #backoff: Backoff;
-  #pause: WakeableSleep | undefined;
   /** When a list was last refused, in monotonic milliseconds. */
   #refusedMs = Number.NEGATIVE_INFINITY;
-  /** Aborts the current long poll. */
-  #call = new AbortController();
+  /** The current poll and the pause after it. */
+  #round: AbortScope | undefined;
 
   constructor(deps: AllocWatchDeps) {
     this.#deps = deps;
@@ -60,87 +65,80 @@ export class AllocWatch {
 
   /** Starts again from index 0 at once, because the servers' indexes may have changed. */
   reset(): void {
-    this.#index = 0;
-    this.#call.abort(new Error('restarting the poll'));
-    this.#pause?.wake();
+    this.#cursor = { ...this.#cursor, minIndex: 0 };
+    this.#round?.abort(new Error('restarting the poll'));
   }
 
   /** Runs until the signal aborts; never rejects. */
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { clock, logger } = this.#deps;
-    signal.addEventListener('abort', () => this.#pause?.wake(), { once: true });
     while (!signal.aborted) {
+      const round = new AbortScope({ signals: [signal] });
+      this.#round = round;
       let pauseMs = 0;
-      this.#pause = new WakeableSleep({ clock });
       try {
-        pauseMs = await this.#poll(signal);
+        pauseMs = await this.#poll(round.signal, signal);
         this.#backoff.reset();
       } catch (error) {
-        if (signal.aborted) return;
-        if (isSteppeError(error, 'NODE_SECRET_MISMATCH')) this.#deps.onUnknownNode?.();
-        pauseMs = this.#backoff.next();
-        logger[levelOfFailure(error)]('failed to fetch allocations', {
-          error: errorMessage(error),
-          retry_ms: Math.round(pauseMs),
-        });
+        if (round.signal.aborted) this.#backoff.reset();
+        else pauseMs = this.#reportFailure(error);
       }
-      if (pauseMs > 0) await this.#pause.wait(pauseMs);
+      if (pauseMs > 0) await sleep(this.#deps.clock, pauseMs, round).catch(() => undefined);
+      round.release();
     }
   }
 
-  /** @returns milliseconds to wait before the next poll */
-  async #poll(signal: AbortSignal): Promise<number> {
-    const { allocations, caller, clock, identity, link, random, region } = this.#deps;
-    const { signal: ofCall } = (this.#call = new AbortController());
-    const waiting = { signal: AbortSignal.any([signal, ofCall]) };
-    const count = this.#count === undefined ? {} : { count: this.#count };
+  /** @returns milliseconds to wait before the next poll, as do the methods that handle its outcomes */
+  async #poll(round: AbortSignal, lifetime: AbortSignal): Promise<number> {
+    const { caller, clock, identity, link, region } = this.#deps;
     const query = {
-      minIndex: this.#index,
+      ...this.#cursor,
       maxWaitMs: MAX_WAIT_MS,
       withChanged: true,
       ...this.#tokenOptions,
-      ...count,
       ...(region && { epoch: region.seenEpoch }),
     };
     const askedMs = clock.monotonic();
-    let reply: Awaited<ReturnType<AllocLink['clientAllocs']>>;
-    try {
-      reply = await caller.poll((server, options) => link.clientAllocs(server, identity, query, options), waiting);
-    } catch (error) {
-      if (ofCall.aborted) return 0;
-      throw error;
-    }
-    if (ofCall.aborted) return 0;
-    const { index, allocs } = reply;
-    if (region?.admits(reply) === false) {
-      // The next poll only waits for a restore.
-      this.#index = Math.max(1, index);
-      this.#count = Object.keys(allocs).length;
-      // A server that lags behind a restore repeats its response, and each one causes a reset.
-      const isRepeated = clock.monotonic() - this.#refusedMs < MIN_POLL_INTERVAL_MS;
-      if (isRepeated) await sleep(clock, MIN_POLL_INTERVAL_MS, { signal });
-      this.#refusedMs = clock.monotonic();
-      return MIN_POLL_INTERVAL_MS;
-    }
+    const reply = await caller.poll((server, options) => link.clientAllocs(server, identity, query, options), {
+      signal: round,
+    });
+    round.throwIfAborted();
+    if (region?.admits(reply) === false) return this.#refuse(reply, lifetime);
+    if (query.minIndex === 0 || reply.index > query.minIndex) return this.#apply(reply, round);
     // No change, or a stale response from a lagging server, which an immediate retry would repeat.
-    if (index <= query.minIndex && query.minIndex > 0) {
-      return Math.max(0, MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs));
-    }
-    const ids = allocations.outdated(allocs);
-    const changed = await this.#changed(ids, reply, signal);
+    return MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs);
+  }
+
+  async #apply(reply: AllocationIndexes, round: AbortSignal): Promise<number> {
+    const { allocations, random, region } = this.#deps;
+    const ids = allocations.outdated(reply.allocs);
+    const changed = await this.#changed(ids, reply, round);
     // The state may have been replaced in the meantime.
-    if (ofCall.aborted) return 0;
-    region?.advance(allocs);
-    allocations.apply(allocs, changed);
-    this.#count = Object.keys(allocs).length;
-    if (changed.length < ids.length) {
-      // The server does not have some of them yet, or has already deleted them.
-      this.#index = 0;
-      return MISSING_RETRY_MS * (1 + random.next());
-    }
-    // The index is 0 until the first placement, but a query with index 0 returns at once instead of blocking.
-    this.#index = Math.max(1, index);
-    return 0;
+    round.throwIfAborted();
+    region?.advance(reply.allocs);
+    allocations.apply(reply.allocs, changed);
+    // The server may not have some of them yet, or may have deleted them.
+    const isIncomplete = changed.length < ids.length;
+    this.#cursor = { ...cursorAfter(reply), ...(isIncomplete && { minIndex: 0 }) };
+    return isIncomplete ? MISSING_RETRY_MS * (1 + random.next()) : 0;
+  }
+
+  /** Skips a list from another state of the region. The next poll only waits for a restore. */
+  async #refuse(reply: AllocationIndexes, lifetime: AbortSignal): Promise<number> {
+    const { clock } = this.#deps;
+    this.#cursor = cursorAfter(reply);
+    // A server that lags behind a restore repeats its response. Each one causes a reset, which must not end this pause.
+    const isRepeated = clock.monotonic() - this.#refusedMs < MIN_POLL_INTERVAL_MS;
+    if (isRepeated) await sleep(clock, MIN_POLL_INTERVAL_MS, { signal: lifetime });
+    this.#refusedMs = clock.monotonic();
+    return MIN_POLL_INTERVAL_MS;
+  }
+
+  #reportFailure(error: unknown): number {
+    if (isSteppeError(error, 'NODE_SECRET_MISMATCH')) this.#deps.onUnknownNode?.();
+    const pauseMs = this.#backoff.next();
+    const fields = { error: errorMessage(error), retry_ms: Math.round(pauseMs) };
+    this.#deps.logger[levelOfFailure(error)]('failed to fetch allocations', fields);
+    return pauseMs;
   }
 
   get #tokenOptions(): { readonly onlyDeclaredTokens?: true } {
@@ -169,3 +167,9 @@ export class AllocWatch {
     return caller.call((server) => link.allocations(server, identity, query, { signal }), { signal });
   }
 }
+
+/** The index of a list is 0 until the first placement, but the next poll must block. */
+const cursorAfter = ({ index, allocs }: AllocationIndexes): Cursor => ({
+  minIndex: Math.max(1, index),
+  count: Object.keys(allocs).length,
+});

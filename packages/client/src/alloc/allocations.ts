@@ -1,4 +1,5 @@
 import type { Allocation, AllocReport, AssignedAllocation, Job } from '@steppe/domain';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
 import { AllocCollector } from '../gc/alloc-collector.js';
 import { Leftovers } from '../gc/leftovers.js';
@@ -241,13 +242,9 @@ export class Allocations implements WatchedAllocations {
     const left = new Set([...this.#table.runners(), ...this.#reconciler.superseded]);
     const limitMs = Math.min(this.killTimeoutMs, STOP_WAVES * this.#options.maxKillTimeoutMs) + HALT_GRACE_MS;
     logger.info('stopping all tasks until the next start of the agent');
-    await new Promise<void>((resolve) => {
-      const timer = clock.setTimer(limitMs, resolve);
-      void Promise.all([...left].map((runner) => runner.halt().then(() => left.delete(runner)))).finally(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await raceDeadline({ clock, timeoutMs: limitMs }, () =>
+      Promise.all([...left].map((runner) => runner.halt().then(() => left.delete(runner)))),
+    ).catch(() => undefined);
     for (const { id } of left) logger.error('tasks did not stop in time', { alloc_id: id, timeout_ms: limitMs });
     return left.size === 0;
   }
@@ -273,17 +270,11 @@ export class Allocations implements WatchedAllocations {
   }
 
   /** A hook that was interrupted holds its sockets and timers until its call has settled. */
-  #released(runners: readonly AllocRunner[]): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#deps.clock.setTimer(RELEASE_TIMEOUT_MS, () => {
-        this.#deps.logger.warn('a hook is still running, although its task has been released');
-        resolve();
-      });
-      void Promise.all(runners.map((runner) => runner.released())).finally(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+  async #released(runners: readonly AllocRunner[]): Promise<void> {
+    const { clock, logger } = this.#deps;
+    await raceDeadline({ clock, timeoutMs: RELEASE_TIMEOUT_MS }, () =>
+      Promise.all(runners.map((runner) => runner.released())),
+    ).catch(() => logger.warn('a hook is still running, although its task has been released'));
   }
 
   #createRunner(assigned: AssignedAllocation, record: AllocRecord | undefined): AllocRunner {

@@ -1,9 +1,8 @@
 import { encodeJson, errorMessage, isUuid, JsonSnapshot } from '@steppe/domain';
 import type { Logger, Metrics } from '@steppe/runtime';
-import { closeSync, fsync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { replaceFile } from '@steppe/runtime/internal';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
@@ -11,7 +10,7 @@ import { decodeAllocRecord, FORMAT } from './stored-alloc-record.js';
 
 const SUFFIX = '.json';
 
-const flush = promisify(fsync);
+const UNFINISHED = `${SUFFIX}.new`;
 
 /** Stores each allocation in a file that only its owner may read, and replaces it atomically. */
 export class FileAllocStore implements AllocStore {
@@ -35,6 +34,10 @@ export class FileAllocStore implements AllocStore {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     this.#unreadable.clear();
     const names = await readdir(this.#directory);
+    // After a crash, an allocation may never be saved again, which would leave its temporary file forever.
+    await Promise.allSettled(
+      names.filter((name) => name.endsWith(UNFINISHED)).map((name) => rm(join(this.#directory, name))),
+    );
     const records = await Promise.all(names.filter((name) => name.endsWith(SUFFIX)).map((name) => this.#read(name)));
     if (this.#unreadable.size > 0) this.#metrics?.setGauge(CLIENT_METRICS.unreadableRecords, this.#unreadable.size);
     return records.filter((record) => record !== undefined);
@@ -47,18 +50,10 @@ export class FileAllocStore implements AllocStore {
   async save(record: AllocRecord): Promise<void> {
     const file = this.#file(record.allocation.id);
     if (this.#uncopied.has(record.allocation.id)) await this.#keepCopy(record.allocation.id);
-    const draft = `${file}.new`;
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
-    // Only the fsync waits for the disk. For the other steps, the thread pool would cost more than it saves.
-    const descriptor = openSync(draft, 'w', 0o600);
-    try {
-      writeFileSync(descriptor, text);
-      await flush(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
-    renameSync(draft, file);
+    // Each start of a task waits for this, so the directory is not flushed: a power cut may bring back an earlier record.
+    await replaceFile(file, text, { flush: 'file' });
   }
 
   async remove(allocId: string): Promise<void> {

@@ -1,9 +1,10 @@
 import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { sleep } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
-import { withTimeout } from '../fingerprint/fingerprint-node.js';
+import { fingerprintDeadline } from '../fingerprint/fingerprint-node.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { TaskDriver } from './task-driver.js';
 
@@ -65,10 +66,9 @@ export class DriverWatch {
 
   /** Resolves when all drivers have been fingerprinted, or after a second. Never rejects. */
   async start(): Promise<void> {
-    const waiting = new AbortController();
-    const patience = sleep(this.#deps.clock, STARTUP_WAIT_MS, waiting).catch(() => undefined);
-    await Promise.race([this.#fingerprint(), patience]);
-    waiting.abort();
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: STARTUP_WAIT_MS }, () => this.#fingerprint()).catch(
+      () => undefined,
+    );
     this.#hasChanged = false;
   }
 
@@ -103,7 +103,7 @@ export class DriverWatch {
       this.#accept(name, info);
     };
     try {
-      await withTimeout({ name, timeoutMs }, find, clock);
+      await raceDeadline(fingerprintDeadline(name, timeoutMs, clock), find);
     } catch (error) {
       if (isOutdated()) return;
       const healthDescription = errorMessage(error);

@@ -1,6 +1,6 @@
 import type { NodeResources } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import type { Deadline } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
 import type { Fingerprint } from './fingerprinter.js';
 
@@ -39,29 +39,10 @@ export function combined(found: readonly Fingerprint[]): NodeFingerprint {
   };
 }
 
-interface TimeLimit {
-  readonly name: string;
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Resolves like `find`. Rejects with CLIENT_FINGERPRINT_FAILED after the timeout, or when the signal aborts. */
-export async function withTimeout<T>(
-  { name, timeoutMs, signal }: TimeLimit,
-  find: () => Promise<T>,
-  clock: Clock,
-): Promise<T> {
-  const reason = new Deferred<string>();
-  const failure = reason.promise.then((text) =>
-    Promise.reject(clientError({ code: 'CLIENT_FINGERPRINT_FAILED', fingerprinter: name }, text)),
-  );
-  const abort = (): void => reason.resolve('was cancelled');
-  const timer = clock.setTimer(timeoutMs, () => reason.resolve(`took longer than ${Math.round(timeoutMs)} ms`));
-  signal?.addEventListener('abort', abort);
-  try {
-    return await Promise.race([find(), failure]);
-  } finally {
-    timer.cancel();
-    signal?.removeEventListener('abort', abort);
-  }
-}
+/** A deadline that expires with CLIENT_FINGERPRINT_FAILED. */
+export const fingerprintDeadline = (fingerprinter: string, timeoutMs: number, clock: Clock): Deadline => ({
+  clock,
+  timeoutMs,
+  reason: () =>
+    clientError({ code: 'CLIENT_FINGERPRINT_FAILED', fingerprinter }, `took longer than ${Math.round(timeoutMs)} ms`),
+});

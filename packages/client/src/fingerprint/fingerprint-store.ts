@@ -2,7 +2,7 @@ import type { AnyWireField, AnyWireSchema } from '@steppe/domain';
 import { decimal, errorMessage, list, object, optional, text, textMap, wireSchema } from '@steppe/domain';
 import { decodeStored } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
-import { rename, writeFile } from 'node:fs/promises';
+import { replaceFile } from '@steppe/runtime/internal';
 import { readRecordFile } from '../host/record-file.js';
 import type { Fingerprint } from './fingerprinter.js';
 
@@ -46,11 +46,9 @@ export class FileFingerprintStore implements FingerprintStore {
 
   async save(found: Fingerprints): Promise<void> {
     const entries = [...found].map(([name, { attributes, resources }]) => [name, { attributes, resources }] as const);
-    const draft = `${this.#file}.new`;
     try {
       const content = JSON.stringify({ format: FORMAT, fingerprints: Object.fromEntries(entries) });
-      await writeFile(draft, content, { mode: 0o600 });
-      await rename(draft, this.#file);
+      await replaceFile(this.#file, content, { flush: 'file' });
     } catch (error) {
       this.#warn('failed to store fingerprints', error);
     }

@@ -1,9 +1,10 @@
 import type { ReservedResources } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { Backoff, sleep } from '@steppe/runtime';
+import { CoalescingRunner, onAbort, raceDeadline } from '@steppe/runtime/internal';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { FingerprintNodeDeps, NodeFingerprint } from './fingerprint-node.js';
-import { combined, withTimeout } from './fingerprint-node.js';
+import { combined, fingerprintDeadline } from './fingerprint-node.js';
 import type { FingerprintStore } from './fingerprint-store.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import type { FingerprintFailure } from './readiness.js';
@@ -42,7 +43,7 @@ export class FingerprintWatch {
   readonly #sources: readonly Source[];
   readonly #options: FingerprintWatchOptions;
   readonly #deps: FingerprintWatchDeps;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saves = new CoalescingRunner(() => this.#save());
   /** Whether a result arrived between {@link FingerprintWatch.start} and {@link FingerprintWatch.run}. */
   #hasChanged = false;
   #onChange: () => void = () => {
@@ -81,16 +82,16 @@ export class FingerprintWatch {
   async run(onChange: () => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     this.#onChange = () => {
       if (signal.aborted) return;
-      this.#save();
+      void this.#saves.request();
       onChange();
     };
-    this.#save();
+    void this.#saves.request();
     if (this.#hasChanged) onChange();
     await Promise.all([
       ...this.#sources.flatMap((source) => [this.#repeat(source, signal), this.#follow(source, signal)]),
-      signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true })),
+      new Promise((resolve) => void onAbort(signal, resolve)),
     ]);
-    await this.#saving;
+    await this.#saves.settled();
   }
 
   async #repeat(source: Source, signal: AbortSignal): Promise<void> {
@@ -116,7 +117,7 @@ export class FingerprintWatch {
     // Goes on after the timeout, so that a late result is used.
     const find = async (): Promise<void> => this.#accept(source, await source.fingerprinter.fingerprint());
     try {
-      await withTimeout({ name, timeoutMs: this.#options.timeoutMs, signal }, find, clock);
+      await raceDeadline({ ...fingerprintDeadline(name, this.#options.timeoutMs, clock), signals: [signal] }, find);
     } catch (cause) {
       if (source.isDone === true || signal?.aborted === true) return;
       const error = errorMessage(cause);
@@ -138,9 +139,9 @@ export class FingerprintWatch {
     this.#onChange();
   }
 
-  #save(): void {
+  async #save(): Promise<void> {
     const known = new Map(this.#sources.map((source) => [source.fingerprinter.name, lastResult(source)]));
-    this.#saving = this.#saving.then(() => this.#deps.store?.save(known));
+    await this.#deps.store?.save(known);
   }
 }
 

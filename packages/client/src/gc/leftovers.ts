@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 
@@ -22,7 +23,7 @@ export class Leftovers {
   readonly #ids = new Set<string>();
   #isSwept = false;
   #isStopped = false;
-  #sweeping: Promise<void> = Promise.resolve();
+  readonly #sweeps = new SerialQueue();
 
   constructor(deps: LeftoversDeps) {
     this.#deps = deps;
@@ -42,7 +43,7 @@ export class Leftovers {
   sweepOnce(actionFor: (id: string) => LeftoverAction): void {
     if (this.#isSwept || this.#isStopped) return;
     this.#isSwept = true;
-    this.#sweeping = this.#sweeping.then(() => this.#sweep(actionFor));
+    void this.#sweeps.run(() => this.#sweep(actionFor));
   }
 
   /** Lets the next {@link Leftovers.sweepOnce} decide again. */
@@ -57,14 +58,14 @@ export class Leftovers {
   }
 
   async remove(id: string): Promise<void> {
-    await this.#sweeping;
+    await this.#sweeps.drained();
     await this.#deps.folders.remove(id);
     this.#ids.delete(id);
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#sweeping;
+    await this.#sweeps.drained();
   }
 
   async #clear(tasks: readonly string[]): Promise<void> {

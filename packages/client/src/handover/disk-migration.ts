@@ -2,7 +2,7 @@ import type { Predecessor } from '@steppe/domain/internal';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import { FairSemaphore } from '@steppe/runtime/internal';
+import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
 import type { DiskServers } from '../servers/disk-link.js';
@@ -94,22 +94,23 @@ export class DiskMigration {
   ): Promise<TransferSummary | undefined> {
     const { disks, servers, clock } = this.#deps;
     const { allocation } = successor.assigned;
-    const call = new AbortController();
+    const call = new AbortScope({ signals: [signal] });
     const query = { allocId: allocation.id, predecessorId: from.id, minIndex: allocation.allocModifyIndex };
-    const source = servers.read(query, AbortSignal.any([signal, call.signal]))[Symbol.asyncIterator]();
-    const onIdle = (): void => call.abort(new Error(`its node sent nothing for ${IDLE_TIMEOUT_MS / 1_000} seconds`));
+    const source = servers.read(query, call.signal)[Symbol.asyncIterator]();
+    const reason = (): Error => new Error(`its node sent nothing for ${IDLE_TIMEOUT_MS / 1_000} seconds`);
     const next = async (): Promise<IteratorResult<Uint8Array>> => {
-      const idle = clock.setTimer(IDLE_TIMEOUT_MS, onIdle);
+      call.setDeadline({ clock, timeoutMs: IDLE_TIMEOUT_MS, reason });
       try {
         return await source.next();
       } finally {
-        idle.cancel();
+        call.clearDeadline();
       }
     };
     try {
       return await disks.download(allocation.id, { next }, { tasks, onBegin, signal });
     } finally {
       await source.return?.().catch(() => undefined);
+      call.release();
     }
   }
 }

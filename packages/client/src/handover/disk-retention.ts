@@ -2,7 +2,7 @@ import type { DiskDemand } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import { hasStickyDisk } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { CoalescingRunner } from '@steppe/runtime/internal';
+import { CoalescingRunner, withDeadline } from '@steppe/runtime/internal';
 import type { DiskServers } from '../servers/disk-link.js';
 import { isUnsupported } from '../servers/disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
@@ -34,9 +34,8 @@ export class DiskRetention {
   readonly #retained = new Map<string, Retained>();
   readonly #seen = new WeakSet<LocalAllocation>();
   readonly #checks = new CoalescingRunner(() => this.#check());
-  #call = new AbortController();
+  readonly #stopping = new AbortController();
   #timer: Timer | undefined;
-  #isStopped = false;
 
   constructor(deps: DiskRetentionDeps) {
     this.#deps = deps;
@@ -77,9 +76,8 @@ export class DiskRetention {
   }
 
   stop(): void {
-    this.#isStopped = true;
     this.#timer?.cancel();
-    this.#call.abort(new Error('the client is stopping'));
+    this.#stopping.abort(new Error('the client is stopping'));
   }
 
   async #check(): Promise<void> {
@@ -87,13 +85,13 @@ export class DiskRetention {
     for (const [id, { allocation }] of this.#retained)
       if (this.#deps.local(id) !== allocation) this.#retained.delete(id);
     const asked = [...this.#retained];
-    if (asked.length === 0 || this.#isStopped) return;
+    if (asked.length === 0 || this.#stopping.signal.aborted) return;
     const demands = await this.#ask(asked);
     this.#apply(asked, demands);
   }
 
   #apply(asked: readonly [string, Retained][], demands: Readonly<Record<string, DiskDemand>> | undefined): void {
-    if (this.#isStopped) return;
+    if (this.#stopping.signal.aborted) return;
     const { clock, onRelease } = this.#deps;
     const nowMs = clock.monotonic();
     for (const [id, retained] of asked) {
@@ -108,19 +106,16 @@ export class DiskRetention {
   /** @returns `undefined` without a response */
   async #ask(asked: readonly [string, Retained][]): Promise<Readonly<Record<string, DiskDemand>> | undefined> {
     const { servers, clock, logger } = this.#deps;
-    const call = (this.#call = new AbortController());
-    const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not respond')));
+    const reason = (): Error => new Error('the servers did not respond');
+    const ids = asked.map(([id]) => id);
     try {
-      return await servers.demands(
-        asked.map(([id]) => id),
-        call.signal,
+      return await withDeadline({ clock, timeoutMs: ANSWER_MS, reason, signals: [this.#stopping.signal] }, (signal) =>
+        servers.demands(ids, signal),
       );
     } catch (error) {
       if (isUnsupported(error)) return {};
       logger.debug('failed to query which ephemeral disks are still needed', { error: errorMessage(error) });
       return undefined;
-    } finally {
-      timeout.cancel();
     }
   }
 }

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Secret, SteppeError } from '@steppe/domain';
+import { abortable } from '@steppe/runtime/internal';
 import { removeDirectory, SimClock } from '@steppe/testing';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +11,6 @@ import type { ModelAllocation } from '../testing/handover-cluster.js';
 import { HandoverCluster } from '../testing/handover-cluster.js';
 import type { DiskLink } from '../servers/disk-link.js';
 import { diskServers } from '../servers/disk-link.js';
-import { unlessAborted } from './local-allocation.js';
 
 let base: string;
 let clock: SimClock;
@@ -124,10 +124,7 @@ describe('a replacement', () => {
 
   test.each([
     ['connection lost', (): Promise<void> => Promise.reject(new Error('connection lost'))],
-    [
-      'its node sent nothing for 60 seconds',
-      (signal: AbortSignal) => unlessAborted(new Promise(() => undefined), signal),
-    ],
+    ['its node sent nothing for 60 seconds', (signal: AbortSignal) => abortable(new Promise(() => undefined), signal)],
   ])('repeats a transfer that breaks: %s', async (reason, fault) => {
     first.end();
     cluster.faults = {

@@ -3,6 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import { hasCode } from '../alloc-fs/directory.js';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { UntimedEvent } from '../task-events.js';
@@ -14,7 +15,6 @@ import { DiskMigration } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
-import { unlessAborted } from './local-allocation.js';
 import type { Predecessors, Progress } from './predecessor-wait.js';
 import { PredecessorWait } from './predecessor-wait.js';
 
@@ -80,7 +80,7 @@ export class Handovers {
     const hasDisk = disks?.has(successor.id, true) === true;
     const isBegun = wasSetUp(successor.report) || wasSetUp(allocation);
     if (hasDisk || isBegun || allocation.previousAllocation === '') {
-      await unlessAborted(capacity, signal);
+      await abortable(capacity, signal);
       if (hasDisk) return this.#reclaim(successor, disks, options);
       if (!isSticky || disks === undefined || wasSetUp(successor.report)) return;
       if (isBegun) note(HANDOVER_EVENTS.unavailable(undefined, 'the directory of this allocation has been removed'));
@@ -92,9 +92,9 @@ export class Handovers {
     if (isSticky) this.#receivers.add(successor);
     try {
       // A restored allocation may have been replaced, and must not take the disk from its own successor.
-      await unlessAborted(confirmed, signal);
+      await abortable(confirmed, signal);
       const predecessors = await this.#wait.until(successor, options);
-      await unlessAborted(capacity, signal);
+      await abortable(capacity, signal);
       if (isSticky && disks !== undefined) note(await this.#takeDisk(successor, predecessors, disks, options));
     } finally {
       if (this.#receivers.delete(successor)) this.#deps.onRelease();
@@ -174,7 +174,7 @@ export class Handovers {
     const { confirmed, note, signal } = options;
     if (disks.holderOf(revived.id) === revived.id) return;
     // The agent may have been killed before it stored that the allocation had ended.
-    await unlessAborted(confirmed, signal);
+    await abortable(confirmed, signal);
     const problem = await this.#takeFromHolder(revived.id, revived, disks, signal);
     if (problem !== undefined) await disks.forgetHolder(revived.id);
     note(problem === undefined ? HANDOVER_EVENTS.tookBack() : HANDOVER_EVENTS.unavailable(undefined, problem));
@@ -190,7 +190,7 @@ export class Handovers {
     const holderId = disks.holderOf(ownerId);
     const holder = this.#deps.local(holderId);
     if (holder?.isTerminal === false && !holder.isEnding) return `allocation ${holderId.slice(0, 8)} uses it`;
-    await unlessAborted(holder?.ended, signal);
+    await abortable(holder?.ended, signal);
     if (disks.holderOf(ownerId) !== holderId) return this.#takeFromHolder(ownerId, taker, disks, signal);
     if (!disks.has(holderId, true)) return COLLECTED;
     disks.takeOver(holderId, taker.id);

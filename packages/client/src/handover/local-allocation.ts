@@ -12,16 +12,3 @@ export interface LocalAllocation {
   readonly isEnding: boolean;
   readonly ended: Promise<void>;
 }
-
-/** Waits for a promise. Rejects with the reason of the signal when that aborts first. */
-export async function unlessAborted(promise: Promise<unknown> | undefined, signal: AbortSignal): Promise<void> {
-  signal.throwIfAborted();
-  await new Promise((resolve) => {
-    signal.addEventListener('abort', resolve, { once: true });
-    void Promise.resolve(promise).finally(() => {
-      signal.removeEventListener('abort', resolve);
-      resolve(undefined);
-    });
-  });
-  signal.throwIfAborted();
-}

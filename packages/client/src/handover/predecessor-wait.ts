@@ -4,12 +4,12 @@ import { errorMessage } from '@steppe/domain';
 import { wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import type { UntimedEvent } from '../task-events.js';
 import type { DiskServers } from '../servers/disk-link.js';
 import { isUnsupported } from '../servers/disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
-import { unlessAborted } from './local-allocation.js';
 
 export interface PredecessorWaitDeps {
   readonly local: (id: string) => LocalAllocation | undefined;
@@ -67,7 +67,7 @@ export class PredecessorWait {
     for (const predecessor of found.chain) {
       const local = this.#deps.local(predecessor.id);
       if (local?.isTerminal === false) announce(predecessor);
-      await unlessAborted(local?.ended, signal);
+      await abortable(local?.ended, signal);
     }
     return found;
   }

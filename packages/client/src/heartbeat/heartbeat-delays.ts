@@ -1,4 +1,5 @@
 import type { Random } from '@steppe/runtime';
+import { backoffMs } from '@steppe/runtime/internal';
 
 /** Maximum delay between registration and first heartbeat. */
 const INITIAL_HEARTBEAT_STAGGER_MS = 10_000;
@@ -59,7 +60,7 @@ export class HeartbeatDelays {
     if (this.#devMode) return DEV_RETRY_MS;
     if (!hasContactedServers || noLeader) {
       // Differs from Nomad: servers that start a little later than their clients are found soon.
-      const base = Math.min(SOON_MS.base * 2 ** (failures - 1), REGISTER_RETRY_MS);
+      const base = backoffMs({ baseMs: SOON_MS.base, maxMs: REGISTER_RETRY_MS }, failures);
       return base + this.#upTo(base);
     }
     if (leftMs < 0 && leftMs >= -MAX_RETRY_MS) return SOON_MS.base + this.#upTo(SOON_MS.jitter);

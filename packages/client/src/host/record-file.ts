@@ -1,4 +1,5 @@
-import { link, mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { renameDurably } from '@steppe/runtime/internal';
+import { link, mkdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** Reads one of the agent's own JSON files. @throws file system errors, or an `Error` that does not quote the file */
@@ -9,13 +10,6 @@ export async function readRecordFile(file: string): Promise<unknown> {
   } catch {
     throw new Error(text === '' ? 'it is empty' : 'it is not JSON');
   }
-}
-
-/** Replaces one of the agent's own files. A crash leaves the old or the new content. One call per file at a time. */
-export async function writeRecordFile(file: string, content: string): Promise<void> {
-  const draft = `${file}.new`;
-  await writeFile(draft, content, { mode: 0o600, flush: true });
-  await rename(draft, file);
 }
 
 /**
@@ -29,7 +23,7 @@ export async function keepUnreadable(file: string): Promise<string> {
   await mkdir(dirname(copy), { recursive: true, mode: 0o700 });
   // A hard link needs neither disk space nor a readable file. Directories and some file systems do not support it.
   await link(file, copy).catch(async (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EEXIST') await rename(file, copy);
+    if (error.code !== 'EEXIST') await renameDurably(file, copy);
   });
   return copy;
 }

@@ -1,7 +1,8 @@
 import { decodeAsciiText, Secret } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
+import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { clientError } from '../errors.js';
 
@@ -37,7 +38,8 @@ export function loadNodeIdentity(stateDir: string | undefined, { random }: { rea
 export function createStateDirectory(path: string): void {
   // Its parents may be shared with other users, who need to traverse them.
   mkdirSync(dirname(path), { recursive: true });
-  mkdirSync(path, { recursive: true, mode: 0o700 });
+  const created = mkdirSync(path, { recursive: true, mode: 0o700 });
+  if (created !== undefined) syncDirectorySync(dirname(path));
 }
 
 function uuidIn(file: string, create: () => string): string {
@@ -60,10 +62,7 @@ function readIfExists(file: string): string | undefined {
   }
 }
 
-/** Writes a temporary file first, so that a crash never leaves a partial UUID. */
 function writeNew(file: string, uuid: string): string {
-  const draft = `${file}.new`;
-  writeFileSync(draft, `${uuid}\n`, { mode: 0o600, flush: true });
-  renameSync(draft, file);
+  replaceFileSync(file, `${uuid}\n`);
   return uuid;
 }

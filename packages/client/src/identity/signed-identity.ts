@@ -1,9 +1,8 @@
 import { errorMessage } from '@steppe/domain';
 import type { HeldIdentity } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
-import { CoalescingRunner } from '@steppe/runtime/internal';
+import { CoalescingRunner, replaceFile } from '@steppe/runtime/internal';
 import { readFile } from 'node:fs/promises';
-import { writeRecordFile } from '../host/record-file.js';
 
 export type IdentityClaims = Readonly<Record<string, unknown>>;
 
@@ -78,7 +77,7 @@ export class SignedIdentity {
   async #save(): Promise<void> {
     if (this.#file === undefined || this.#current === undefined) return;
     try {
-      await writeRecordFile(this.#file, this.#current.jwt);
+      await replaceFile(this.#file, this.#current.jwt);
     } catch (error) {
       this.#logger.warn('failed to store node identity', { file: this.#file, error: errorMessage(error) });
     }

@@ -1,5 +1,6 @@
 import type { AllocatedPort, Allocation } from '@steppe/domain';
 import { portsOfNetworks } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 
 /** The interface of a group in its own network. */
 export const GROUP_INTERFACE = 'eth0';
@@ -23,7 +24,7 @@ export function portVariables(
 function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<string, string>> {
   const { label, value, hostIp } = port;
   const inTask = `${port.to > 0 ? port.to : value}`;
-  const address = joined(hostIp, value);
+  const address = joinHostPort(hostIp, value);
   return {
     [`NOMAD_PORT_${label}`]: inTask,
     [`NOMAD_HOST_PORT_${label}`]: `${value}`,
@@ -35,7 +36,7 @@ function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<s
     ...(groupAddress !== '' && {
       [`NOMAD_ALLOC_INTERFACE_${label}`]: GROUP_INTERFACE,
       [`NOMAD_ALLOC_IP_${label}`]: groupAddress,
-      [`NOMAD_ALLOC_ADDR_${label}`]: joined(groupAddress, inTask),
+      [`NOMAD_ALLOC_ADDR_${label}`]: joinHostPort(groupAddress, inTask),
     }),
   };
 }
@@ -46,7 +47,7 @@ function ownPort({ label, value, hostIp }: AllocatedPort): Readonly<Record<strin
     [`NOMAD_PORT_${label}`]: `${value}`,
     [`NOMAD_HOST_PORT_${label}`]: `${value}`,
     [`NOMAD_IP_${label}`]: hostIp,
-    [`NOMAD_ADDR_${label}`]: joined(hostIp, value),
+    [`NOMAD_ADDR_${label}`]: joinHostPort(hostIp, value),
     [`NOMAD_${hostIp.includes(':') ? 'IPv6' : 'IPv4'}_${label}`]: hostIp,
   };
 }
@@ -56,8 +57,6 @@ function portOfOther(task: string, { label, value, hostIp }: AllocatedPort): Rea
   return {
     [`NOMAD_PORT_${name}`]: `${value}`,
     [`NOMAD_IP_${name}`]: hostIp,
-    [`NOMAD_ADDR_${name}`]: joined(hostIp, value),
+    [`NOMAD_ADDR_${name}`]: joinHostPort(hostIp, value),
   };
 }
-
-const joined = (ip: string, port: number | string): string => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`);

@@ -2,7 +2,7 @@ import type { Allocation, AllocationIndexes, HeartbeatReply } from '@steppe/doma
 import type { RegionStamp } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { CoalescingRunner } from '@steppe/runtime/internal';
+import { CoalescingRunner, withSignals } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
@@ -154,9 +154,10 @@ export class RegionGuard implements NodeRegion {
   /** Runs a loop until `signal` aborts: not during a mismatch, and from its start after each restore. */
   async whileFollowing(loop: (options: Lifetime) => Promise<void>, { signal }: Lifetime): Promise<void> {
     while (!signal.aborted) {
-      const phase = AbortSignal.any([signal, this.#phase.signal]);
-      if (this.#mismatch === undefined) await loop({ signal: phase });
-      if (!phase.aborted) await once(phase, 'abort');
+      await withSignals([signal, this.#phase.signal], async (phase) => {
+        if (this.#mismatch === undefined) await loop({ signal: phase });
+        if (!phase.aborted) await once(phase, 'abort');
+      });
     }
   }
 

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { copyFile, readFile, rename, writeFile } from 'node:fs/promises';
+import { replaceFile } from '@steppe/runtime/internal';
+import { copyFile, readFile } from 'node:fs/promises';
 
 /** A node's stored record of its region. */
 export interface RegionRecord {
@@ -51,9 +52,7 @@ export class FileRegionStore implements RegionRecordStore {
   }
 
   async save(record: RegionRecord): Promise<void> {
-    const draft = `${this.#file}.new`;
-    await writeFile(draft, JSON.stringify({ format: FORMAT, ...record }), { mode: 0o600, flush: true });
-    await rename(draft, this.#file);
+    await replaceFile(this.#file, JSON.stringify({ format: FORMAT, ...record }));
   }
 }
 

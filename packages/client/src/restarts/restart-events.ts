@@ -1,5 +1,5 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { SlotHolder } from '@steppe/domain/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { UntimedEvent } from '../task-events.js';
 
 const event = (text: string): UntimedEvent => ({
@@ -8,8 +8,6 @@ const event = (text: string): UntimedEvent => ({
   displayMessage: text,
   details: {},
 });
-
-const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(Math.round(ms)));
 
 function queuedReason(holder: SlotHolder | undefined): string {
   if (holder === undefined) return 'other allocations restart first';
@@ -21,10 +19,12 @@ function queuedReason(holder: SlotHolder | undefined): string {
 export const RESTART_EVENTS = {
   queued: (holder: SlotHolder | undefined) => event(`Waiting to restart: ${queuedReason(holder)}`),
   unanswered: (timeoutMs: number) =>
-    event(`Waiting to restart: the servers do not answer. Restarting within ${goDuration(timeoutMs)}`),
+    event(
+      `Waiting to restart: the servers do not answer. Restarting within ${formatDurationMs(Math.round(timeoutMs))}`,
+    ),
   outOfTurn: (reason: string) => event(`Restarting out of turn: ${reason}`),
   unhealthy: (deadlineMs: number) =>
     event(
-      `Not healthy by healthy_deadline of ${goDuration(deadlineMs)} after the restart. The next allocation may restart`,
+      `Not healthy by healthy_deadline of ${formatDurationMs(Math.round(deadlineMs))} after the restart. The next allocation may restart`,
     ),
 } as const;

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { isUnsupported } from '../servers/disk-link.js';
 import type { SlotServers } from '../servers/slot-link.js';
 
@@ -40,19 +41,18 @@ export class SlotClient {
     const { servers, unreachableTimeoutMs, clock, random } = this.#deps;
     // Random, so that the allocations of a group do not all give up at the same moment.
     const giveUpMs = (this.#giveUpMs ??= clock.monotonic() + unreachableTimeoutMs * (1 - random.next() / 2));
-    const late = new AbortController();
-    const timer = clock.setTimer(Math.max(0, giveUpMs - clock.monotonic()), () => late.abort());
+    const call = new AbortScope({ clock, timeoutMs: giveUpMs - clock.monotonic(), signals: [signal] });
     try {
-      const reply = await servers.acquire(this.#allocId, AbortSignal.any([signal, late.signal]));
+      const reply = await servers.acquire(this.#allocId, call.signal);
       this.reset();
       return reply;
     } catch (error) {
       if (isUnsupported(error)) return { status: 'unsupported' };
       this.#log('acquire', error);
-      const leftMs = late.signal.aborted ? 0 : giveUpMs - clock.monotonic();
+      const leftMs = call.isExpired ? 0 : giveUpMs - clock.monotonic();
       return leftMs > 0 ? { status: 'unanswered', retryMs: Math.min(RETRY_MS, leftMs) } : { status: 'unreachable' };
     } finally {
-      timer.cancel();
+      call.release();
     }
   }
 

@@ -1,7 +1,7 @@
 import type { CheckResult, Secret } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
+import { formatDurationMs } from '@steppe/values/internal';
 import { setMaxListeners } from 'node:events';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
@@ -225,11 +225,9 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       known_servers: this.servers().join(','),
       num_allocations: `${this.allocations().length}`,
       // There is no duration before the first contact.
-      last_heartbeat: contact === undefined ? 'never' : goDuration(this.#parts.clock.monotonic() - contact.atMs),
-      heartbeat_ttl: goDuration(contact?.heartbeatTtlMs ?? 0),
+      last_heartbeat:
+        contact === undefined ? 'never' : formatDurationMs(Math.round(this.#parts.clock.monotonic() - contact.atMs)),
+      heartbeat_ttl: formatDurationMs(Math.round(contact?.heartbeatTtlMs ?? 0)),
     };
   }
 }
-
-/** Rounds to whole milliseconds. */
-const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(Math.round(ms)));

@@ -1,8 +1,8 @@
 import { errorMessage, goQuote } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { SerialQueue } from '@steppe/runtime/internal';
+import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
-import { keepUnreadable, readRecordFile, writeRecordFile } from '../host/record-file.js';
+import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 
 type Metadata = Readonly<Record<string, string>>;
 /** `null` unsets a key. */
@@ -70,7 +70,7 @@ export class DynamicMetadata {
       );
       const bytes = Buffer.byteLength(JSON.stringify(meta));
       if (bytes > MAX_BYTES) throw invalid(`dynamic metadata would have ${bytes} bytes; the limit is ${MAX_BYTES}`);
-      if (file !== undefined) await writeRecordFile(file, JSON.stringify({ format: FORMAT, meta }));
+      if (file !== undefined) await replaceFile(file, JSON.stringify({ format: FORMAT, meta }));
       this.#use(meta);
     });
   }

@@ -1,6 +1,7 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, sleep } from '@steppe/runtime';
+import { withSignals } from '@steppe/runtime/internal';
 import { AllocWatch } from '../alloc/alloc-watch.js';
 import type { Allocations } from '../alloc/allocations.js';
 import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
@@ -59,7 +60,8 @@ export class NodeSession {
   readonly #signedIdentity: SignedIdentity;
   readonly #registered = new Deferred<void>();
   readonly #contactListeners = new Set<() => void>();
-  readonly #identified = new Deferred<void>();
+  /** Ends the waits for the first identity. Unlike a promise, it retains none that have timed out. */
+  readonly #identified = new AbortController();
   #state: NodeState = { status: 'initializing', schedulingEligibility: 'eligible' };
 
   constructor(options: IntroductionTokenOptions & { readonly devMode?: boolean }, deps: NodeSessionDeps) {
@@ -164,10 +166,9 @@ export class NodeSession {
     if (this.#signedIdentity.claims === undefined) {
       // The first nodes of a region register before it has a root key.
       this.renewIdentity();
-      const timeout = new Deferred<void>();
-      const timer = this.#deps.clock.setTimer(IDENTITY_WAIT_MS, () => timeout.resolve());
-      await Promise.race([this.#identified.promise, timeout.promise]);
-      timer.cancel();
+      await withSignals([this.#identified.signal], (signal) =>
+        sleep(this.#deps.clock, IDENTITY_WAIT_MS, { signal }),
+      ).catch(() => undefined);
     }
     return this.#signedIdentity.claims;
   }
@@ -180,7 +181,7 @@ export class NodeSession {
   /** Releases everything that still waits for the first registration. */
   stop(): void {
     this.#registered.resolve();
-    this.#identified.resolve();
+    this.#identified.abort();
   }
 
   /** See {@link ClientRuntime.setServers}. */
@@ -210,7 +211,7 @@ export class NodeSession {
     this.#state = { status, schedulingEligibility };
     if (reply.identity !== undefined) {
       this.#signedIdentity.replace(reply.identity);
-      this.#identified.resolve();
+      this.#identified.abort();
     }
     if (contact.isHeartbeat) region.heard(reply);
     else region.registered(reply);

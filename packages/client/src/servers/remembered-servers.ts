@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { readRecordFile, writeRecordFile } from '../host/record-file.js';
+import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import { readRecordFile } from '../host/record-file.js';
 import { isServerAddress } from './server-address.js';
 
 export interface RememberedServersOptions {
@@ -25,8 +26,8 @@ export class RememberedServers {
   readonly #logger: Logger;
   #saved: SavedList | undefined;
   #isWriteFailing = false;
-  /** The last access to the file, of which there is one at a time. Never rejects. */
-  #access: Promise<void> | undefined;
+  #reading: Promise<void> | undefined;
+  readonly #accesses = new SerialQueue();
 
   constructor(options: RememberedServersOptions, { logger }: { readonly logger: Logger }) {
     this.#options = options;
@@ -35,8 +36,8 @@ export class RememberedServers {
 
   /** Resolves when the file has been read, and all changes so far have been written. Never rejects. */
   settled(): Promise<void> {
-    this.#access ??= this.#read();
-    return this.#access;
+    this.#reading ??= this.#accesses.run(() => this.#read());
+    return this.#accesses.drained();
   }
 
   async list(): Promise<readonly string[]> {
@@ -50,7 +51,9 @@ export class RememberedServers {
   /** Saves the list in the background, if it has changed. */
   remember(servers: readonly string[]): void {
     const list = { configured: canonical(this.#options.seeds()), servers: canonical(servers).slice(0, MAX_SERVERS) };
-    this.#access = this.settled().then(() => this.#write(list));
+    // The file is read first, to compare the list with it.
+    void this.settled();
+    void this.#accesses.run(() => this.#write(list));
   }
 
   async #read(): Promise<void> {
@@ -72,7 +75,7 @@ export class RememberedServers {
     this.#saved = list;
     if (file === undefined) return;
     try {
-      await writeRecordFile(file, JSON.stringify({ format: FORMAT, ...list }));
+      await replaceFile(file, JSON.stringify({ format: FORMAT, ...list }));
       this.#isWriteFailing = false;
     } catch (error) {
       // Every heartbeat tries again.

@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 import { clientError } from '../errors.js';
 import type { ClientError } from '../errors.js';
@@ -45,7 +46,7 @@ export function isServerAddress(value: unknown): value is string {
 
 /** `host:port`, IPv6 in brackets. */
 export function formatServerAddress({ host, port }: ServerAddress): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  return joinHostPort(host, port);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Clock, Random, Timer } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
 import { isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';
 import type { ServerList } from './server-list.js';
@@ -77,9 +78,7 @@ export class ServerCaller {
   ): Promise<{ readonly reply: Reply } | undefined> {
     const { servers, clock } = this.#deps;
     signal.throwIfAborted();
-    const query = new AbortController();
-    const onAbort = (): void => query.abort(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
+    const query = new AbortScope({ signals: [signal] });
     let timer: Timer | undefined;
     const unlisten = servers.onDidSwitch(() => {
       timer ??= clock.setTimer(FOLLOW_DELAY_MS, () => {
@@ -95,7 +94,7 @@ export class ServerCaller {
     } finally {
       unlisten();
       timer?.cancel();
-      signal.removeEventListener('abort', onAbort);
+      query.release();
     }
   }
 }

@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
 import { CLIENT_METRICS } from '../metrics.js';
 import { reachableServers } from './reachable-servers.js';
 import type { RememberedServers } from './remembered-servers.js';
@@ -41,7 +42,7 @@ export class ServerDiscovery {
   /** The servers that have failed since one last worked. */
   readonly #failed = new Set<string>();
   /** The addresses that have been logged as unusable since they last resolved. */
-  readonly #unusable = new Set<string>();
+  readonly #unusable = new LRUCache<string, true>({ maxSize: MAX_UNUSABLE, sizeCalculation: () => 1 });
   /** On the monotonic clock. */
   #nextSearchMs = Number.NEGATIVE_INFINITY;
 
@@ -146,9 +147,7 @@ export class ServerDiscovery {
           return [server];
         } catch (error) {
           const level = this.#unusable.has(address) ? 'debug' : 'warn';
-          // Finders can name any number of addresses.
-          if (this.#unusable.size >= MAX_UNUSABLE) this.#unusable.clear();
-          this.#unusable.add(address);
+          this.#unusable.set(address, true);
           logger[level]('ignoring unusable server address', { address, error: errorMessage(error) });
           return [];
         }

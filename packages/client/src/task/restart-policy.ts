@@ -1,5 +1,5 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { RestartPolicy } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 import { WITHIN_POLICY } from '../task-events.js';
 
 /** The restarts of a task in the current interval of its policy. */
@@ -45,6 +45,6 @@ export function decideRestart(before: RestartCount, question: RestartInput): Res
     const reason = 'Exceeded allowed attempts, applying a delay';
     return { action: 'restart', delayMs: leftMs + jitterMs, reason, restarts };
   }
-  const interval = formatGoDuration(msToNanoseconds(intervalMs));
+  const interval = formatDurationMs(intervalMs);
   return { action: 'fail', reason: `Exceeded allowed attempts ${attempts} in interval ${interval} and mode is "fail"` };
 }

@@ -4,6 +4,7 @@ import { TASK_STATE_WIRE } from '@steppe/domain';
 import { wasSetUp } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, silentLogger } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
@@ -13,7 +14,6 @@ import { TASK_EVENTS } from '../task-events.js';
 import type { DiskServers } from '../servers/disk-link.js';
 import { Handovers } from '../handover/handovers.js';
 import type { LocalAllocation } from '../handover/local-allocation.js';
-import { unlessAborted } from '../handover/local-allocation.js';
 import { allocId, exampleAlloc, exampleTask } from './example-alloc.js';
 import { FixedRandom } from './fixed-random.js';
 
@@ -77,7 +77,7 @@ export class HandoverCluster {
     predecessors: async ({ allocId: id, maxWaitMs }, signal) => {
       const before = this.chain.slice(0, this.chain.indexOf(this.#get(id))).toReversed();
       const reachable = before.filter(({ node }) => !this.down.has(node));
-      if (maxWaitMs > 0) await unlessAborted(Promise.all(reachable.map(({ ended }) => ended)), signal);
+      if (maxWaitMs > 0) await abortable(Promise.all(reachable.map(({ ended }) => ended)), signal);
       return before.map((each): Predecessor => {
         const isReachable = reachable.includes(each);
         const where = { id: each.id, nodeId: each.node, nodeName: each.node, isReachable };

@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { mapLimit, raceDeadline } from '@steppe/runtime/internal';
 import type { Readings, SampledRunner } from './allocation-history.js';
 
 /** Allocations whose drivers are asked at the same time. */
@@ -24,47 +25,29 @@ export class DriverReadings {
     const deadlineMs = this.#clock.monotonic() + ROUND_MS;
     const waiting = runners
       .filter((runner) => !this.#pending.has(runner))
-      .toSorted((a, b) => Number(this.#slow.has(a)) - Number(this.#slow.has(b)))
-      .values();
+      .toSorted((a, b) => Number(this.#slow.has(a)) - Number(this.#slow.has(b)));
     const all = new Map<SampledRunner, Readings>();
-    // One listener for each allocation would exceed the limit at which Node.js warns.
-    const waits = new Set<() => void>();
-    const stop = (): void => {
-      for (const giveUp of waits) giveUp();
-    };
-    signal.addEventListener('abort', stop);
-    const work = async (): Promise<void> => {
-      for (const runner of waiting) {
-        if (signal.aborted || this.#clock.monotonic() >= deadlineMs) return;
-        const readings = await this.#readOne(runner, waits);
-        if (readings !== undefined) all.set(runner, readings);
-        const isSlow =
-          readings === undefined || [...readings.tasks.values()].some((task) => task.container !== undefined);
-        if (isSlow) this.#slow.add(runner);
-      }
-    };
-    await Promise.all(Array.from({ length: Math.min(AT_ONCE, runners.length) }, work));
-    signal.removeEventListener('abort', stop);
+    await mapLimit(waiting, AT_ONCE, async (runner) => {
+      if (signal.aborted || this.#clock.monotonic() >= deadlineMs) return;
+      const readings = await this.#readOne(runner, signal);
+      if (readings !== undefined) all.set(runner, readings);
+      const isSlow =
+        readings === undefined || [...readings.tasks.values()].some((task) => task.container !== undefined);
+      if (isSlow) this.#slow.add(runner);
+    });
     return all;
   }
 
-  #readOne(runner: SampledRunner, waits: Set<() => void>): Promise<Readings | undefined> {
-    return new Promise((resolve) => {
-      const finish = (readings?: Readings): void => {
-        timer.cancel();
-        waits.delete(finish);
-        resolve(readings);
-      };
-      const timer = this.#clock.setTimer(TIMEOUT_MS, finish);
-      waits.add(finish);
-      this.#pending.add(runner);
-      void runner
-        .usage()
-        .finally(() => this.#pending.delete(runner))
-        .then(
-          (tasks) => finish({ atMs: this.#clock.now(), tasks: new Map(Object.entries(tasks)) }),
-          () => finish(),
-        );
-    });
+  async #readOne(runner: SampledRunner, signal: AbortSignal): Promise<Readings | undefined> {
+    const clock = this.#clock;
+    try {
+      const tasks = await raceDeadline({ clock, timeoutMs: TIMEOUT_MS, signals: [signal] }, () => {
+        this.#pending.add(runner);
+        return runner.usage().finally(() => this.#pending.delete(runner));
+      });
+      return { atMs: clock.now(), tasks: new Map(Object.entries(tasks)) };
+    } catch {
+      return undefined;
+    }
   }
 }

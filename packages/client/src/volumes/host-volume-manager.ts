@@ -2,7 +2,8 @@ import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
+import { replaceFile } from '@steppe/runtime/internal';
+import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
@@ -170,7 +171,6 @@ export class HostVolumeManager {
     if (file === undefined) return;
     const kept = volumes.filter(({ name }) => Object.hasOwn(this.#volumes, name));
     await mkdir(dirname(file), { recursive: true });
-    await writeFile(`${file}.new`, JSON.stringify(kept), { mode: 0o600 });
-    await rename(`${file}.new`, file);
+    await replaceFile(file, JSON.stringify(kept));
   }
 }

@@ -1,6 +1,7 @@
 import type { StoredVolume } from '@steppe/domain';
+import { syncDirectory } from '@steppe/runtime/internal';
 import { chmod, chown, mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { VolumePlugin } from './volume-plugin.js';
 
 const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid']);
@@ -23,6 +24,8 @@ export class MkdirPlugin implements VolumePlugin {
     await mkdir(path, { recursive: true });
     await chmod(path, mode);
     if (uid !== undefined || gid !== undefined) await chown(path, uid ?? -1, gid ?? -1);
+    // The parent of all volumes may be new too.
+    await Promise.all([path, this.#directory, dirname(this.#directory)].map(syncDirectory));
     return { hostPath: path, capacityBytes: 0 };
   }
 

@@ -1,11 +1,11 @@
-import { errorMessage, formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { replaceFile, syncDirectory, WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
-import { createWriteStream } from 'node:fs';
-import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { formatDurationMs } from '@steppe/values/internal';
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 
 export interface StateBackupsOptions {
   /** Where the snapshots are kept; created if missing. */
@@ -65,9 +65,9 @@ export class StateBackups implements Startable {
     if (intervalMs <= 0) return { backup_interval: '0s' };
     const ageSeconds = Math.floor((this.#deps.clock.monotonic() - this.#currentAt) / 1_000);
     return {
-      backup_interval: formatGoDuration(msToNanoseconds(intervalMs)),
+      backup_interval: formatDurationMs(intervalMs),
       backup_exists: `${this.#hasSnapshot}`,
-      backup_age: formatGoDuration(msToNanoseconds(ageSeconds * 1_000)),
+      backup_age: formatDurationMs(ageSeconds * 1_000),
       ...(this.#failure !== undefined && { backup_error: this.#failure }),
     };
   }
@@ -102,10 +102,10 @@ export class StateBackups implements Startable {
 
   /** Age of the newest snapshot in milliseconds. */
   async #ageMs(): Promise<number> {
-    const newest = (await this.#saved()).at(-1);
+    const newest = (await this.#list(EXTENSION)).at(-1);
     if (newest === undefined) return Number.POSITIVE_INFINITY;
-    const { mtimeMs } = await stat(join(this.#options.folder, newest));
-    return Math.max(0, this.#deps.clock.now() - mtimeMs);
+    const stats = await stat(join(this.#options.folder, newest)).catch(() => undefined);
+    return stats === undefined ? Number.POSITIVE_INFINITY : Math.max(0, this.#deps.clock.now() - stats.mtimeMs);
   }
 
   async #save(): Promise<void> {
@@ -113,28 +113,25 @@ export class StateBackups implements Startable {
     const { folder, keep } = this.#options;
     const snapshot = state.snapshot();
     if (snapshot.index === this.#index) return;
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    const created = await mkdir(folder, { recursive: true, mode: 0o700 });
+    if (created !== undefined) await syncDirectory(dirname(folder));
+    // Each crash during a backup leaves one, as large as the state.
+    for (const name of await this.#list(`${EXTENSION}${UNFINISHED}`)) await rm(join(folder, name), { force: true });
     const createdMs = Math.floor(clock.now());
     const file = join(folder, `${new Date(createdMs).toISOString().replaceAll(':', '')}${EXTENSION}`);
-    const unfinished = `${file}${UNFINISHED}`;
-    try {
-      const out = createWriteStream(unfinished, { mode: 0o600, flush: true });
-      const made = { term: leadership.term, createdMs };
-      await saveState({ snapshot: () => snapshot }, out, { signal: this.#stopping.signal, made });
-      await rename(unfinished, file);
-    } catch (error) {
-      await rm(unfinished, { force: true });
-      throw error;
-    }
+    const options = { signal: this.#stopping.signal, made: { term: leadership.term, createdMs } };
+    await replaceFile(file, (out) => saveState({ snapshot: () => snapshot }, out, options), {
+      temporary: `${file}${UNFINISHED}`,
+    });
     this.#index = snapshot.index;
     this.#hasSnapshot = true;
     logger.debug('saved a snapshot of the state', { file, index: snapshot.index });
-    for (const old of (await this.#saved()).slice(0, -keep)) await rm(join(folder, old), { force: true });
+    for (const old of (await this.#list(EXTENSION)).slice(0, -keep)) await rm(join(folder, old), { force: true });
   }
 
-  /** Names of the snapshots, oldest first. */
-  async #saved(): Promise<readonly string[]> {
+  /** Names of the files with a suffix, oldest first. */
+  async #list(suffix: string): Promise<readonly string[]> {
     const names = await readdir(this.#options.folder).catch(() => []);
-    return names.filter((name) => name.endsWith(EXTENSION)).toSorted();
+    return names.filter((name) => name.endsWith(suffix)).toSorted();
   }
 }

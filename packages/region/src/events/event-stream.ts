@@ -2,7 +2,7 @@ import type { VariableKey } from '@steppe/domain';
 import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
 import type { SharedSteps, SliceLane, Steps } from '@steppe/runtime/internal';
-import { SharedSlicer, WakeableSleep } from '@steppe/runtime/internal';
+import { raceDeadline, SharedSlicer, WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
@@ -189,18 +189,9 @@ export class FeedStream {
   /** @returns what to wait for before the next write; rejects with READER_STALLED */
   #write(sink: ByteSink, chunk: Uint8Array, signal: AbortSignal): Promise<void> | undefined {
     if (sink.write(chunk) || signal.aborted) return undefined;
-    return new Promise<void>((resolve, reject) => {
-      const settle = (how: () => void): void => {
-        stalled.cancel();
-        signal.removeEventListener('abort', onAbort);
-        how();
-      };
-      const onAbort = (): void => settle(resolve);
-      const stalled = this.#deps.clock.setTimer(MAX_STALL_MS, () =>
-        settle(() => reject(regionError('READER_STALLED', MAX_STALL_MS / 1_000))),
-      );
-      signal.addEventListener('abort', onAbort, { once: true });
-      sink.onDrain(() => settle(resolve));
+    const deadline = { clock: this.#deps.clock, timeoutMs: MAX_STALL_MS, signals: [signal] };
+    return raceDeadline(deadline, () => new Promise<void>((resolve) => sink.onDrain(resolve))).catch(() => {
+      if (!signal.aborted) throw regionError('READER_STALLED', MAX_STALL_MS / 1_000);
     });
   }
 }

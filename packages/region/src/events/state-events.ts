@@ -5,6 +5,7 @@ import type { Steps } from '@steppe/runtime/internal';
 import { eachInSteps, runSync, SharedSteps } from '@steppe/runtime/internal';
 import type { Commit, JobRow, Mutation, RowIndexes, StateReader, StateStore, Table } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKey, NODES } from '@steppe/state';
+import { LRUCache } from '@steppe/values/internal';
 import { readJob } from '../scheduling/job-rows.js';
 import { EVENT_SOURCES } from './built-in-sources.js';
 import type { EventSource } from './event-source.js';
@@ -26,8 +27,11 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
   readonly #state: Pick<StateStore, 'snapshot' | 'onDidCommit'>;
   readonly #sources: readonly EventSource<EventTopic | Topic>[];
   /** The latest results, because several streams read each commit. */
-  readonly #events = new Map<Commit, SharedSteps<readonly StateEvent<EventTopic | Topic>[]>>();
-  #cachedMutations = 0;
+  readonly #events = new LRUCache<Commit, SharedSteps<readonly StateEvent<EventTopic | Topic>[]>>({
+    max: MAX_CACHED.commits,
+    maxSize: MAX_CACHED.mutations,
+    sizeCalculation: (_events, { mutations }) => Math.min(Math.max(mutations.length, 1), MAX_CACHED.mutations),
+  });
   /** Each job after its commit, or before it if the commit deleted the job. */
   readonly #jobs = new WeakMap<Mutation, Job>();
   /** Nodes as they were before a commit. */
@@ -67,12 +71,6 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
   stepsOf(commit: Commit): Generator<undefined, readonly StateEvent<EventTopic | Topic>[], undefined> {
     const known = this.#events.get(commit);
     if (known !== undefined) return known.join();
-    this.#cachedMutations += commit.mutations.length;
-    for (const oldest of this.#events.keys()) {
-      if (this.#events.size < MAX_CACHED.commits && this.#cachedMutations <= MAX_CACHED.mutations) break;
-      this.#events.delete(oldest);
-      this.#cachedMutations -= oldest.mutations.length;
-    }
     const events = new SharedSteps(this.#read(commit));
     this.#events.set(commit, events);
     return events.join();

@@ -1,6 +1,7 @@
 import type { Evaluation, JobKey, Plan, PlanResult } from '@steppe/domain';
 import type { RpcCallOptions, RpcClient, RpcMethod } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import type {
   AwaitIndexOptions,
   CoreState,
@@ -148,21 +149,16 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
     call: (options: RpcCallOptions) => Promise<T>,
   ): Promise<T> {
     const { leadership } = this.#deps;
-    // Does not use `AbortSignal.any`: a worker's signal lives as long as the worker, and would keep a reference to
-    // every call.
-    const over = new AbortController();
-    const giveUp = (): void => over.abort(signal?.reason);
+    const over = new AbortScope({ signals: [signal] });
     const unlisten = leadership.onDidChange(() => {
       const now = leadership.leader();
       if (now !== undefined && now.id !== leader.id) over.abort(regionError('NO_LEADER'));
     });
-    signal?.addEventListener('abort', giveUp, { once: true });
     try {
-      if (signal?.aborted === true) giveUp();
       return await call({ signal: over.signal });
     } finally {
       unlisten();
-      signal?.removeEventListener('abort', giveUp);
+      over.release();
     }
   }
 }

@@ -1,4 +1,5 @@
 import { HOST_VOLUMES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
+import { joinHostPort } from '@steppe/values/internal';
 import { Scan } from './scan.js';
 import type { SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
@@ -30,7 +31,7 @@ export const EXTRA_CONTEXTS = {
     isOpen: ({ hasJobs }) => hasJobs,
     ids: (reader, prefix, scope) =>
       Scan.of(reader.range(SERVICE_INSTANCES), ({ address, port, namespace, serviceName, isDeleted }) => {
-        const id = `${address.includes(':') ? `[${address}]` : address}:${port}/${namespace}/${serviceName}`;
+        const id = `${joinHostPort(address, port)}/${namespace}/${serviceName}`;
         const isMatch = id.startsWith(prefix) || address.startsWith(prefix);
         return isMatch && !isDeleted && scope.isWithin(namespace) ? id : undefined;
       }),

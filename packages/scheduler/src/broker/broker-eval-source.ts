@@ -1,4 +1,6 @@
 import type { Clock } from '@steppe/runtime';
+import { Deferred } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { schedulerError, versionMismatch } from '../errors.js';
 import type { EvalBroker } from './eval-broker.js';
 import type { Delivery, DequeueOptions, EvalSource } from './eval-source.js';
@@ -45,18 +47,12 @@ export class BrokerEvalSource implements EvalSource {
   }
 
   /** Waits until the broker is enabled, the timeout expires or the caller aborts. */
-  #enabled(timeoutMs: number, signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return Promise.resolve();
-    return new Promise((resolve) => {
-      const finish = (): void => {
-        timer.cancel();
-        unlisten();
-        signal.removeEventListener('abort', finish);
-        resolve();
-      };
-      const timer = this.#clock.setTimer(timeoutMs, finish);
-      const unlisten = this.#broker.onDidEnable(finish);
-      signal.addEventListener('abort', finish, { once: true });
-    });
+  async #enabled(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    const enabled = new Deferred<void>();
+    const unlisten = this.#broker.onDidEnable(() => enabled.resolve());
+    await raceDeadline({ clock: this.#clock, timeoutMs, signals: [signal] }, () => enabled.promise).catch(
+      () => undefined,
+    );
+    unlisten();
   }
 }

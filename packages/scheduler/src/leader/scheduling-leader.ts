@@ -1,6 +1,7 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { CORE_JOBS, coreEvaluation } from '../core/core-scheduler.js';
@@ -52,7 +53,7 @@ export class SchedulingLeader {
   readonly #applier: PlanApplier;
   readonly #canceled: CancelReaper;
   readonly #failed: FailedEvalReaper;
-  #applying: Promise<void> = Promise.resolve();
+  readonly #applierRuns = new SerialQueue();
   #term: Term | undefined;
 
   constructor(deps: SchedulingLeaderDeps) {
@@ -82,7 +83,7 @@ export class SchedulingLeader {
     queue.setEnabled(true);
     // Only one applier runs at a time, even if leadership returns while the last plan of the previous term is being
     // written.
-    this.#applying = this.#applying.then(() => this.#applier.run(ending.signal));
+    void this.#applierRuns.run(() => this.#applier.run(ending.signal));
     const timers = [
       clock.setTicker(CANCEL_INTERVAL_MS, () => void this.#canceled.reap()),
       clock.setTicker(UNBLOCK_FAILED_INTERVAL_MS, () => blocked.unblockFailed()),

@@ -1,5 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { TokenBucket } from '@steppe/runtime/internal';
+import { LRUCache } from '@steppe/values/internal';
 import { SCHEDULER_METRICS } from '../metrics.js';
 
 /** Receives nodes that reject their part of a plan. */
@@ -24,8 +26,7 @@ export interface PlanRejectionTrackerDeps {
 /** Number of nodes tracked; the most recently rejected ones are kept. */
 const MAX_NODES = 50;
 /** Token bucket for marking nodes as ineligible, so that a bug cannot take out the whole region. */
-const BURST = 10;
-const INTERVAL_MS = (30 * 60_000) / 5;
+const RATE = { burst: 10, perSecond: 5 / (30 * 60) };
 
 /**
  * Marks nodes as ineligible that repeatedly reject plans: the servers' view of such a node is wrong, so placements on
@@ -34,15 +35,14 @@ const INTERVAL_MS = (30 * 60_000) / 5;
 export class PlanRejectionTracker implements PlanRejections {
   readonly #options: PlanRejectionTrackerOptions;
   readonly #deps: PlanRejectionTrackerDeps;
-  /** Rejection times on the monotonic clock, oldest first, by node; the most recently rejected node comes last. */
-  readonly #rejections = new Map<string, number[]>();
-  #tokens = BURST;
-  #refilledMs: number;
+  /** Rejection times on the monotonic clock, oldest first, by node. */
+  readonly #rejections = new LRUCache<string, number[]>({ max: MAX_NODES });
+  readonly #budget: TokenBucket;
 
   constructor(options: PlanRejectionTrackerOptions, deps: PlanRejectionTrackerDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#refilledMs = deps.clock.monotonic();
+    this.#budget = new TokenBucket(RATE, deps.clock);
   }
 
   rejected(nodeId: string): void {
@@ -50,7 +50,7 @@ export class PlanRejectionTracker implements PlanRejections {
     const score = this.#count(nodeId, clock.monotonic());
     metrics.setGauge(SCHEDULER_METRICS.rejectionScore, score, { node_id: nodeId });
     if (score < this.#options.nodeThreshold) return;
-    if (!this.#takeToken()) {
+    if (!this.#budget.tryTake()) {
       logger.warn('node has too many plan rejections, but the limit on marking nodes as ineligible has been reached', {
         node_id: nodeId,
         rejections: score,
@@ -69,23 +69,8 @@ export class PlanRejectionTracker implements PlanRejections {
     const { nodeThreshold, nodeWindowMs } = this.#options;
     const recent = (this.#rejections.get(nodeId) ?? []).filter((atMs) => nowMs - atMs < nodeWindowMs);
     recent.push(nowMs);
-    this.#rejections.delete(nodeId);
     // Rejections beyond the threshold add no information.
     this.#rejections.set(nodeId, recent.slice(-nodeThreshold));
-    if (this.#rejections.size > MAX_NODES) {
-      const [oldest] = this.#rejections.keys();
-      this.#rejections.delete(oldest as string);
-    }
     return recent.length;
-  }
-
-  #takeToken(): boolean {
-    const nowMs = this.#deps.clock.monotonic();
-    const filled = Math.floor((nowMs - this.#refilledMs) / INTERVAL_MS);
-    this.#refilledMs += filled * INTERVAL_MS;
-    this.#tokens = Math.min(BURST, this.#tokens + filled);
-    if (this.#tokens === 0) return false;
-    this.#tokens -= 1;
-    return true;
   }
 }

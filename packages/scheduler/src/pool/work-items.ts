@@ -1,6 +1,6 @@
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { Backoff, Deferred, noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import { AbortListeners } from './abort-listeners.js';
+import { onAbort } from '@steppe/runtime/internal';
 import { describeThrown } from './describe-thrown.js';
 import { poolFull, timedOut } from './errors.js';
 import { WORK_POOL_METRICS } from './metrics.js';
@@ -23,7 +23,6 @@ export interface WorkCounts {
 
 interface Item<Payload, Result> {
   readonly payload: Payload;
-  readonly signal: AbortSignal | undefined;
   readonly retries: number;
   readonly timeoutMs: number;
   readonly resolve: (result: Result) => void;
@@ -34,6 +33,8 @@ interface Item<Payload, Result> {
   running: WorkAttempt<Result> | undefined;
   backoff: Backoff | undefined;
   delay: Timer | undefined;
+  /** Stops following the caller's signal. */
+  unsubscribe: (() => void) | undefined;
 }
 
 type Work<Payload, Result> = Ticket<Item<Payload, Result>>;
@@ -50,7 +51,6 @@ export class WorkItems<Payload, Result> {
   readonly #metrics: Metrics;
   readonly #queue: WorkQueue<Item<Payload, Result>>;
   readonly #pending = new Set<Work<Payload, Result>>();
-  readonly #signals = new AbortListeners<Work<Payload, Result>>((work, reason) => this.#cancel(work, reason));
   readonly #counts = { running: 0, delayed: 0, completed: 0, failed: 0 };
   #idle: Deferred<void> | undefined;
 
@@ -88,7 +88,6 @@ export class WorkItems<Payload, Result> {
     if (this.#pending.size >= (pool.maxPending ?? NO_LIMIT)) throw poolFull(this.#pending.size);
     const item: Item<Payload, Result> = {
       payload,
-      signal,
       retries: retries ?? pool.retries ?? 0,
       timeoutMs: timeoutMs ?? pool.timeoutMs ?? NO_LIMIT,
       resolve,
@@ -98,10 +97,11 @@ export class WorkItems<Payload, Result> {
       running: undefined,
       backoff: undefined,
       delay: undefined,
+      unsubscribe: undefined,
     };
     const work = this.#queue.add(item, priority, key);
     this.#pending.add(work);
-    if (signal !== undefined) this.#signals.add(signal, work);
+    if (signal !== undefined) item.unsubscribe = onAbort(signal, (reason) => this.#cancel(work, reason));
     this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size);
   }
 
@@ -199,7 +199,7 @@ export class WorkItems<Payload, Result> {
     this.#endDelay(item);
     this.#queue.remove(work);
     this.#pending.delete(work);
-    if (item.signal !== undefined) this.#signals.delete(item.signal, work);
+    item.unsubscribe?.();
     this.#counts[item.isRejected ? 'failed' : 'completed'] += 1;
     this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size);
     if (this.#pending.size > 0) return;

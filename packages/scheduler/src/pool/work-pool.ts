@@ -1,3 +1,4 @@
+import { onAbort } from '@steppe/runtime/internal';
 import { poolClosed } from './errors.js';
 import type { WorkOptions, WorkPoolOptions } from './options.js';
 import { checkCloseOptions, checkPoolOptions, checkSize, checkWorkOptions } from './options.js';
@@ -104,11 +105,9 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
     const { signal } = options;
     this.resume();
     if (this.#state === 'open') this.#state = 'closing';
-    const cancel = (): void => this.#items.cancelAll(poolClosed());
-    if (signal?.aborted === true) cancel();
-    signal?.addEventListener('abort', cancel);
+    const unsubscribe = onAbort(signal, () => this.#items.cancelAll(poolClosed()));
     await this.#items.idle();
-    signal?.removeEventListener('abort', cancel);
+    unsubscribe();
     this.#state = 'closed';
     await this.#group.stop();
   }

@@ -1,5 +1,6 @@
 import type { Job, JobNetwork, Port, Task, TaskGroup } from '@steppe/domain';
 import { identitiesOf } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 
 /**
  * Whether the update between two job versions is destructive, because the tasks would start with different settings.
@@ -55,7 +56,5 @@ function taskStartedWith(job: Job, group: TaskGroup, task: Task) {
 /** Serializes with sorted keys, so that equal values give equal strings. */
 const shown = (value: unknown): string =>
   JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === 'object' && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
+    isObject(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1))) : part,
   );

@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { Deferred, sleep } from '@steppe/runtime';
+import { backoffMs, raceDeadline } from '@steppe/runtime/internal';
 import { stateBehind } from '../errors.js';
 
 export interface AwaitIndexOptions {
@@ -14,8 +15,7 @@ interface AwaitIndexDeps {
   readonly onDidChange?: (listener: () => void) => () => void;
 }
 
-const FIRST_POLL_MS = 20;
-const LONGEST_POLL_MS = 1_000;
+const POLLS = { baseMs: 20, maxMs: 1_000 };
 
 /**
  * Waits until a state reaches an index. If it already has, this succeeds even with an aborted signal.
@@ -29,21 +29,12 @@ export async function awaitIndex(
   if (current() >= index) return;
   const { timeoutMs, signal, clock, onDidChange } = options;
   if (onDidChange === undefined) return poll(index, current, options);
-  signal.throwIfAborted();
-  return new Promise((resolve, reject) => {
-    const end = (settle: () => void): void => {
-      timer.cancel();
-      unlisten();
-      signal.removeEventListener('abort', abort);
-      settle();
-    };
-    const abort = (): void => end(() => reject(signal.reason));
-    const timer = clock.setTimer(timeoutMs, () => end(() => reject(stateBehind(index, timeoutMs))));
-    const unlisten = onDidChange(() => {
-      if (current() >= index) end(resolve);
-    });
-    signal.addEventListener('abort', abort);
+  const reached = new Deferred<void>();
+  const unlisten = onDidChange(() => {
+    if (current() >= index) reached.resolve();
   });
+  const reason = (): Error => stateBehind(index, timeoutMs);
+  await raceDeadline({ clock, timeoutMs, reason, signals: [signal] }, () => reached.promise).finally(unlisten);
 }
 
 async function poll(
@@ -52,9 +43,9 @@ async function poll(
   { timeoutMs, signal, clock }: AwaitIndexOptions & AwaitIndexDeps,
 ): Promise<void> {
   const deadline = clock.monotonic() + timeoutMs;
-  for (let pollMs = FIRST_POLL_MS; current() < index; pollMs = Math.min(2 * pollMs, LONGEST_POLL_MS)) {
+  for (let polls = 1; current() < index; polls += 1) {
     const leftMs = deadline - clock.monotonic();
     if (leftMs <= 0) throw stateBehind(index, timeoutMs);
-    await sleep(clock, Math.min(pollMs, leftMs), { signal });
+    await sleep(clock, Math.min(backoffMs(POLLS, polls), leftMs), { signal });
   }
 }

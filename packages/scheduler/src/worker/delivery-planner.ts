@@ -3,6 +3,7 @@ import type { PlacementCause } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { backoffMs } from '@steppe/runtime/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan, Planner, PlannerBackend, PlanOutcome } from './planner.js';
 
@@ -22,8 +23,7 @@ export interface DeliveryPlannerDeps {
 }
 
 const REFRESH_TIMEOUT_MS = 5_000;
-const RETRY_BASE_MS = 500;
-const RETRY_LIMIT_MS = 10_000;
+const RETRY = { baseMs: 500, maxMs: 10_000 };
 /** Retryable errors, because a new leader may take time to start. All others are final. */
 const RETRYABLE = ['No cluster leader', 'plan queue is disabled'];
 
@@ -75,7 +75,8 @@ export class DeliveryPlanner implements Planner {
   }
 
   async #retry<T>(call: () => Promise<T>): Promise<T> {
-    for (let delayMs = RETRY_BASE_MS; ; delayMs = Math.min(2 * delayMs, RETRY_LIMIT_MS)) {
+    // Unlike with `retry`, a server that is stopping still makes the first attempt, which saves finished work.
+    for (let failures = 1; ; failures += 1) {
       try {
         return await call();
       } catch (error) {
@@ -83,7 +84,7 @@ export class DeliveryPlanner implements Planner {
         if (!RETRYABLE.some((reason) => text.includes(reason))) throw error;
       }
       this.#deps.onDidRetry?.(true);
-      await sleep(this.#deps.clock, delayMs, { signal: this.#deps.signal });
+      await sleep(this.#deps.clock, backoffMs(RETRY, failures), { signal: this.#deps.signal });
       this.#deps.onDidRetry?.(false);
     }
   }

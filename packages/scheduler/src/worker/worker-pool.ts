@@ -1,6 +1,7 @@
 import { isSchedulerType } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { collectByKey, sleep } from '@steppe/runtime';
+import { collectByKey } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { EvalSource } from '../broker/eval-source.js';
 import { configInvalid, schedulerError } from '../errors.js';
 import { WorkerGroup } from '../pool/worker-group.js';
@@ -100,9 +101,9 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
     this.#running = false;
     this.#shutdown.abort(new Error('the server is stopping'));
     // Evaluations that cannot be nacked by then, for example because the leader is gone, are delivered again later.
-    const late = new AbortController();
-    await Promise.race([this.#group.stop(), sleep(this.#deps.clock, RETURN_MS, late).catch(() => undefined)]);
-    late.abort();
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: RETURN_MS }, () => this.#group.stop()).catch(
+      () => undefined,
+    );
   }
 
   workers(): readonly WorkerInfo[] {

@@ -1,8 +1,9 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { Job } from '@steppe/domain';
 import type { TaskCall } from '@steppe/extension';
-import { describeFailure, withDeadline } from '@steppe/extension/internal';
+import { describeFailure } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 
 const TIMEOUT_MS = 10_000;
 const MAX_RESULT_LENGTH = 1_024 * 1_024;
@@ -43,8 +44,8 @@ export class TaskCaller {
   ): Promise<T> {
     const token = this.#task.token();
     try {
-      const limits = { clock: this.#clock, timeoutMs: TIMEOUT_MS, signal };
-      return await withDeadline((limited) => callee({ ...this.#identity, token, signal: limited }), limits);
+      const limits = { clock: this.#clock, timeoutMs: TIMEOUT_MS, signals: [signal] };
+      return await raceDeadline(limits, (limited) => callee({ ...this.#identity, token, signal: limited }));
     } catch (error) {
       signal.throwIfAborted();
       // oxlint-disable-next-line preserve-caught-error -- the cause may quote secrets

@@ -1,9 +1,10 @@
 import type { ProvidedSecret, SecretProvider } from '@steppe/extension';
 import { describeFailure } from '@steppe/extension/internal';
+import { isObject } from '@steppe/values/internal';
 import { basename } from 'node:path';
 import { stringsIn } from '../calls/task-caller.js';
 import type { ProgramResult } from './run-program.js';
-import { isObject, runProgram } from './run-program.js';
+import { runProgram } from './run-program.js';
 
 const VERSION = /^[\w.+-]{1,64}$/;
 /** The other variables of the agent may hold its credentials. */

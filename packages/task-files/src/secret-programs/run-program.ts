@@ -1,4 +1,5 @@
 import { withoutOomProtection } from '@steppe/runtime/internal';
+import { isObject } from '@steppe/values/internal';
 import { spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 
@@ -10,9 +11,6 @@ export interface ProgramResult {
   /** `undefined` if it has exited with status 0. */
   readonly failure: string | undefined;
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * Runs a program until it exits or the signal aborts, and then kills its process group. Errors quote nothing of its

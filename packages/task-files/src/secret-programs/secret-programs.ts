@@ -1,8 +1,8 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { SecretProvider, SecretRequest } from '@steppe/extension';
-import { withDeadline } from '@steppe/extension/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';
@@ -110,9 +110,8 @@ export class SecretPrograms implements Fingerprinter {
     if (((stats.mode | parent.mode) & WRITABLE_BY_ALL) !== 0)
       throw new Error('every user may change it or its directory');
     const { programProvider } = await import('./program-provider.js');
-    return withDeadline((signal) => programProvider(file, signal), {
-      clock: this.#deps.clock,
-      timeoutMs: FINGERPRINT_MS,
-    });
+    return raceDeadline({ clock: this.#deps.clock, timeoutMs: FINGERPRINT_MS }, (signal) =>
+      programProvider(file, signal),
+    );
   }
 }

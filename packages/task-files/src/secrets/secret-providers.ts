@@ -1,5 +1,6 @@
 import type { ProvidedSecret, SecretProvider, SecretRequest, TaskCall } from '@steppe/extension';
 import { collectByKey } from '@steppe/runtime';
+import { isObject } from '@steppe/values/internal';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { boundedTtl, encodeResult, InvalidCall } from '../calls/task-caller.js';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';
@@ -45,7 +46,4 @@ function checked(secret: Partial<Record<keyof ProvidedSecret, unknown>> | null |
 }
 
 const isStringMap = (value: unknown): value is Readonly<Record<string, string>> =>
-  typeof value === 'object' &&
-  value !== null &&
-  !Array.isArray(value) &&
-  Object.values(value).every((item) => typeof item === 'string');
+  isObject(value) && Object.values(value).every((item) => typeof item === 'string');

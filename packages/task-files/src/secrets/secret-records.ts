@@ -3,6 +3,7 @@ import { TASK_EVENTS } from '@steppe/client';
 import { openBelow, recordsDirectory, using } from '@steppe/client/files';
 import { errorMessage } from '@steppe/domain';
 import type { SecretRecord } from '@steppe/extension/internal';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,7 +25,7 @@ export class SecretRecords {
   readonly #name: string;
   #key: Buffer | undefined;
   /** One operation at a time, so that a record is read as it was last written. */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #operations = new SerialQueue();
   #hasWarned = false;
 
   /** @param user - each has its own records and key */
@@ -35,8 +36,8 @@ export class SecretRecords {
 
   of(id: string): SecretRecord {
     return {
-      load: () => this.#inOrder(() => this.#load(id)).catch(() => undefined),
-      save: (text) => this.#inOrder(() => (text === undefined ? this.#remove(id) : this.#save(id, text))),
+      load: () => this.#operations.run(() => this.#load(id)).catch(() => undefined),
+      save: (text) => this.#operations.run(() => (text === undefined ? this.#remove(id) : this.#save(id, text))),
     };
   }
 
@@ -88,12 +89,6 @@ export class SecretRecords {
 
   #directory(): string {
     return join(recordsDirectory(this.#task.folders().root), this.#name);
-  }
-
-  #inOrder<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => undefined);
-    return done;
   }
 }
 

@@ -4,7 +4,7 @@ import type { Task } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { ProvidedSecret, SecretRequest } from '@steppe/extension';
 import type { Clock, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { InvalidCall } from '../calls/task-caller.js';
 import { tokenOf } from '../templates/task-data.js';
@@ -108,21 +108,18 @@ export class TaskSecrets implements TaskHook {
     const { caller, clock, inTurn, providers, random, task } = this.#deps;
     const { name, provider } = block;
     const request = this.#requestOf(block);
-    const backoff = new Backoff(RETRY, random);
     let told = { text: '', atMs: Number.NEGATIVE_INFINITY };
-    for (;;) {
-      try {
-        return await inTurn(() => providers.read(provider, request, caller, signal), signal);
-      } catch (error) {
-        if (signal.aborted || error instanceof InvalidCall) throw error;
-        const text = `Waiting for secret "${name}": ${errorMessage(error)}`;
-        if (text !== told.text && clock.monotonic() - told.atMs >= EVENT_EVERY_MS) {
-          task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
-          told = { text, atMs: clock.monotonic() };
-        }
+    const onRetry = (error: unknown): void => {
+      const text = `Waiting for secret "${name}": ${errorMessage(error)}`;
+      if (text !== told.text && clock.monotonic() - told.atMs >= EVENT_EVERY_MS) {
+        task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
+        told = { text, atMs: clock.monotonic() };
       }
-      await sleep(clock, backoff.next(), { signal });
-    }
+    };
+    return retry(
+      { clock, random, signal, backoff: RETRY, isRetryable: (error) => !(error instanceof InvalidCall), onRetry },
+      () => inTurn(() => providers.read(provider, request, caller, signal), signal),
+    );
   }
 
   /** @throws InvalidCall if the request is too large */

@@ -1,5 +1,6 @@
 import type { TaskApi } from '@steppe/client';
 import type { CatalogRequest } from '@steppe/template';
+import { isObject } from '@steppe/values/internal';
 import type { ApiSource } from './api-source.js';
 import { known, urlOf } from './api-source.js';
 
@@ -67,9 +68,6 @@ function datacentersOf(body: unknown): readonly string[] {
 }
 
 const isText = (value: unknown): value is string => typeof value === 'string';
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function malformed(subject: string): never {
   throw new Error(`Consul's response about ${subject} is malformed`);

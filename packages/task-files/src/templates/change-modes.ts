@@ -68,8 +68,7 @@ export async function runChangeScript({ block }: TemplateFile, { clock, task }: 
       isLate = true;
       void running.kill().catch(() => undefined);
     });
-    const exitCode = await running.exitCode;
-    timer.cancel();
+    const exitCode = await running.exitCode.finally(() => timer.cancel());
     if (isLate) fail(`Template failed to run script ${shown} on change: it took too long. Exit code: ${exitCode}`);
     else if (exitCode !== 0) fail(`Template ran script ${shown} on change but it exited with code: ${exitCode}`);
     else {

@@ -3,6 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
 import type { DataAnswer, DataReplies, VariablePlace } from '@steppe/template';
 import { requestName } from '@steppe/template';
 import { readTaskFile } from '../files/task-file.js';
@@ -140,10 +141,13 @@ export class TaskData<Reader> {
     return this.#followed.get(requestKey(request))?.data !== undefined;
   }
 
-  /** Resolves when a read has completed or failed since the last call. */
-  async news(): Promise<void> {
+  /** Resolves when a read has completed or failed since the last call, or when the signal of any caller aborts. */
+  async news(signal: AbortSignal): Promise<void> {
     const news = this.#changed;
+    // A promise that stayed pending would retain every caller that has given up.
+    const unsubscribe = onAbort(signal, () => news.resolve());
     await news.promise;
+    unsubscribe();
     // Another caller may have consumed the same notification.
     if (this.#changed === news) this.#changed = new Deferred();
   }

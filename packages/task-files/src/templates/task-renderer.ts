@@ -1,6 +1,7 @@
 import type { TaskHookContext, Variables } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import { bytesFromText } from '@steppe/template';
 import { secretVariables } from '../secrets/secret-variables.js';
 import type { Dependency, RenderRequest } from './render/render-messages.js';
@@ -77,7 +78,8 @@ export class TaskRenderer {
       return this.#request(file);
     };
     for (;;) {
-      const reply = await untilAborted(share.render(task.name, request, signal), signal);
+      // A task that stops does not wait for a rendering that has begun.
+      const reply = await abortable(share.render(task.name, request, signal), signal);
       signal.throwIfAborted();
       if ('error' in reply) throw new Error(reply.error);
       if (data.join(file, reply.missing)) continue;
@@ -116,12 +118,3 @@ export class TaskRenderer {
 /** Whether a template is its own output. */
 const isStatic = ({ block }: TemplateFile): boolean =>
   block.source === '' && block.data.length <= MAX_STATIC_LENGTH && !block.data.includes(block.leftDelimiter || '{{');
-
-/** Lets a task stop without waiting for a rendering that has begun. */
-export function untilAborted<T>(reply: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason as Error);
-    signal.addEventListener('abort', abort, { once: true });
-    void reply.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
-}

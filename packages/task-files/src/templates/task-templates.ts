@@ -12,7 +12,7 @@ import type { Interfaces, TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { abortable, SerialQueue, withDeadline, withSignals } from '@steppe/runtime/internal';
 import type { VariablePlace } from '@steppe/template';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { TaskCaller } from '../calls/task-caller.js';
@@ -28,7 +28,7 @@ import type { Dependency } from './render/render-messages.js';
 import { isUnconfigured } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
-import { TaskRenderer, untilAborted } from './task-renderer.js';
+import { TaskRenderer } from './task-renderer.js';
 import { attributeFailure, templateFailure } from './template-failure.js';
 import { TemplateFile, TemplatePathError } from './template-file.js';
 import { TemplateSecrets } from './template-secrets.js';
@@ -93,7 +93,7 @@ export class TaskTemplates implements TaskHook {
   readonly #superseded = new Set<TemplateFile>();
   /** Whether the files were rendered with a Consul that the node no longer has. */
   #hasLostConsul = false;
-  #lastUpdate: Promise<unknown> = Promise.resolve();
+  readonly #updates = new SerialQueue();
   /** Aborted when the files are replaced or released, which ends their updates. */
   #generation = new AbortController();
   #end = new AbortController();
@@ -132,7 +132,7 @@ export class TaskTemplates implements TaskHook {
         this.#recordChange(readers);
       },
       onSuperseded: (file) => this.#superseded.add(file),
-      catchUp: (signal) => this.#catchUp(signal),
+      catchUp: (signal) => this.#inGeneration(signal, (either) => this.#catchUp(either)),
       onFailure: (failure) =>
         this.#outages.failed(failure, { hasStarted: this.#hasStarted, keepsFailing: () => this.#data.keepsFailing }),
     });
@@ -162,14 +162,14 @@ export class TaskTemplates implements TaskHook {
       if (this.#files.length > 0) this.#data.retain(this.#watched());
       this.#dropFiles();
       // An update that is writing must not overwrite the new files.
-      await this.#lastUpdate;
+      await this.#updates.drained();
       if (this.#isRestored) await tokenOf(this.#task, { clock: this.#deps.clock, signal });
       await this.#open();
       this.#hasLostConsul = false;
-      await this.#writeForStart(this.#files, AbortSignal.any([signal, this.#generation.signal]));
+      await this.#inGeneration(signal, (either) => this.#writeForStart(this.#files, either));
       await rememberConsul(this.#allocation, this.#task.name, this.#deps.consul !== undefined);
     }
-    await this.#replaceStale(AbortSignal.any([signal, this.#generation.signal]));
+    await this.#inGeneration(signal, (either) => this.#replaceStale(either));
     await this.#notices.drop();
     this.#secrets.keep('start');
     return envVariables(this.#files);
@@ -224,6 +224,10 @@ export class TaskTemplates implements TaskHook {
     this.#needsRecovery = false;
   }
 
+  #inGeneration(signal: AbortSignal, work: (either: AbortSignal) => Promise<void>): Promise<void> {
+    return withSignals([signal, this.#generation.signal], work);
+  }
+
   /** Renders and writes files while the task waits. Rejects with CLIENT_HOOK_FAILED, or when the signal is aborted. */
   async #writeForStart(files: readonly TemplateFile[], signal: AbortSignal): Promise<void> {
     this.#isRendered = false;
@@ -256,9 +260,7 @@ export class TaskTemplates implements TaskHook {
       }
     };
     // Takes its turn among the updates, which would otherwise write the same files.
-    const replaced = this.#lastUpdate.then(replace);
-    this.#lastUpdate = replaced.catch(() => undefined);
-    await untilAborted(replaced, signal);
+    await abortable(this.#updates.run(replace), signal);
   }
 
   #stale(files: readonly TemplateFile[]): readonly TemplateFile[] {
@@ -266,14 +268,12 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Writes the secrets of a new token as they arrive, without the `wait` of their templates. */
-  async #catchUp(late: AbortSignal): Promise<void> {
-    const signal = AbortSignal.any([late, this.#generation.signal]);
+  async #catchUp(signal: AbortSignal): Promise<void> {
     while (this.#isRendered && !signal.aborted) {
       const ready = this.#stale(this.#watched()).filter((file) => !this.#data.isStale(file));
       if (ready.length > 0) void this.#update(ready);
-      const update = this.#lastUpdate;
-      await update;
-      if (update !== this.#lastUpdate) continue;
+      await this.#updates.drained();
+      if (this.#updates.isBusy) continue;
       if (this.#stale(this.#watched()).length === 0) return;
       await this.#nextChange(MISSING_AFTER_MS, signal);
     }
@@ -356,11 +356,7 @@ export class TaskTemplates implements TaskHook {
 
   /** Waits for new data, or until an event about missing data is due. */
   async #nextChange(ms: number, signal: AbortSignal): Promise<void> {
-    const over = new AbortController();
-    const either = AbortSignal.any([signal, over.signal]);
-    const late = sleep(this.#deps.clock, ms, { signal: either }).catch(() => undefined);
-    await Promise.race([this.#data.news(), late]);
-    over.abort();
+    await withDeadline({ clock: this.#deps.clock, timeoutMs: ms, signals: [signal] }, (over) => this.#data.news(over));
   }
 
   /** Renders a template with the available data. @returns the data that is missing */
@@ -419,8 +415,7 @@ export class TaskTemplates implements TaskHook {
     const { signal } = this.#generation;
     for (const file of files) this.#outdated.add(file);
     // One update runs at a time, and the next takes all changes since, so that a storm of changes builds no backlog.
-    const written = this.#lastUpdate.then(() => this.#rewriteOutdated(signal));
-    this.#lastUpdate = written.catch(() => undefined);
+    const written = this.#updates.run(() => this.#rewriteOutdated(signal));
     try {
       await this.#notices.tell([...untold, ...(await written)], this.#end.signal);
     } catch (error) {

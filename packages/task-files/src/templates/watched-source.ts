@@ -3,6 +3,7 @@ import type { TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import { withSignals } from '@steppe/runtime/internal';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
@@ -40,13 +41,11 @@ const POLL_MS = 30_000;
 export async function watchSource(url: string, listener: Listener, deps: WatchDeps): Promise<void> {
   const { api, signal } = deps;
   while (!signal.aborted) {
-    const epoch = new AbortController();
-    const end = (): void => epoch.abort(signal.reason);
-    signal.addEventListener('abort', end, { once: true });
-    const unlisten = api.onDidRestore?.(end);
-    await watchInEpoch(url, listener, { ...deps, signal: epoch.signal });
-    unlisten?.();
-    signal.removeEventListener('abort', end);
+    await withSignals([signal], async (epoch, scope) => {
+      const unlisten = api.onDidRestore?.(() => scope.abort());
+      await watchInEpoch(url, listener, { ...deps, signal: epoch });
+      unlisten?.();
+    });
   }
 }
 

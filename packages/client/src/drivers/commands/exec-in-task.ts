@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/domain';
-import { taskProcessTitle, titledShell, withoutOomProtection } from '@steppe/runtime/internal';
+import { shellQuote, taskProcessTitle, titledShell, withoutOomProtection } from '@steppe/runtime/internal';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +11,6 @@ import { isFile } from '../../host/file-checks.js';
 import type { Launch } from '../supervisor/launch.js';
 import { launchOf } from '../supervisor/launch.js';
 import { childOf, killGroup } from '../supervisor/process-group.js';
-import { shellWord } from '../supervisor/shell-word.js';
 import type { SystemTools } from '../../host/system-tools.js';
 import { findSystemTools, TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningCommand, TaskCommand, TaskStart } from '../task-driver.js';
@@ -76,14 +75,14 @@ function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext
 /** `script` runs a command in a pseudo-terminal, waits for it and passes its exit code on. */
 function inTerminal(line: readonly string[], title: string): Pick<Launch, 'words' | 'env'> {
   const { words, env } = titledShell({ title, script: 'exec "$@"' }, line);
-  const command = `exec ${words.map(shellWord).join(' ')}`;
+  const command = `exec ${words.map(shellQuote).join(' ')}`;
   return { words: ['script', '--quiet', '--return', '--command', command, '/dev/null'], env };
 }
 
 /** A script that joins the task's cgroups before anything forks. They are gone if the task has just exited. */
 const joining = ({ cgroup }: ExecContext): string =>
   [
-    ...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`),
+    ...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellQuote(file)}`),
     'exec "$@"',
   ].join('\n');
 

@@ -1,7 +1,6 @@
-import { titledShellPrefix } from '@steppe/runtime/internal';
+import { shellQuote, titledShellPrefix } from '@steppe/runtime/internal';
 import { constants } from 'node:os';
 import type { ProcessUser } from '../process-user.js';
-import { shellWord } from '../supervisor/shell-word.js';
 import { SYSTEM_PATH, toolPath } from '../../host/system-tools.js';
 import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
@@ -68,7 +67,7 @@ export function enterNamespaces(
   }: Pick<Isolation, 'title'> & Pick<Confinement, 'user'> & { readonly hasTerminal: boolean },
 ): readonly string[] {
   // Programs open their terminal again as `/dev/stderr`.
-  const giveTerminal = `chown ${shellWord(`+${user?.uid ?? 0}`)} /proc/self/fd/0; exec "$@"`;
+  const giveTerminal = `chown ${shellQuote(`+${user?.uid ?? 0}`)} /proc/self/fd/0; exec "$@"`;
   return [
     ...(hasTerminal ? ['/bin/sh', '-c', giveTerminal, 'steppe-command'] : []),
     // `nsenter` waits for the command. The shell behind it comes from the read-only root with the node's programs.

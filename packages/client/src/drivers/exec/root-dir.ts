@@ -1,6 +1,6 @@
+import { shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
-import { shellWord } from '../supervisor/shell-word.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
 import type { Bind } from './system-view.js';
 import { isLeaf, SystemView } from './system-view.js';
@@ -66,7 +66,7 @@ export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string |
  * Nothing can be a device except the files in `/dev`, so that a task with `mknod` cannot reach the node's disks.
  */
 export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootDirOptions): string {
-  const root = shellWord(mountPoint);
+  const root = shellQuote(mountPoint);
   return `
 set -e
 umask 022
@@ -133,15 +133,15 @@ const systemFiles = (system: SystemView, hiddenPaths: readonly string[]): string
 function symlinks(links: readonly (readonly [path: string, target: string])[]): readonly string[] {
   const alike = links.filter(([path, target]) => path === `/${target.split('/').at(-1)}`);
   return [
-    ...(alike.length === 0 ? [] : [`ln -s -- ${alike.map(([, target]) => shellWord(target)).join(' ')} .`]),
+    ...(alike.length === 0 ? [] : [`ln -s -- ${alike.map(([, target]) => shellQuote(target)).join(' ')} .`]),
     ...links
       .filter((link) => !alike.includes(link))
-      .map(([path, target]) => `${makeParent(path)}ln -s -- ${shellWord(target)} ${inRoot(path)}`),
+      .map(([path, target]) => `${makeParent(path)}ln -s -- ${shellQuote(target)} ${inRoot(path)}`),
   ];
 }
 
 function bind({ source, target, readOnly = false, isShared = false }: TaskBind): string {
-  const [from, to] = [shellWord(source), inRoot(target)];
+  const [from, to] = [shellQuote(source), inRoot(target)];
   return [
     isLeaf(source) ? `${makeParent(target)}[ -e ${to} ] || : >${to}` : makeDirectory(target),
     // `--rbind` would also bind the mounts below, which would stay writable.
@@ -170,11 +170,11 @@ function nameFile(path: string, system: SystemView, source: string): string {
 
 function coverIfReplaced(directory: string): string {
   if (!RESOLVER_DIRS.includes(directory)) return '';
-  const cover = coverResolverDir({ mount: 'mount', source: shellWord(directory), target: inRoot(directory) });
+  const cover = coverResolverDir({ mount: 'mount', source: shellQuote(directory), target: inRoot(directory) });
   return `if [ -d ${inRoot(directory)} ]; then ${cover}; fi\n`;
 }
 
-const inRoot = (path: string): string => shellWord(`.${path}`);
+const inRoot = (path: string): string => shellQuote(`.${path}`);
 
 const makeDirectory = (path: string): string => `[ -d ${inRoot(path)} ] || mkdir -p ${inRoot(path)}`;
 

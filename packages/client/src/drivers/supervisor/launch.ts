@@ -1,4 +1,4 @@
-import { shellWord } from './shell-word.js';
+import { shellQuote } from '@steppe/runtime/internal';
 import type { SystemTools } from '../../host/system-tools.js';
 import { TOOL_PATH } from '../../host/system-tools.js';
 
@@ -64,7 +64,7 @@ function withEnvTemplate(names: readonly string[], wordCount: number): readonly 
 /** For an `env` without `-S`. Shells export only names that they know, so `env` adds the others. */
 function withShell(names: readonly string[], wordCount: number): readonly string[] {
   const count = names.length + wordCount;
-  const assign = (name: string, i: number): string => `${shellWord(name)}="\${${i + 2}}"`;
+  const assign = (name: string, i: number): string => `${shellQuote(name)}="\${${i + 2}}"`;
   const isPlain = (name: string): boolean => /^[A-Za-z_]\w*$/.test(name);
   const script = [
     // As positional parameters, the values are safe from a job whose own variables are named like the carriers.

@@ -1,4 +1,5 @@
-import { existsSync, linkSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { replaceFileSync } from '@steppe/runtime/internal';
+import { existsSync, linkSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { Directory, using } from '../../alloc-fs/directory.js';
 import { readRegularSync } from '../../alloc-fs/regular-file.js';
@@ -69,10 +70,8 @@ export class RunStateFile {
 
   /** Replaces a file atomically, so that a full disk leaves the old one intact. */
   #replace(name: string, value: object): void {
-    const file = join(this.folder, name);
-    const draft = `${file}.new`;
-    writeFileSync(draft, JSON.stringify(value), { mode: 0o600 });
-    renameSync(draft, file);
+    // No process survives a power cut, and a flush would block the output of all tasks.
+    replaceFileSync(join(this.folder, name), JSON.stringify(value), { flush: 'none' });
   }
 
   /** Keeps and reports a file that exists but cannot be decoded. */

@@ -1,4 +1,4 @@
-import { titledShell } from '@steppe/runtime/internal';
+import { shellQuote, titledShell } from '@steppe/runtime/internal';
 import type { ChildProcess } from 'node:child_process';
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
@@ -10,7 +10,6 @@ import { isExecutable } from '../../host/file-checks.js';
 import type { TaskExit } from '../task-driver.js';
 import { launchOf } from './launch.js';
 import { exitOfShell, exitOfSignal } from './run-state-file.js';
-import { shellWord } from './shell-word.js';
 import type { SupervisedCommand } from './supervised-command.js';
 import type { SystemTools } from '../../host/system-tools.js';
 import { TOOL_PATH, userSwitch } from '../../host/system-tools.js';
@@ -96,7 +95,7 @@ const TRAPPED = [
 ];
 
 /** Writing 0 moves the writing process into the cgroup. */
-const join = (file: string): string => `echo 0 >${shellWord(file)} 2>&5 || exit 126`;
+const join = (file: string): string => `echo 0 >${shellQuote(file)} 2>&5 || exit 126`;
 
 const script = ({ oomScoreAdj, cgroup }: SupervisedCommand): string => `
 read -r go <&4 || exit 0

@@ -1,6 +1,6 @@
 import type { Clock, ProcessId } from '@steppe/runtime';
-import { isSameProcess, sleep } from '@steppe/runtime';
-import { taskProcessTitle } from '@steppe/runtime/internal';
+import { isSameProcess } from '@steppe/runtime';
+import { raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
@@ -254,14 +254,9 @@ class SupervisedTask implements RunningTask {
 
   async stop({ signal, timeoutMs }: { readonly signal: string; readonly timeoutMs: number }): Promise<void> {
     if (!this.hasEnded) killGroup(this.#process.pid, signalOf(signal === '' ? 'SIGINT' : signal));
-    const patience = new AbortController();
-    const over = sleep(this.#clock, timeoutMs, { signal: patience.signal }).then(
-      () => true,
-      () => false,
-    );
-    const isLate = await Promise.race([over, this.exit.then(() => false)]);
-    patience.abort();
-    if (isLate && !this.hasEnded) killGroup(this.#process.pid, 'SIGKILL');
+    await raceDeadline({ clock: this.#clock, timeoutMs }, () => this.exit).catch(() => {
+      if (!this.hasEnded) killGroup(this.#process.pid, 'SIGKILL');
+    });
     await this.exit;
   }
 

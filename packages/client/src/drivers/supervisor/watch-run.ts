@@ -1,5 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
@@ -45,10 +45,8 @@ export async function watchRun(
   killGroup(pid, 'SIGKILL');
   const last = await endLimits(record, exit, clock);
   // Processes that the command started in other groups may keep its output open.
-  const patience = new AbortController();
-  const late = sleep(clock, DRAIN_MS, { signal: patience.signal }).catch(() => undefined);
-  await Promise.race([late, Promise.all(streams.map(({ closed }) => closed))]);
-  patience.abort();
+  const drained = Promise.all(streams.map(({ closed }) => closed));
+  await raceDeadline({ clock, timeoutMs: DRAIN_MS }, () => drained).catch(() => undefined);
   for (const { close } of streams) close();
   return { ...last, reason };
 }

@@ -1,10 +1,8 @@
 import { encodeJson } from '@steppe/domain';
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
-import { withDeadline } from '@steppe/extension/internal';
 import type { Metrics } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
 import type { SharedSlicer } from '@steppe/runtime/internal';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { raceDeadline, retry, WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
@@ -162,27 +160,20 @@ export class Subscription {
 
   #call(fields: object, call: (options: { readonly signal: AbortSignal }) => void | Promise<void>): Promise<void> {
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = this.#subscriber;
-    const limits = { clock: this.#deps.clock, timeoutMs, signal: this.#ending.signal };
-    return this.#untilDone('event subscriber failed', fields, () => withDeadline((signal) => call({ signal }), limits));
+    const limits = { clock: this.#deps.clock, timeoutMs, signals: [this.#ending.signal] };
+    return this.#untilDone('event subscriber failed', fields, () => raceDeadline(limits, (signal) => call({ signal })));
   }
 
   /** Repeats `work` with backoff until it succeeds. Rejects only when the subscription ends. */
-  async #untilDone<T>(message: string, fields: object, work: () => Promise<T>): Promise<T> {
+  #untilDone<T>(message: string, fields: object, work: () => Promise<T>): Promise<T> {
     const { clock, random, logger, metrics } = this.#deps;
     const { signal } = this.#ending;
-    const backoff = new Backoff(RETRY, random);
-    for (;;) {
-      try {
-        return await work();
-      } catch (error) {
-        signal.throwIfAborted();
-        const delayMs = backoff.next();
-        logger.warn(message, { ...this.#labels, ...fields, attempt: backoff.failures, error: failureText(error) });
-        metrics.incrCounter(SUBSCRIBER_METRICS.failures, 1, this.#labels);
-        this.#reportLag();
-        await sleep(clock, delayMs, { signal });
-      }
-    }
+    const onRetry = (error: unknown, { failures }: { readonly failures: number }): void => {
+      logger.warn(message, { ...this.#labels, ...fields, attempt: failures, error: failureText(error) });
+      metrics.incrCounter(SUBSCRIBER_METRICS.failures, 1, this.#labels);
+      this.#reportLag();
+    };
+    return retry({ clock, random, signal, backoff: RETRY, onRetry }, work);
   }
 
   #reportLag(): void {

@@ -2,8 +2,8 @@ import type { Job } from '@steppe/domain';
 import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
 import type { AdmissionOperation, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import { withSignals } from '@steppe/runtime/internal';
 import type { StateReader, StateStore } from '@steppe/state';
-import { setMaxListeners } from 'node:events';
 import { collectNamed } from '../../contributions/collect-named.js';
 import { regionError } from '../../errors.js';
 import { readJob } from '../../scheduling/job-rows.js';
@@ -72,7 +72,6 @@ export class JobAdmissions implements Startable {
     this.#rules = collectNamed<JobAdmission>('JobAdmission', [...deps.rules, NAMESPACE_RULE], (rule) =>
       typeof rule.admit === 'function' ? undefined : 'admit must be a function',
     );
-    setMaxListeners(0, this.#stopping.signal);
   }
 
   async start(): Promise<void> {
@@ -105,10 +104,10 @@ export class JobAdmissions implements Startable {
       } catch (error) {
         if (!(error instanceof VerdictMissing)) throw error;
         if (verdicts.size >= MAX_REVIEWS) throw regionError('JOB_ADMISSION_CONFLICT', error.request.job.id);
-        const ended =
-          callerSignal === undefined ? this.#stopping.signal : AbortSignal.any([this.#stopping.signal, callerSignal()]);
-        verdicts.set(error.key, await this.#decide(error.request, ended));
-        ended.throwIfAborted();
+        await withSignals([this.#stopping.signal, callerSignal?.()], async (ended) => {
+          verdicts.set(error.key, await this.#decide(error.request, ended));
+          ended.throwIfAborted();
+        });
       }
     }
   }

@@ -1,8 +1,8 @@
 import type { Job } from '@steppe/domain';
 import { goQuote, sameSpecification } from '@steppe/domain';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
-import { withDeadline } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { failureText } from '../../contributions/failure-text.js';
 import { checkJob, scalingProblem } from '../admit-job.js';
@@ -68,8 +68,8 @@ export class RuleChain {
   async #apply(rule: JobAdmission, label: string): Promise<readonly string[]> {
     const { clock, signal } = this.#deps;
     const job = this.#job;
-    const limits = { clock, signal, timeoutMs: rule.timeoutMs ?? DEFAULT_TIMEOUT_MS };
-    const result = await withDeadline((limited) => rule.admit({ ...this.#request, job }, { signal: limited }), limits);
+    const limits = { clock, signals: [signal], timeoutMs: rule.timeoutMs ?? DEFAULT_TIMEOUT_MS };
+    const result = await raceDeadline(limits, (limited) => rule.admit({ ...this.#request, job }, { signal: limited }));
     const { refusals = [], warnings = [], job: changed } = decodeResult(result, job);
     for (const text of refusals) this.#refusals.add(`${label}: ${text}`);
     for (const text of warnings) this.#warnings.add(`${label}: ${text}`);

@@ -2,6 +2,7 @@ import type { JobKey } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { SharedSlicer } from '@steppe/runtime/internal';
+import { AbortScope } from '@steppe/runtime/internal';
 import type { BlockingReadOptions } from '../../reads/read-options.js';
 import { MAX_WAIT_MS } from '../../reads/state-reads.js';
 import type { JobHealthCache } from './job-health-cache.js';
@@ -32,7 +33,7 @@ export async function awaitHealth(
   const deadline = clock.monotonic() + Math.min(waitMs || MAX_WAIT_MS, MAX_WAIT_MS);
   let first: number | undefined;
   for (;;) {
-    const invalidated = new AbortController();
+    const invalidated = new AbortScope({ signals: [signal] });
     const unlisten = cache.onDidInvalidate(job, () => {
       unlisten();
       invalidated.abort();
@@ -46,11 +47,10 @@ export async function awaitHealth(
       if (index === 0 || current > index || current !== first || leftMs <= 0) return;
       // Unless it is recomputed, a job does not get an earlier expiry.
       const idleMs = Math.max(0, Math.min(leftMs, cache.nextExpiryMs - clock.now()));
-      await sleep(clock, idleMs, { signal: AbortSignal.any([signal, invalidated.signal]) }).catch(() =>
-        signal.throwIfAborted(),
-      );
+      await sleep(clock, idleMs, invalidated).catch(() => signal.throwIfAborted());
     } finally {
       unlisten();
+      invalidated.release();
     }
     const nowMs = clock.monotonic();
     await sleep(clock, Math.max(0, Math.min(deadline - nowMs, PACE_MS - (nowMs % PACE_MS))), { signal });

@@ -3,6 +3,7 @@ import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { StateReader } from '@steppe/state';
 import { EVALUATIONS, JOB_VERSIONS, jobKey } from '@steppe/state';
+import { LRUCache } from '@steppe/values/internal';
 import { allocationsOfJob, jobVersion } from '../job-rows.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';
 import { withoutHistory } from './omitted-fields.js';
@@ -34,9 +35,14 @@ const MAX_KEPT = 20_000;
  */
 export class JobFeed {
   readonly #deps: JobFeedDeps;
-  /** Copies that no evaluation uses, by job; the least recently used first. */
-  readonly #kept = new Map<string, JobCopy>();
-  #keptRows = 0;
+  /** Copies that no evaluation uses, by job. */
+  readonly #kept = new LRUCache<string, JobCopy>({
+    maxSize: MAX_KEPT,
+    sizeCalculation: ({ sent }) => sent.size,
+    dispose: (copy, _key, reason) => {
+      if (reason === 'evict') this.#forget(copy);
+    },
+  });
   #lastId = 0;
 
   constructor(deps: JobFeedDeps) {
@@ -45,7 +51,9 @@ export class JobFeed {
 
   /** Returns a copy for one evaluation alone, which must {@link release} it. */
   take(job: JobKey): JobCopy {
-    const kept = this.#remove(jobKey(job));
+    const key = jobKey(job);
+    const kept = this.#kept.peek(key);
+    this.#kept.delete(key);
     if (kept !== undefined) return kept;
     this.#lastId += 1;
     return { id: this.#lastId, job, sent: new Map() };
@@ -54,17 +62,8 @@ export class JobFeed {
   release(copy: JobCopy): void {
     const key = jobKey(copy.job);
     const { size } = copy.sent;
-    if (size < MIN_KEPT || size > MAX_KEPT || this.#kept.has(key)) {
-      this.#forget(copy);
-      return;
-    }
-    this.#kept.set(key, copy);
-    this.#keptRows += size;
-    for (const [oldest, each] of this.#kept) {
-      if (this.#keptRows <= MAX_KEPT) return;
-      this.#remove(oldest);
-      this.#forget(each);
-    }
+    if (size < MIN_KEPT || size > MAX_KEPT || this.#kept.has(key)) this.#forget(copy);
+    else this.#kept.set(key, copy);
   }
 
   /** Brings a copy up to date, in pieces that each have their own event loop turn. @returns the job's other rows */
@@ -86,13 +85,6 @@ export class JobFeed {
       post({ kind: 'allocations', copy: copy.id, put, deleted: [] });
     }
     return jobState(copy, all, reader);
-  }
-
-  #remove(key: string): JobCopy | undefined {
-    const copy = this.#kept.get(key);
-    this.#kept.delete(key);
-    this.#keptRows -= copy?.sent.size ?? 0;
-    return copy;
   }
 
   #forget({ id, sent }: JobCopy): void {

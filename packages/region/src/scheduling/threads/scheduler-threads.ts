@@ -1,6 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { backoffMs } from '@steppe/runtime/internal';
 import type { EvalSource, Planner, SchedulerContribution } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
@@ -124,7 +125,7 @@ export class SchedulerThreads implements Startable {
     const nowMs = this.#deps.clock.monotonic();
     this.#deaths = nowMs - startedMs >= STABLE_MS ? 1 : this.#deaths + 1;
     if (this.#deaths > 1)
-      this.#respawnAtMs = nowMs + Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** (this.#deaths - 2));
+      this.#respawnAtMs = nowMs + backoffMs({ baseMs: MIN_BACKOFF_MS, maxMs: MAX_BACKOFF_MS }, this.#deaths - 1);
   }
 
   #endLater(link: ThreadLink): void {
