@@ -336,3 +336,15 @@ describe('a signal', () => {
     await expect(runner.signal({ task, signal: 'SIGHUP' })).rejects.toThrow(message);
   });
 });
+
+test('a task that restarts without a delay does not flood the log', async () => {
+  const restartPolicy = { ...NO_RESTARTS.restartPolicy, attempts: 1_000, intervalMs: 60_000 };
+  const { clock, driver, logger, runner, start } = createRunner({ group: { restartPolicy } });
+  await start();
+  for (let i = 0; i < 60; i += 1) {
+    driver.end('main', BAD_END);
+    await clock.advance(1);
+  }
+  expect(runner.report.taskStates['main']?.restarts).toBe(60);
+  expect(logger.messages('info').filter((message) => message === 'Task event')).toHaveLength(100);
+});

@@ -2,6 +2,7 @@ import type { AssignedAllocation } from '@steppe/domain';
 import { describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import type { AllocLink } from '../servers/alloc-link.js';
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
 import { allocId, exampleAlloc } from '../testing/example-alloc.js';
@@ -149,4 +150,28 @@ describe('watching allocations', () => {
     expect(applied.at(-1)).toBe('1 there, 0 changed');
     await stop();
   });
+});
+
+test('polls, pauses and resets leave nothing on the signal of the agent', async () => {
+  const { applied, clock, link, watch } = create();
+  const end = new AbortController();
+  const signals = new Set<AbortSignal>();
+  const port: AllocLink = link;
+  const pull = port.allocations.bind(link);
+  port.allocations = (...call) => {
+    signals.add(call[3].signal);
+    return pull(...call);
+  };
+  const running = watch.run(end);
+  for (let i = 1; i <= 20; i += 1) {
+    link.put(exampleAlloc({ id: allocId(i) }));
+    await clock.advance(1_000);
+    watch.reset();
+  }
+  end.abort();
+  await running;
+  expect(applied).toContain('20 there, 1 changed');
+  // A finished round that still followed the agent's signal would have been aborted with it.
+  expect([...signals].map(({ aborted }) => aborted)).toEqual(Array.from({ length: 20 }, () => false));
+  expect(clock.pending).toBe(0);
 });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
@@ -104,4 +104,12 @@ test('ignores a partially written draft', async () => {
 test('rejects an id that leads out of the directory', async () => {
   const { store } = await create();
   await expect(store.remove('../../x')).rejects.toThrow('invalid allocation id: "../../x"');
+});
+
+test('removes half-written records at the start, and keeps the complete ones', async () => {
+  const { store } = await create();
+  await store.save(record(1));
+  for (const n of [1, 2]) writeFileSync(`${file(n)}.new`, '{"format":');
+  expect(await store.load()).toHaveLength(1);
+  expect(readdirSync(join(directory, 'allocs'))).toEqual([`${allocId(1)}.json`]);
 });

@@ -1,6 +1,7 @@
 import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random, Timer } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { UntimedEvent } from '../task-events.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
@@ -33,6 +34,9 @@ export interface TaskRunnerOptions extends TaskHistory {
   readonly maxKillTimeoutMs: number;
 }
 
+/** A job chooses how fast its tasks restart. This is enough for a crash loop with the default delay. */
+const LOG_RATE = { burst: 100, perSecond: 0.5 };
+
 /** Performs the effects of one task's state machine, and feeds their results back. */
 export class TaskRunner {
   readonly name: string;
@@ -52,8 +56,8 @@ export class TaskRunner {
     const { task } = deps.definition();
     this.name = task.name;
     this.#maxKillTimeoutMs = maxKillTimeoutMs;
-    this.#deps = deps;
-    this.#launcher = new TaskLauncher(task, deps);
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock, LOG_RATE) };
+    this.#launcher = new TaskLauncher(task, this.#deps);
     const now = { nowMs: deps.clock.now(), monotonicMs: deps.clock.monotonic() };
     this.#machine = new StateMachine(newTaskMachine(history, now), {
       transition: (machine, input) => taskTransition(machine, input, this.#context()),

@@ -2,7 +2,7 @@ import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import { replaceFile } from '@steppe/runtime/internal';
+import { rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -39,7 +39,7 @@ export class HostVolumeManager {
   #volumes: Volumes = {};
 
   constructor(deps: HostVolumeManagerDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
     this.#backoff = new Backoff(RETRY, deps.random);
   }
 

@@ -4,6 +4,7 @@ import type { AclToken } from '@steppe/domain';
 import { decodeAclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
@@ -36,7 +37,7 @@ export class LoginTokens {
 
   constructor(options: LoginTokensOptions, deps: LoginTokensDeps) {
     this.#options = options;
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
   }
 
   /** Whether a method issues global tokens, so that the authoritative region must handle its logins. */

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inspectState, MemoryEngine, NAMESPACES, EngineStateStore, SingleServerLeadership } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
 import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { createReadStream, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StateBackups } from './state-backups.js';
@@ -104,4 +104,14 @@ test('the statistics show a failure, and for how long changes have gone unsaved'
   await eventually(() => {
     expect(backups.stats()).toEqual({ backup_interval: '1h0m0s', backup_exists: 'true', backup_age: '0s' });
   });
+});
+
+test('starts despite a broken link, and removes what a crash has left', async () => {
+  mkdirSync(folder);
+  symlinkSync('missing', join(folder, '0.snap'));
+  writeFileSync(join(folder, '1.snap.unfinished'), 'half');
+  await write('one');
+  await backups.start();
+  await due(2);
+  expect(files()).toHaveLength(2);
 });

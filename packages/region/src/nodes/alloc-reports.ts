@@ -15,6 +15,7 @@ import {
   SteppeError,
 } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { isReplaceable, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
@@ -52,7 +53,7 @@ export class AllocReports {
   #written: Promise<void> = Promise.resolve();
 
   constructor(deps: AllocReportsDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, ...(deps.logger && { logger: rateLimitedLogger(deps.logger, deps.clock) }) };
   }
 
   /**

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { TokenBucket } from '@steppe/runtime/internal';
+import { rateLimitedLogger, TokenBucket } from '@steppe/runtime/internal';
 import { LRUCache } from '@steppe/values/internal';
 import { SCHEDULER_METRICS } from '../metrics.js';
 
@@ -41,7 +41,7 @@ export class PlanRejectionTracker implements PlanRejections {
 
   constructor(options: PlanRejectionTrackerOptions, deps: PlanRejectionTrackerDeps) {
     this.#options = options;
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
     this.#budget = new TokenBucket(RATE, deps.clock);
   }
 

@@ -50,3 +50,25 @@ test('on a busy node, only jobs that hold little get more', () => {
   const taken = Array.from('aaaaabbccde').filter((job) => shares.take(job) !== undefined);
   expect(taken.join('')).toBe('aaaabcd');
 });
+
+test.each([
+  [100, 16],
+  [1, 1],
+])('with a share of %i requests, a connection that pipelines too many is closed', async (share, expected) => {
+  const requests = limited(share);
+  let [handled, connections] = [0, 0];
+  socket = await ApiSocket.open(directory, {
+    api: { handle: () => void (handled += 1) },
+    takeConnection: () => {
+      connections += 1;
+      return () => void (connections -= 1);
+    },
+    takeRequest: () => requests.take('job'),
+  });
+  const client = connect(join(directory, 'api.sock')).on('error', () => undefined);
+  client.resume().write(GET.repeat(100));
+  await new Promise((resolve) => client.once('close', resolve));
+  expect(handled).toBe(expected);
+  await eventually(() => expect(connections).toBe(0));
+  expect(Array.from({ length: share }, () => requests.take('job'))).not.toContain(undefined);
+});

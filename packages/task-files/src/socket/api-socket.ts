@@ -10,6 +10,8 @@ import { basename, dirname } from 'node:path';
 const SOCKET = 'api.sock';
 /** As many as the HTTP port allows one client. Further ones are closed at once. */
 const MAX_CONNECTIONS = 100;
+/** Unanswered requests of one connection. Refused ones count too, because their responses queue up in memory. */
+const MAX_PIPELINED = 16;
 
 export interface ApiSocketDeps {
   readonly api: Pick<TaskApi, 'handle'>;
@@ -61,24 +63,25 @@ function limitedServer({ api, takeConnection, takeRequest }: ApiSocketDeps): Ser
   const requests = new WeakMap<Socket, Set<() => void>>();
   const server = createServer((request, response) => {
     const open = requests.get(request.socket);
+    if (open === undefined || open.size >= MAX_PIPELINED) return void request.socket.destroy();
     const release = takeRequest();
-    if (release === undefined) {
-      response.writeHead(429, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });
-      return void response.end('the job has too many open requests on this node');
-    }
-    open?.add(release);
+    const finish = (): void => release?.();
+    open.add(finish);
     response.once('finish', () => {
-      if (open?.delete(release) === true) release();
+      if (open.delete(finish)) finish();
     });
-    api.handle(request, response);
+    if (release !== undefined) return api.handle(request, response);
+    response.writeHead(429, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });
+    response.end('the job has too many open requests on this node');
   });
   server.maxConnections = MAX_CONNECTIONS;
   return server.on('connection', (connection: Socket) => {
     const release = takeConnection();
     if (release === undefined) return void connection.destroy();
-    const open = new Set([release]);
+    const open = new Set<() => void>();
     requests.set(connection, open);
     connection.once('close', () => {
+      release();
       for (const each of open) each();
       open.clear();
     });

@@ -80,3 +80,18 @@ test('skips files that a task has put in its way', () => {
   expect(content()).toEqual({ 0: 'mine', 1: 'aaaa', 3: 'bb' });
   expect(readFileSync(join(root, 'precious'), 'utf8')).toBe('mine');
 });
+
+test('a file that cannot be rotated stops at twice its limit', () => {
+  const file = open();
+  for (let number = 1; number <= 100; number += 1) mkdirSync(join(folder, `main.stdout.${number}`));
+  file.write(Buffer.from('aaaabbbbcccc'));
+  expect(content()).toEqual({ 0: 'aaaabbbb' });
+});
+
+test('stops writing to a file that was deleted with its directory', () => {
+  const file = open();
+  rmSync(folder, { recursive: true });
+  file.write(Buffer.from('aaaabbbbc'));
+  file.write(Buffer.from('dd'));
+  expect(content()).toEqual({ 0: 'dd' });
+});

@@ -54,9 +54,12 @@ export class RotatingFile {
       for (let rest = data; rest.length > 0; ) {
         const file = this.#withSpace(this.#file);
         this.#file = file;
-        // A full file may exceed its limit if the next one could not be created.
-        const space = this.#options.maxBytes - file.size;
-        const written = writeSync(file.descriptor, rest, 0, space > 0 ? Math.min(rest.length, space) : rest.length);
+        // If the next file could not be created, this one may grow to twice its limit. The next write then opens the
+        // directory again, which a task may have deleted together with this file.
+        const { maxBytes } = this.#options;
+        const space = (file.size < maxBytes ? maxBytes : 2 * maxBytes) - file.size;
+        if (space <= 0) return this.close();
+        const written = writeSync(file.descriptor, rest, 0, Math.min(rest.length, space));
         file.size += written;
         rest = rest.subarray(written);
       }

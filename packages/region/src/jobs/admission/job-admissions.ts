@@ -2,7 +2,7 @@ import type { Job } from '@steppe/domain';
 import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
 import type { AdmissionOperation, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { withSignals } from '@steppe/runtime/internal';
+import { rateLimitedLogger, withSignals } from '@steppe/runtime/internal';
 import type { StateReader, StateStore } from '@steppe/state';
 import { collectNamed } from '../../contributions/collect-named.js';
 import { regionError } from '../../errors.js';
@@ -68,7 +68,7 @@ export class JobAdmissions implements Startable {
   /** @throws if a rule is malformed, or two have the same name */
   constructor(settings: JobSettings, deps: JobAdmissionsDeps) {
     this.#settings = settings;
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
     this.#rules = collectNamed<JobAdmission>('JobAdmission', [...deps.rules, NAMESPACE_RULE], (rule) =>
       typeof rule.admit === 'function' ? undefined : 'admit must be a function',
     );

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { NAMESPACE_WIRE } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
 import { runSync } from '@steppe/runtime/internal';
-import { ALLOCATIONS, imageOf, imagePieces } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces, NAMESPACES } from '@steppe/state';
 import { deleteJob } from '../../scheduling/job-rows.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import { awaitHealth } from './await-health.js';
@@ -113,4 +114,18 @@ test('starts again when the state is replaced', async () => {
   expect(health()).toMatchObject({ status: 'healthy' });
   await region.state.replace(imageOf(empty.index, imagePieces(empty)));
   expect(health()).toBeUndefined();
+});
+
+test('forgets a deleted namespace, without lowering the index of a list', async () => {
+  const job = { namespace: 'review', id: 'web' };
+  await region.state.transact((tx) => tx.put(NAMESPACES, { ...NAMESPACE_WIRE.empty, name: 'review' }));
+  await region.run({ Namespace: 'review' });
+  await region.settle();
+  expect(health(job)).toBeDefined();
+  await region.state.transact((tx) => deleteJob(tx, job));
+  const index = cache.listIndex(() => true, []);
+  await region.state.transact((tx) => tx.delete(NAMESPACES, 'review'));
+  const known: string[] = [];
+  expect(cache.listIndex((namespace) => known.push(namespace) > 0, [])).toBe(index);
+  expect(known).toEqual([]);
 });

@@ -3,7 +3,7 @@ import type { Clock, Phase, Startable } from '@steppe/runtime';
 import type { Steps } from '@steppe/runtime/internal';
 import { eachInSteps, SharedSteps } from '@steppe/runtime/internal';
 import type { Commit, StateSnapshot, StateStore } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, JOBS, NAMESPACES, NODES } from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
 import { parentKeyOf } from '../../launches/parent-key.js';
 import { jobOfRow } from '../../scheduling/job-rows.js';
@@ -43,6 +43,8 @@ export class JobHealthCache implements Startable {
   /** Whether every job has an entry or is stale. */
   #isComplete = false;
   #firstIndex = 0;
+  /** The highest list index of deleted namespaces, so that the index of a list never falls. */
+  #forgottenIndex = 0;
   #index = 0;
   /** Whether a reader may know {@link #index}, so that the next change needs a greater one. */
   #isIndexKnown = false;
@@ -76,7 +78,7 @@ export class JobHealthCache implements Startable {
 
   /** Index of the last change to a list of jobs. @param statuses - empty for all */
   listIndex(isVisible: (namespace: string) => boolean, statuses: readonly string[]): number {
-    let last = this.#firstIndex;
+    let last = Math.max(this.#firstIndex, this.#forgottenIndex);
     for (const [namespace, indexes] of this.#listIndexes) {
       if (!isVisible(namespace)) continue;
       for (const [status, index] of indexes)
@@ -240,6 +242,15 @@ export class JobHealthCache implements Startable {
         this.#remove(key);
         this.#notify(key, ALL);
       }
+    }
+    if (mutations.some(({ op, table }) => op === 'delete' && table === NAMESPACES.name)) this.#forgetNamespaces(after);
+  }
+
+  #forgetNamespaces(state: StateSnapshot): void {
+    for (const [namespace, indexes] of this.#listIndexes) {
+      if (namespace === 'default' || state.get(NAMESPACES, namespace) !== undefined) continue;
+      this.#forgottenIndex = Math.max(this.#forgottenIndex, ...indexes.values());
+      this.#listIndexes.delete(namespace);
     }
   }
 

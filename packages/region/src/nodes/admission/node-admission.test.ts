@@ -208,3 +208,9 @@ test('a burst of nodes gets a bounded number of identities in each second', asyn
   await fixture.settle();
   expect(await identities.renew('model', NO_IDENTITY)).toBeDefined();
 });
+
+test('a refused node cannot flood the log', async () => {
+  const { register } = await startRegion('strict');
+  for (let i = 0; i < 150; i += 1) await expect(register({})).rejects.toThrow('Permission denied');
+  expect(fixture.logger.messages('error')).toHaveLength(100);
+});

@@ -2,6 +2,7 @@ import type { HeartbeatReply, Node, NodeRegistration, Secret } from '@steppe/dom
 import { secretDigest } from '@steppe/domain';
 import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
 import { regionError } from '../../errors.js';
 import { ADMISSION_METRICS } from '../../metrics.js';
@@ -50,7 +51,7 @@ export class NodeAdmission {
 
   constructor({ enforcement }: NodeAdmissionOptions, deps: NodeAdmissionDeps) {
     this.#enforcement = enforcement;
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
   }
 
   /** @throws NODE_INTRODUCTION_REFUSED, and what `NodeRegistry.register` throws */
