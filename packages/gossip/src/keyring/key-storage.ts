@@ -1,7 +1,13 @@
-import { decodeAsciiText } from '@steppe/values';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { decodeAsciiText, errorMessage } from '@steppe/values';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gossipError } from '../errors.js';
+
+export const KEY_BYTES: ReadonlySet<number> = new Set([16, 24, 32]);
+
+/** Both ways keep encryption on. After a rotation, the configured key may no longer be in use. */
+const REMEDY = "copy the file from another server, or set server.encrypt to the pool's current key and delete the file";
 
 /** Persists a keyring across restarts. */
 export interface KeyStorage {
@@ -13,7 +19,7 @@ export interface KeyStorage {
 /** Stores nothing: the keys are lost when the process ends. */
 export const noKeyStorage: KeyStorage = { load: () => undefined, save: () => undefined };
 
-/** A serf keyring file: a JSON list of base64 keys, readable only by its owner and replaced atomically. */
+/** A serf keyring file: a JSON list of base64 keys, readable only by its owner and replaced atomically and durably. */
 export class KeyringFile implements KeyStorage {
   readonly #path: string;
 
@@ -28,32 +34,34 @@ export class KeyringFile implements KeyStorage {
       text = decodeAsciiText(readFileSync(this.#path));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw this.#invalid(error);
+      throw this.#invalid(`cannot be read: ${errorMessage(error)}`, error);
     }
     const keys = parseKeys(text);
-    if (keys === undefined) throw this.#invalid(undefined);
+    if (keys === undefined) throw this.#invalid(`does not hold a list of keys: ${REMEDY}`);
     return keys;
   }
 
   save(keys: readonly string[]): void {
-    const next = `${this.#path}.new`;
-    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
-    writeFileSync(next, JSON.stringify(keys), { mode: 0o600 });
-    renameSync(next, this.#path);
+    const directory = dirname(this.#path);
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    replaceFileSync(this.#path, JSON.stringify(keys));
+    // The directory may be new as well.
+    syncDirectorySync(dirname(directory));
   }
 
   /** The message never includes the content of the file. */
-  #invalid(cause: unknown): Error {
+  #invalid(problem: string, cause?: unknown): Error {
     const detail = { code: 'KEYRING_FILE_INVALID', file: this.#path } as const;
-    return gossipError(detail, `keyring file ${this.#path} does not hold a list of keys`, cause);
+    return gossipError(detail, `keyring file ${this.#path} ${problem}`, cause);
   }
 }
+
+const isKey = (key: unknown): boolean => typeof key === 'string' && KEY_BYTES.has(Buffer.from(key, 'base64').length);
 
 function parseKeys(text: string): readonly string[] | undefined {
   try {
     const value = JSON.parse(text) as unknown;
-    const isList =
-      Array.isArray(value) && value.length > 0 && value.every((key) => typeof key === 'string' && key !== '');
+    const isList = Array.isArray(value) && value.length > 0 && value.every(isKey);
     return isList ? (value as readonly string[]) : undefined;
   } catch {
     // The syntax error would quote the file.

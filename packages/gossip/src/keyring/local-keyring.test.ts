@@ -73,3 +73,9 @@ describe('LocalKeyring', () => {
     expect(ring.primary.equals(k1)).toBe(true);
   });
 });
+
+test('a full keyring takes no further key', () => {
+  const full = new LocalKeyring(Array.from({ length: 256 }, (_, byte) => Buffer.alloc(32, byte)));
+  expect(full.install(full.primary)).toBe('done');
+  expect(() => full.install(Buffer.alloc(16))).toThrow('limited to 256 keys');
+});

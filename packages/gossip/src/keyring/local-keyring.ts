@@ -1,7 +1,8 @@
-import { noKeyStorage } from './key-storage.js';
+import { KEY_BYTES, noKeyStorage } from './key-storage.js';
 import type { KeyStorage } from './key-storage.js';
 
-const KEY_BYTES: ReadonlySet<number> = new Set([16, 24, 32]);
+/** Every key is tried on each packet of a stranger. A rotation needs two. */
+const MAX_KEYS = 256;
 
 /**
  * Result of a change: `done` also if there was nothing to change, otherwise the reason, as members report it in replies
@@ -52,10 +53,16 @@ export class LocalKeyring {
     return toBase64(this.#keys);
   }
 
-  /** Adds a key to the end of the ring. @throws any error of the store, in which case nothing has changed */
+  /**
+   * Adds a key to the end of the ring.
+   * @throws RangeError if the ring is full, or any error of the store; nothing has changed then
+   */
   install(key: Uint8Array): KeyChangeResult {
     if (!KEY_BYTES.has(key.length)) return 'key size must be 16, 24 or 32 bytes';
-    if (!this.#keys.some(same(key))) this.#change([...this.#keys, Buffer.from(key)]);
+    if (this.#keys.some(same(key))) return 'done';
+    if (this.#keys.length >= MAX_KEYS)
+      throw new RangeError(`the keyring is limited to ${MAX_KEYS} keys: remove unused ones`);
+    this.#change([...this.#keys, Buffer.from(key)]);
     return 'done';
   }
 

@@ -30,16 +30,19 @@ describe('openLocalKeyring', () => {
     expect(again?.toBase64()).toEqual([key(2), key(1)]);
   });
 
-  test.each(['', '{}', '[]', '[1]', `["${key(1)}"`])('rejects a file that contains %p without quoting it', (text) => {
-    const path = join(directory, 'broken');
-    writeFileSync(path, text);
-    expect(() => openLocalKeyring(undefined, new KeyringFile(path))).toThrow(
-      expect.objectContaining({
-        code: 'KEYRING_FILE_INVALID',
-        message: `keyring file ${path} does not hold a list of keys`,
-      }),
-    );
-  });
+  test.each(['', '{}', '[]', '[1]', '\0\0\0', '["c2hvcnQ="]', `["${key(1)}"`])(
+    'rejects a file that contains %p without quoting it',
+    (text) => {
+      const path = join(directory, 'broken');
+      writeFileSync(path, text);
+      expect(() => openLocalKeyring(undefined, new KeyringFile(path))).toThrow(
+        expect.objectContaining({
+          code: 'KEYRING_FILE_INVALID',
+          message: `keyring file ${path} does not hold a list of keys: copy the file from another server, or set server.encrypt to the pool's current key and delete the file`,
+        }),
+      );
+    },
+  );
 
   test('accepts a file saved by a Windows editor', () => {
     const path = join(directory, 'edited');

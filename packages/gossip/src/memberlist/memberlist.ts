@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { gossipError } from '../errors.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -108,7 +109,7 @@ export class Memberlist {
     this.#transport = transport;
     this.#clock = clock;
     this.#random = random;
-    this.#logger = logger.named('memberlist');
+    this.#logger = rateLimitedLogger(logger.named('memberlist'), clock);
     this.#metrics = metrics;
     this.#delegate = new GuardedDelegate(delegate, this.#logger);
     const wire = wireOptions(options, keyring);

@@ -1,3 +1,4 @@
+import { joinHostPort } from '@steppe/values/internal';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type {
   AliveMessage,
@@ -302,8 +303,8 @@ export class NodeStates {
     this.#context.metrics.incrCounter(GOSSIP_METRICS.conflicts);
     this.#context.logger.error('conflicting address for node', {
       node: claim.node,
-      mine: `${existing.host}:${existing.port}`,
-      theirs: `${host}:${claim.port}`,
+      mine: joinHostPort(existing.host, existing.port),
+      theirs: joinHostPort(host, claim.port),
       state: existing.state,
     });
     this.#context.delegate.tell(

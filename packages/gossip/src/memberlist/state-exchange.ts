@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
+import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';
@@ -61,7 +62,7 @@ export class StateExchange {
       if (reply instanceof Error) onDone(reply);
       else if (reply?.type === 'push-pull') onDone(this.#merge({ ...reply, join }, address));
       else {
-        const where = `${address.host}:${address.port}`;
+        const where = joinHostPort(address.host, address.port);
         onDone(gossipError({ code: 'GOSSIP_STREAM_FAILED', address: where }, `unexpected reply: ${where}`));
       }
     });

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
+import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress, GossipStream, Transport } from '../transport/transport.js';
@@ -69,8 +70,8 @@ export class StreamPort {
       onDone(result);
     };
     const fail = (reason: string, cause?: Error, advice?: string): void => {
-      const text = `${reason}: ${to.host}:${to.port}${advice === undefined ? '' : `; ${advice}`}`;
-      finish(gossipError({ code: 'GOSSIP_STREAM_FAILED', address: `${to.host}:${to.port}` }, text, cause));
+      const text = `${reason}: ${joinHostPort(to.host, to.port)}${advice === undefined ? '' : `; ${advice}`}`;
+      finish(gossipError({ code: 'GOSSIP_STREAM_FAILED', address: joinHostPort(to.host, to.port) }, text, cause));
     };
     const onOpen = (opened: GossipStream): void => {
       stream = opened;

@@ -26,8 +26,3 @@ export function parseJoinAddress(text: string, defaultPort: number): JoinAddress
   if (isIP(host) === 0 && !/^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})$/.test(host)) return 'not a host name';
   return { host, port };
 }
-
-/** Formats `host:port`, with brackets around IPv6 addresses. */
-export function formatAddress(host: string, port: number): string {
-  return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
-}

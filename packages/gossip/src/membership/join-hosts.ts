@@ -1,7 +1,8 @@
 import { errorMessage } from '@steppe/values';
+import { joinHostPort } from '@steppe/values/internal';
 import type { Serf, SerfJoinOptions } from '../serf/serf.js';
 import type { GossipAddress } from '../transport/transport.js';
-import { formatAddress, parseJoinAddress } from './join-address.js';
+import { parseJoinAddress } from './join-address.js';
 import type { JoinResult } from './membership.js';
 import type { Resolver } from './resolver.js';
 import { systemResolver } from './resolver.js';
@@ -32,7 +33,7 @@ export async function joinHosts(
   const { joined, failures } = await serf.join(found.flat(), options);
   for (const { address, error } of failures) {
     const hint = address.port === RPC_PORT ? ' (4647 is the RPC port of servers; gossip listens on 4648)' : '';
-    errors.push(`failed to join ${formatAddress(address.host, address.port)}: ${errorMessage(error)}${hint}`);
+    errors.push(`failed to join ${joinHostPort(address.host, address.port)}: ${errorMessage(error)}${hint}`);
   }
   return { joined, errors };
 }

@@ -1,9 +1,9 @@
 import type { Clock } from '@steppe/runtime';
 import type { Member } from '@steppe/values/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import type { Serf } from '../serf/serf.js';
 import type { EventLoss, MemberEvent } from '../serf/serf-event.js';
-import { formatAddress } from './join-address.js';
 import { joinHosts } from './join-hosts.js';
 import { LoopLag } from './loop-lag.js';
 
@@ -46,7 +46,7 @@ export class PoolMemberImpl implements PoolMember {
   constructor(serf: Serf, { clock }: { readonly clock: Clock }) {
     const { name, address, port } = serf.local();
     this.name = name;
-    this.address = formatAddress(address, port);
+    this.address = joinHostPort(address, port);
     this.serf = serf;
     const lag = new LoopLag({ clock, onLag: (ms) => serf.noteLoopLag(ms) });
     lag.start();

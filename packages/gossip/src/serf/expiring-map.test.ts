@@ -30,3 +30,9 @@ describe('ExpiringMap', () => {
     expect(map.get('a')).toBeUndefined();
   });
 });
+
+test('a name that no member can have is not stored', () => {
+  const map = new ExpiringMap<number>({ ttlMs: 100, maxSize: 2 }, { clock: new SimClock() });
+  map.set('n'.repeat(257), 1);
+  expect(map.size).toBe(0);
+});

@@ -1,4 +1,8 @@
 import type { Clock } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
+
+/** No member or address has a longer name. */
+const MAX_NAME_LENGTH = 256;
 
 export interface ExpiringMapOptions {
   /** Lifetime of an entry after it was last set, in milliseconds. */
@@ -12,11 +16,12 @@ export class ExpiringMap<V> {
   readonly #options: ExpiringMapOptions;
   readonly #clock: Clock;
   /** In order of expiry. */
-  readonly #entries = new Map<string, { readonly value: V; readonly expiresMs: number }>();
+  readonly #entries: LRUCache<string, { readonly value: V; readonly expiresMs: number }>;
 
   constructor(options: ExpiringMapOptions, { clock }: { readonly clock: Clock }) {
     this.#options = options;
     this.#clock = clock;
+    this.#entries = new LRUCache({ maxSize: options.maxSize, sizeCalculation: () => 1 });
   }
 
   get size(): number {
@@ -25,15 +30,13 @@ export class ExpiringMap<V> {
   }
 
   get(name: string): V | undefined {
-    const entry = this.#entries.get(name);
+    const entry = this.#entries.peek(name);
     return entry === undefined || entry.expiresMs <= this.#clock.monotonic() ? undefined : entry.value;
   }
 
   set(name: string, value: V): void {
-    this.#entries.delete(name);
+    if (name.length > MAX_NAME_LENGTH) return;
     this.#dropExpired();
-    const oldest = this.#entries.keys().next();
-    if (this.#entries.size >= this.#options.maxSize && !oldest.done) this.#entries.delete(oldest.value);
     this.#entries.set(name, { value, expiresMs: this.#clock.monotonic() + this.#options.ttlMs });
   }
 
@@ -43,9 +46,10 @@ export class ExpiringMap<V> {
 
   #dropExpired(): void {
     const now = this.#clock.monotonic();
-    for (const [name, entry] of this.#entries) {
-      if (entry.expiresMs > now) return;
-      this.#entries.delete(name);
+    for (;;) {
+      const [oldest] = this.#entries.rvalues();
+      if (oldest === undefined || oldest.expiresMs > now) return;
+      this.#entries.pop();
     }
   }
 }

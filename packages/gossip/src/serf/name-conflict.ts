@@ -1,4 +1,5 @@
 import type { Logger } from '@steppe/runtime';
+import { joinHostPort } from '@steppe/values/internal';
 import type { GossipNode } from '../memberlist/delegate.js';
 import { hostOf } from '../memberlist/ip-address.js';
 import { decodeConflictResponse } from '../wire/serf-codec.js';
@@ -35,8 +36,8 @@ export class NameConflict {
   detected(existing: GossipNode, other: GossipNode): void {
     const fields = {
       member: existing.name,
-      known: `${existing.host}:${existing.port}`,
-      other: `${other.host}:${other.port}`,
+      known: joinHostPort(existing.host, existing.port),
+      other: joinHostPort(other.host, other.port),
     };
     if (existing.name !== this.#options.name) {
       this.#deps.logger.warn('two members claim the same name', fields);

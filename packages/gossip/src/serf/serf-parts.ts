@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { NodeCoordinates } from '../coordinate/node-coordinates.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import type { BroadcastOutcome } from '../memberlist/broadcast-queue.js';
@@ -85,7 +86,7 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
   const timing: SerfTiming = { ...SERF_TIMING, ...options };
   const { name, gossipIntervalMs, retransmitMult, packetBytes = PACKET_BYTES, label = '' } = options.memberlist;
   const { clock, random, metrics, keyring, snapshotStore, memberGuard } = deps;
-  const logger = deps.logger.named('serf');
+  const logger = rateLimitedLogger(deps.logger.named('serf'), clock);
   const shared = { clock, random, logger, metrics };
 
   const memberClock = new LamportClock();

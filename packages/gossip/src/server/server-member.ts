@@ -1,4 +1,5 @@
 import type { Member } from '@steppe/values/internal';
+import { joinHostPort } from '@steppe/values/internal';
 
 /** A server, as described by its member's tags. */
 export interface ServerMember {
@@ -40,10 +41,10 @@ export function parseServerMember(member: Member): ServerMember | undefined {
     region: tags['region'] ?? '',
     datacenter: tags['dc'] ?? '',
     build: tags['build'] ?? '',
-    peerAddress: hostPort(member.address, port),
-    clientAddress: hostPort(tags['rpc_addr'] ?? member.address, port),
+    peerAddress: joinHostPort(member.address, port),
+    clientAddress: joinHostPort(tags['rpc_addr'] ?? member.address, port),
     expect,
-    ...(etcdPort === undefined ? {} : { etcdAddress: hostPort(member.address, etcdPort) }),
+    ...(etcdPort === undefined ? {} : { etcdAddress: joinHostPort(member.address, etcdPort) }),
   };
 }
 
@@ -56,5 +57,3 @@ export function refuseNonServer(member: Member): string | undefined {
 
 const integer = (text: string | undefined): number | undefined =>
   text !== undefined && INTEGER.test(text) ? Number(text) : undefined;
-
-const hostPort = (host: string, port: number): string => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);

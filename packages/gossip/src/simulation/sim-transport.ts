@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import { dialFailure } from '../transport/network-error.js';
 import type { GossipAddress, GossipStream, Transport, TransportHandlers } from '../transport/transport.js';
@@ -41,7 +42,7 @@ export class SimTransport implements Transport {
 
   async start(handlers: TransportHandlers): Promise<void> {
     if (!this.#network.attach(this)) {
-      const address = `${this.bound.host}:${this.bound.port}`;
+      const address = joinHostPort(this.bound.host, this.bound.port);
       throw gossipError(
         { code: 'GOSSIP_LISTEN_FAILED', address },
         `listen udp ${address}: bind: address already in use`,

@@ -1,7 +1,13 @@
+import { replaceFile } from '@steppe/runtime/internal';
+import { createReadStream } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import type { SnapshotStore } from './snapshot-store.js';
+
+/** Compaction keeps the snapshot of the largest pool far smaller, so the rest of a longer file is garbage. */
+const MAX_READ_BYTES = 32 * 1024 * 1024;
 
 /**
  * Stores a snapshot on disk, with the same path and write procedure as serf agents. Only the owner can read the file.
@@ -16,7 +22,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async read(): Promise<string | undefined> {
     try {
-      return await readFile(this.#path, 'utf8');
+      return await readText(createReadStream(this.#path, { end: MAX_READ_BYTES - 1 }));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       throw error;
@@ -33,16 +39,8 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async replace(text: string): Promise<void> {
     await this.close();
-    const compacted = `${this.#path}.compact`;
-    const file = await open(compacted, 'w', 0o600);
-    try {
-      await file.writeFile(text);
-      // Before the rename, so that a crash cannot leave an empty file under the final name.
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(compacted, this.#path);
+    await mkdir(dirname(this.#path), { recursive: true });
+    await replaceFile(this.#path, text, { temporary: `${this.#path}.compact` });
   }
 
   async close(): Promise<void> {

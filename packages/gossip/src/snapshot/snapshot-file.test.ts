@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, readdir, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readFile, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -112,6 +112,24 @@ describe('FileSnapshotStore', () => {
     directory = await mkdtemp(join(tmpdir(), 'snapshot-'));
   });
   afterEach(() => rm(directory, { recursive: true }));
+
+  test.each([
+    ['half-written', 0],
+    ['zero-filled', 4_096],
+    ['oversized', 2 ** 30],
+  ])('a last line that is %s is dropped, and the next one is intact', async (_, size) => {
+    const path = join(directory, 'snapshot');
+    await writeFile(path, 'alive: a 10.0.0.1:7946\nalive: half 10.0');
+    if (size > 0) await truncate(path, size);
+    const { file } = newFile(new FileSnapshotStore(path));
+    await file.open();
+    file.memberAlive('b', A);
+    file.memberAlive('c\nleave\n', A);
+    await file.close();
+    expect(await readFile(path, 'utf8')).toBe(
+      'alive: a 10.0.0.1:7946\nalive: b 10.0.0.1:7946\nclock: 0\nevent-clock: 0\nquery-clock: 0\n',
+    );
+  });
 
   test('appends, replaces the file by renaming, and makes it readable only by its owner', async () => {
     const path = join(directory, 'serf', 'snapshot');

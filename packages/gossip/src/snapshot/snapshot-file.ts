@@ -73,6 +73,8 @@ export class SnapshotFile {
   }
 
   memberAlive(name: string, address: GossipAddress): void {
+    // Peers choose their names, and the format cannot escape a line feed.
+    if (name.includes('\n')) return;
     this.#alive.delete(name);
     this.#alive.set(name, address);
     this.#note(aliveLine(name, address));

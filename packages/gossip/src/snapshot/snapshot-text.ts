@@ -1,3 +1,4 @@
+import { joinHostPort } from '@steppe/values/internal';
 import type { GossipAddress } from '../transport/transport.js';
 import type { LamportTime } from '../wire/serf-message.js';
 
@@ -52,7 +53,7 @@ export function formatSnapshot(state: SnapshotState): string {
 }
 
 export const aliveLine = (name: string, { host, port }: GossipAddress): string =>
-  `alive: ${name} ${host.includes(':') ? `[${host}]` : host}:${port}\n`;
+  `alive: ${name} ${joinHostPort(host, port)}\n`;
 
 export const notAliveLine = (name: string): string => `not-alive: ${name}\n`;
 

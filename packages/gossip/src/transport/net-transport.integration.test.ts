@@ -1,9 +1,8 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { SystemClock, noMetrics, silentLogger } from '@steppe/runtime';
 import type { Clock, Metrics } from '@steppe/runtime';
 import { ownLoopbackHost, SimClock, skipUnless } from '@steppe/testing';
-import { createSocket } from 'node:dgram';
-import type { Socket as UdpSocket } from 'node:dgram';
+import { createSocket, Socket as UdpSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -331,4 +330,14 @@ describe('binding', () => {
   test('a host name is rejected', () => {
     expect(() => new Peer({ host: 'localhost' })).toThrow(RangeError);
   });
+});
+
+test('a datagram is dropped while the send queue is full', async () => {
+  const { transport } = await new Peer().start();
+  // Loopback never has a backlog.
+  const backlog = jest.spyOn(UdpSocket.prototype, 'getSendQueueCount').mockReturnValue(4_096);
+  const errors: string[] = [];
+  transport.send(Buffer.from('ack'), transport.bound, ({ message }) => errors.push(message));
+  backlog.mockRestore();
+  expect(errors).toEqual(['the send queue is full']);
 });

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { createSocket } from 'node:dgram';
 import type { Socket as UdpSocket } from 'node:dgram';
 import { connect, createServer, isIP } from 'node:net';
@@ -38,6 +39,8 @@ const MIN_RECEIVE_BUFFER_BYTES = 64 * 1024;
 const DEFAULT_STREAM_IDLE_MS = 10_000;
 const DEFAULT_MAX_INBOUND_STREAMS = 1024;
 const DEFAULT_MAX_INBOUND_STREAMS_PER_SOURCE = 128;
+/** Pings may arrive faster than the network takes their acks. */
+const MAX_UNSENT_DATAGRAMS = 4_096;
 const MAPPED_PREFIX = '::ffff:';
 
 /** UDP and TCP on one port. Datagrams are sent from the port on which they are received. Handles all socket errors. */
@@ -63,7 +66,7 @@ export class NetTransport implements Transport {
       maxInboundStreamsPerSource: DEFAULT_MAX_INBOUND_STREAMS_PER_SOURCE,
       ...options,
     };
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
     this.#bound = { host: options.host, port: options.port };
   }
 
@@ -104,6 +107,10 @@ export class NetTransport implements Transport {
     };
     if (this.#udp === undefined) {
       report(new Error('transport is not running'));
+      return;
+    }
+    if (this.#udp.getSendQueueCount() >= MAX_UNSENT_DATAGRAMS) {
+      report(new Error('the send queue is full'));
       return;
     }
     try {

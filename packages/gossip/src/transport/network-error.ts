@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/values';
+import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import type { GossipError } from '../errors.js';
-import { formatAddress } from '../membership/join-address.js';
 import type { GossipAddress } from './transport.js';
 
 /** Descriptions of socket errors, as in agents written in Go. */
@@ -22,7 +22,7 @@ function reasonOf(cause: unknown): string {
 
 /** The error for an address that cannot be bound. The message is the same as in Nomad. */
 export function listenFailure(protocol: 'tcp' | 'udp', at: GossipAddress, cause: unknown): GossipError {
-  const address = formatAddress(at.host, at.port);
+  const address = joinHostPort(at.host, at.port);
   const inUse = (cause as NodeJS.ErrnoException).code === 'EADDRINUSE';
   const reason = inUse ? 'bind: address already in use' : errorMessage(cause);
   return gossipError({ code: 'GOSSIP_LISTEN_FAILED', address }, `listen ${protocol} ${address}: ${reason}`, cause);
@@ -30,12 +30,12 @@ export function listenFailure(protocol: 'tcp' | 'udp', at: GossipAddress, cause:
 
 /** The error for an unreachable peer: `dial tcp <address>: connect: connection refused`. */
 export function dialFailure(to: GossipAddress, cause: unknown): GossipError {
-  const address = formatAddress(to.host, to.port);
+  const address = joinHostPort(to.host, to.port);
   return gossipError({ code: 'GOSSIP_DIAL_FAILED', address }, `dial tcp ${address}: ${reasonOf(cause)}`, cause);
 }
 
 /** The error for an aborted stream: `tcp <address>: connection reset by peer`. */
 export function streamFailure(remote: GossipAddress, cause: unknown): GossipError {
-  const address = formatAddress(remote.host, remote.port);
+  const address = joinHostPort(remote.host, remote.port);
   return gossipError({ code: 'GOSSIP_STREAM_FAILED', address }, `tcp ${address}: ${reasonOf(cause)}`, cause);
 }
