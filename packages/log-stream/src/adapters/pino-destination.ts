@@ -1,4 +1,5 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
+import { isObject } from '@steppe/values/internal';
 import { textValue } from '../format/text-value.js';
 import type { HubLogger } from '../hub/hub-logger.js';
 import type { LogField } from '../record/log-record.js';
@@ -97,6 +98,3 @@ function timeOf(time: unknown): number | undefined {
 
 /** Not `instanceof`, because the logger may come from another copy of this package. */
 const takesTime = (logger: Logger): logger is Logger & Pick<HubLogger, 'logAt'> => 'logAt' in logger;
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -41,6 +41,14 @@ describe('RotatingLogFile', () => {
     expect(content('a/b/nomad.log')).toBe('x\n');
   });
 
+  test.each(['{"half":', '\0\0\0'])('starts a new line after the unfinished line %j', async (tail) => {
+    writeFileSync(join(directory, 'agent.log'), `before\n${tail}`);
+    const file = open();
+    file.write('after\n');
+    await file.close();
+    expect(content('agent.log')).toBe(`before\n${tail}\nafter\n`);
+  });
+
   test('appends to an existing file and writes all lines on close', async () => {
     writeFileSync(join(directory, 'agent.log'), 'before\n');
     const file = open();

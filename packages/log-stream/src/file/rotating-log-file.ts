@@ -1,7 +1,17 @@
 import { errorMessage, msToNanoseconds } from '@steppe/values';
 import type { Clock, Metrics } from '@steppe/runtime';
 import { noMetrics } from '@steppe/runtime';
-import { existsSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, unlinkSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  unlinkSync,
+} from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import sonic from 'sonic-boom';
 import type { SonicBoom } from 'sonic-boom';
@@ -70,6 +80,7 @@ export class RotatingLogFile implements LogSink {
     try {
       mkdirSync(dirname(this.currentPath), { recursive: true });
       this.#file = this.#open();
+      if (endsMidLine(this.currentPath, this.#written)) this.#file.write('\n');
     } catch (error) {
       const detail = { code: 'LOG_FILE_UNWRITABLE', path: this.currentPath } as const;
       throw logStreamError(detail, `open ${this.currentPath}: ${errorMessage(error)}`, error);
@@ -180,6 +191,22 @@ export class RotatingLogFile implements LogSink {
       stem: extension === '' ? name : name.slice(0, -extension.length),
       extension: extension === '' ? '.log' : extension,
     };
+  }
+}
+
+/** Whether a crash has left half a line, which would corrupt the next one. */
+function endsMidLine(path: string, size: number): boolean {
+  if (size === 0) return false;
+  let fd: number | undefined;
+  try {
+    fd = openSync(path, 'r');
+    const last = Buffer.alloc(1);
+    return readSync(fd, last, 0, 1, size - 1) === 1 && last.toString() !== '\n';
+  } catch {
+    // The agent may only have permission to write.
+    return false;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
   }
 }
 

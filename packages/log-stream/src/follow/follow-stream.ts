@@ -1,3 +1,4 @@
+import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { itemWriter } from './item-writer.js';
 import type { FollowEncoding } from './item-writer.js';
@@ -41,15 +42,15 @@ export class FollowStream {
       },
       onDrain: (callback) => sink.onDrain(callback),
     };
-    const over = AbortSignal.any([signal, failed.signal]);
     const writer = itemWriter(encoding, { json }, { clock, sink: guarded });
-    const onOver = (): void => writer.close();
-    over.addEventListener('abort', onOver, { once: true });
+    const scope = new AbortScope({ signals: [signal, failed.signal] });
+    const over = scope.signal;
+    onAbort(over, () => writer.close());
     try {
       for await (const items of feed.read({ signal: over })) await writer.write(items);
       if (!over.aborted) await writer.end();
     } finally {
-      over.removeEventListener('abort', onOver);
+      scope.release();
       writer.close();
       feed.close();
     }

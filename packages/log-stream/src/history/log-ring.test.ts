@@ -58,6 +58,28 @@ describe('LogRing', () => {
     await run.history.close();
   });
 
+  test('keeps only the two newest files that it cannot read', async () => {
+    const names = [1, 2, 3].map((n) => `log-000000000000000${n}.ndjson`);
+    for (const name of names) writeFileSync(join(directory.path, name), '\0');
+    await start().history.close();
+    expect(files().slice(0, -1)).toEqual(names.slice(1).map((name) => `${name}.unreadable`));
+  });
+
+  test.each([
+    ['zero-filled', '\0', ''],
+    ['oversized', 'x', '\n'],
+  ])('a last record that is %s loses no other record', async (_, filler, end) => {
+    const options = { maxBytes: 2 ** 26 };
+    const first = start(options);
+    logMany(first, 0, 2);
+    await first.history.close();
+    appendFileSync(join(directory.path, files()[0] ?? ''), filler.repeat(5 * 2 ** 20) + end);
+    const second = start(options);
+    logMany(second, 2, 3);
+    expect(shown(await itemsOf(second))).toEqual(['0', '1', '2']);
+    await second.history.close();
+  });
+
   test('a graceful restart leaves no gap, although numbers are skipped', async () => {
     const first = start();
     logMany(first, 0, 3);

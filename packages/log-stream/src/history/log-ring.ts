@@ -21,6 +21,8 @@ const SEGMENTS = 8;
 const MIN_SEGMENT_BYTES = 64 * 1024;
 /** Limit for an agent in a restart loop, which leaves many small files. */
 const MAX_SEGMENTS = 256;
+/** Damaged segments that are kept for inspection. Each power cut may add one. */
+const MAX_UNREADABLE = 2;
 /** Maximum delay before a record is written, so that records can be written in batches. */
 const WRITE_DELAY_MS = 50;
 /** Maximum amount of data buffered while the disk is stalled; further records are lost to the ring and counted. */
@@ -216,6 +218,8 @@ export class LogRing implements RecordSink, LogHistory {
       if (isEmpty && previous?.endedAt === undefined) unlinkSync(segment.path);
       else this.#segments.push(segment);
     }
+    const unreadable = readdirSync(path).filter((name) => name.endsWith('.ndjson.unreadable'));
+    for (const name of unreadable.toSorted().slice(0, -MAX_UNREADABLE)) this.#delete(join(path, name));
   }
 
   /** Removes an unreadable segment from the ring, but keeps its file. */
@@ -324,13 +328,17 @@ export class LogRing implements RecordSink, LogHistory {
       if (isWithin && oldest.lastTime >= oldestTime) return;
       this.#segments.shift();
       bytes -= oldest.bytes;
-      try {
-        unlinkSync(oldest.path);
-      } catch {
-        // The file was already deleted or cannot be; in both cases it no longer belongs to the ring.
-        this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'ring' });
-      }
+      this.#delete(oldest.path);
       [oldest] = this.#segments;
+    }
+  }
+
+  #delete(path: string): void {
+    try {
+      unlinkSync(path);
+    } catch {
+      // The file was already deleted or cannot be; in both cases it no longer belongs to the ring.
+      this.#countLoss();
     }
   }
 

@@ -5,7 +5,7 @@ import { decodeStoredRecord } from './stored-record.js';
 import type { StoredRecord } from './stored-record.js';
 
 const CHUNK_BYTES = 64 * 1024;
-/** Maximum length of a line, which also limits the search for line endings. */
+/** Maximum length of a line. */
 export const MAX_LINE_BYTES = 1024 * 1024;
 const LINE_FEED = 0x0a;
 
@@ -62,22 +62,22 @@ export function inspectSegment(path: string): RingSegment | undefined {
   }
 }
 
-/** The complete lines at the end of a file, last first. Reads back only as far as the longest possible line requires. */
+/** The complete lines of a file, last first. Skips oversized ones, such as the zeros that a power cut may leave. */
 function* linesBackwards(fd: number, size: number): Generator<string> {
-  for (let span = CHUNK_BYTES; ; span *= 2) {
-    const start = Math.max(0, size - span);
-    const lines = readAt(fd, start, size - start)
-      .toString()
-      .split('\n');
-    // Any text after the last line feed is an incomplete line.
-    lines.pop();
-    if (start > 0) lines.shift();
-    const decoded = lines.some((line) => decodeStoredRecord(line) !== undefined);
-    if (decoded || start === 0 || span > 2 * MAX_LINE_BYTES) {
-      yield* lines.toReversed();
-      return;
+  /** Offset of the line feed that ends the current line. */
+  let lineEnd: number | undefined;
+  function* lineFrom(start: number): Generator<string> {
+    if (lineEnd !== undefined && lineEnd - start <= MAX_LINE_BYTES) yield readAt(fd, start, lineEnd - start).toString();
+    lineEnd = start - 1;
+  }
+  for (let end = size; end > 0; end -= CHUNK_BYTES) {
+    const start = Math.max(0, end - CHUNK_BYTES);
+    const chunk = readAt(fd, start, end - start);
+    for (let at = chunk.lastIndexOf(LINE_FEED); at >= 0; at = chunk.subarray(0, at).lastIndexOf(LINE_FEED)) {
+      yield* lineFrom(start + at + 1);
     }
   }
+  yield* lineFrom(0);
 }
 
 function readAt(fd: number, position: number, length: number): Buffer {
