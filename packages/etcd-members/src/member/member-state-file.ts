@@ -1,8 +1,9 @@
 import type { AnyWireSchema } from '@steppe/domain';
 import { errorMessage, flag, integer, object, optional, text, textList, textMap, wireSchema } from '@steppe/domain';
 import { decodeStored } from '@steppe/domain/internal';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { renameDurablySync, replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { VersionRecord } from '../versions/upgrade-rules.js';
 
 /** An etcd cluster. Recovery from a loss of quorum starts a new epoch, which members of the older epoch join. */
@@ -48,9 +49,9 @@ export class MemberStateFile {
   }
 
   write(record: MemberRecord): void {
-    const path = join(this.#directory, FILE);
-    writeFileSync(`${path}.new`, JSON.stringify(record), { mode: 0o600, flush: true });
-    renameSync(`${path}.new`, path);
+    replaceFileSync(join(this.#directory, FILE), JSON.stringify(record));
+    // The directory may be new as well.
+    if (this.#record === undefined) syncDirectorySync(dirname(this.#directory));
     this.#record = record;
   }
 
@@ -63,10 +64,12 @@ export class MemberStateFile {
   forget(): void {
     const [data, old] = [join(this.#directory, DATA_DIR), join(this.#directory, `${DATA_DIR}.old`)];
     rmSync(join(this.#directory, FILE), { force: true });
+    // A record that outlived its data would start a member that has forgotten its votes.
+    if (this.#record !== undefined) syncDirectorySync(this.#directory);
     this.#record = undefined;
     rmSync(old, { recursive: true, force: true });
     try {
-      renameSync(data, old);
+      renameDurablySync(data, old);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }

@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { replaceFileSync } from '@steppe/runtime/internal';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const REQUEST = 'recover';
@@ -57,7 +58,6 @@ export class RecoveryRequest {
 
   /** Called by the agent after it has accepted a request. */
   reply(answer: RecoveryAnswer): void {
-    writeFileSync(`${this.#answer}.new`, JSON.stringify(answer), { mode: 0o600 });
-    renameSync(`${this.#answer}.new`, this.#answer);
+    replaceFileSync(this.#answer, JSON.stringify(answer));
   }
 }

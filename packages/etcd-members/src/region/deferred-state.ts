@@ -1,5 +1,5 @@
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { abortable, withDeadline } from '@steppe/runtime/internal';
 import type {
   Commit,
   EngineLimits,
@@ -82,7 +82,11 @@ class DeferredEngine implements StateEngine {
     opening.catch((error: unknown) => {
       this.#deps.logger.error('failed to open the state', { error: errorMessage(error) });
     });
-    await Promise.race([opening, sleep(this.#deps.clock, this.#options.openMs())]);
+    await withDeadline({ clock: this.#deps.clock, timeoutMs: this.#options.openMs() }, (signal) =>
+      abortable(opening, signal).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+      }),
+    );
   }
 
   async append(mutations: Parameters<StateEngine['append']>[0]): Promise<number> {

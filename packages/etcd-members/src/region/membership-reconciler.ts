@@ -1,6 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { retry, SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
 import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
 import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -40,7 +39,7 @@ export class MembershipReconciler implements StoragePeers {
   /** Condition of each server, and since when, in monotonic milliseconds. */
   readonly #since = new Map<string, { readonly condition: string; readonly atMs: number }>();
   #isLeading = false;
-  #running: Promise<void> = Promise.resolve();
+  readonly #runs = new SerialQueue();
 
   constructor(deps: MembershipReconcilerDeps) {
     this.#deps = deps;
@@ -53,7 +52,7 @@ export class MembershipReconciler implements StoragePeers {
     if (isLeading === this.#isLeading) return;
     this.#isLeading = isLeading;
     this.#pause.wake();
-    if (isLeading) this.#running = this.#running.then(() => this.#run());
+    if (isLeading) void this.#runs.run(() => this.#run());
   }
 
   /** Called when the servers have changed. */
@@ -73,19 +72,20 @@ export class MembershipReconciler implements StoragePeers {
     if (!member.isLearner && !hasQuorumWithout(members, member)) {
       throw storagePeerNeeded('the other servers would lose quorum without it');
     }
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.#remove(member, members);
-      } catch (error) {
-        if (attempt === REMOVE_ATTEMPTS || !errorMessage(error).includes('etcdserver: unhealthy cluster')) throw error;
-        await sleep(this.#deps.clock, REMOVE_RETRY_MS);
-      }
-    }
+    await retry(
+      {
+        clock: this.#deps.clock,
+        backoff: { baseMs: REMOVE_RETRY_MS, maxMs: REMOVE_RETRY_MS },
+        maxAttempts: REMOVE_ATTEMPTS,
+        isRetryable: (error) => errorMessage(error).includes('etcdserver: unhealthy cluster'),
+      },
+      () => this.#remove(member, members),
+    );
   }
 
   async close(): Promise<void> {
     this.lead(false);
-    await this.#running;
+    await this.#runs.drained();
     this.#membership.close();
   }
 

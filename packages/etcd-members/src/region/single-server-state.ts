@@ -1,8 +1,8 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { renameDurablySync, WakeableSleep } from '@steppe/runtime/internal';
 import type { EngineSink, ServerState, StateImage } from '@steppe/state';
 import { LmdbEngine } from '@steppe/state';
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 
 /** The LMDB state of a single server. */
 export class SingleServerState {
@@ -41,7 +41,7 @@ export class SingleServerState {
       await engine.close();
     });
     setAside(this.#directory);
-    renameSync(next, this.#directory);
+    renameDurablySync(next, this.#directory);
     this.#logger.info('migrated the state from etcd to local storage');
   }
 
@@ -98,5 +98,5 @@ async function whileLeading(
 function setAside(directory: string): void {
   if (!existsSync(directory)) return;
   rmSync(`${directory}.old`, { recursive: true, force: true });
-  renameSync(directory, `${directory}.old`);
+  renameDurablySync(directory, `${directory}.old`);
 }

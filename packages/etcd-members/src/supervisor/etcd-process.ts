@@ -1,6 +1,6 @@
 import type { Clock, ProcessId, Timer } from '@steppe/runtime';
 import { Backoff, isSameProcess, processId, sleep } from '@steppe/runtime';
-import { titledShell } from '@steppe/runtime/internal';
+import { SerialQueue, titledShell } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
@@ -32,8 +32,8 @@ export class EtcdProcess {
   #wanted: EtcdCommand | undefined;
   #child: ChildProcess | undefined;
   #restart: Timer | undefined;
-  /** Tail of the queue that serializes starts and stops. */
-  #changing: Promise<void> = Promise.resolve();
+  /** Starts and stops. */
+  readonly #changes = new SerialQueue();
 
   constructor(deps: EtcdProcessDeps) {
     this.#deps = deps;
@@ -48,7 +48,7 @@ export class EtcdProcess {
    * @throws an `Error` if the binary does not have the command's version
    */
   run(command: EtcdCommand): Promise<void> {
-    return this.#serialize(async () => {
+    return this.#changes.run(async () => {
       if (isDeepStrictEqual(command, this.#wanted)) return;
       await this.#end();
       await killOrphan(this.#deps.clock);
@@ -60,13 +60,7 @@ export class EtcdProcess {
 
   /** Resolves once etcd has exited. */
   halt(): Promise<void> {
-    return this.#serialize(() => this.#end());
-  }
-
-  #serialize(change: () => Promise<void>): Promise<void> {
-    const done = this.#changing.then(change);
-    this.#changing = done.catch(() => undefined);
-    return done;
+    return this.#changes.run(() => this.#end());
   }
 
   async #end(): Promise<void> {
@@ -83,7 +77,7 @@ export class EtcdProcess {
 
   /** A package upgrade may have replaced the binary, and only the agent can decide whether the new one is safe. */
   #restartIfUnchanged(command: EtcdCommand): Promise<void> {
-    return this.#serialize(async () => {
+    return this.#changes.run(async () => {
       if (this.#wanted !== command) return;
       try {
         await requireVersion(command);

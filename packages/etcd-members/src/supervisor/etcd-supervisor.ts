@@ -17,6 +17,7 @@ export interface EtcdSupervisorDeps {
 const CHECK_MS = 2_000;
 /** Maximum number of etcd log lines that are buffered while no agent is connected. */
 const MAX_LINES = 1_000;
+const MAX_LINE_LENGTH = 32 * 1024;
 
 /**
  * Runs a server's etcd member and its tunnels to the other members, and keeps both up while the agent restarts. Shuts
@@ -38,18 +39,18 @@ export class EtcdSupervisor {
     this.#etcd = new EtcdProcess({
       clock: deps.clock,
       sockets: () => [socketName(this.#self, 'peer'), socketName(this.#self, 'client')],
-      onLine: (line) => this.#log(line),
+      onLine: (line) => this.#log(line.slice(0, MAX_LINE_LENGTH)),
       onExit: (exit) => {
-        this.#notify('ended', exit);
+        for (const agent of this.#agents) agent.notify('ended', exit);
         if (exit.wasRemoved && this.#agents.size === 0) void this.end();
       },
     });
     this.#tunnels = new Tunnels({
       clock: deps.clock,
       onPeerRequest: (question) => this.#askAgent(question),
-      onWarning: (message, fields) => this.#notify('trouble', { message, fields } satisfies SupervisorWarning),
+      onWarning: (message, fields) => this.#sendLog('trouble', { message, fields } satisfies SupervisorWarning),
       onDebug: (message, fields) =>
-        this.#notify('trouble', { message, fields, isDebug: true } satisfies SupervisorWarning),
+        this.#sendLog('trouble', { message, fields, isDebug: true } satisfies SupervisorWarning),
     });
     deps.clock.setTicker(CHECK_MS, () => {
       // The data directory has been deleted.
@@ -109,15 +110,16 @@ export class EtcdSupervisor {
   }
 
   #log(line: string): void {
-    if (this.#agents.size > 0) this.#notify('line', line);
+    if (this.#agents.size > 0) this.#sendLog('line', line);
     else {
       this.#lines.push(line);
       if (this.#lines.length > MAX_LINES) this.#lines.shift();
     }
   }
 
-  #notify(name: string, body: unknown): void {
-    for (const agent of this.#agents) agent.notify(name, body);
+  /** An agent that is stalled loses records, which would otherwise fill this process's heap. */
+  #sendLog(name: 'line' | 'trouble', body: unknown): void {
+    for (const agent of this.#agents) if (!agent.isCongested) agent.notify(name, body);
   }
 }
 

@@ -1,7 +1,13 @@
 import type { Clock } from '@steppe/runtime';
-import { jsonLine, jsonLines, sleep } from '@steppe/runtime';
+import { jsonLine, jsonLines } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Duplex } from 'node:stream';
+
+/** The connection is closed beyond these sizes. The largest real message holds the certificates of a server. */
+const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
+const MAX_UNSENT_BYTES = 8 * 1024 * 1024;
+const MAX_RUNNING_CALLS = 1_024;
 
 /** Handles a call from the remote end. */
 export type Handle = (name: string, body: unknown) => unknown;
@@ -34,14 +40,21 @@ export class JsonCalls {
   readonly #clock: Clock;
   readonly #waiting = new Map<number, Waiting>();
   #ids = 0;
+  #running = 0;
 
   constructor(stream: Duplex, handle: Handle, { clock }: { readonly clock: Clock }) {
     this.#stream = stream;
     this.#handle = handle;
     this.#clock = clock;
-    const take = jsonLines((message) => void this.#take(message as Message));
+    let unfinishedBytes = 0;
+    const take = jsonLines((message) => {
+      unfinishedBytes = 0;
+      this.#take(message as Message).catch(() => this.close());
+    });
     stream.on('data', (chunk: Buffer) => {
       try {
+        unfinishedBytes += chunk.length;
+        if (unfinishedBytes > MAX_MESSAGE_BYTES) throw new RangeError('the message is too long');
         take(chunk);
       } catch {
         // The remote end does not speak this protocol.
@@ -64,13 +77,18 @@ export class JsonCalls {
     return !this.#stream.destroyed && this.#stream.writable;
   }
 
+  /** Whether the remote end is so far behind that optional notifications should be dropped. */
+  get isCongested(): boolean {
+    return this.#stream.writableLength > MAX_UNSENT_BYTES / 4;
+  }
+
   close(): void {
     this.#stream.destroy();
   }
 
   /** Sends a notification, which gets no reply. */
   notify(call: string, body?: unknown): void {
-    if (this.isOpen) this.#stream.write(jsonLine({ call, body }));
+    this.#send({ call, body });
   }
 
   /** @throws an `Error` if the remote handler throws, the timeout expires or the connection closes */
@@ -82,19 +100,13 @@ export class JsonCalls {
     if (!this.isOpen) return Promise.reject(new Error('the connection was closed'));
     this.#ids += 1;
     const id = this.#ids;
-    const over = new AbortController();
-    const reply = new Promise<T>((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      sleep(this.#clock, timeoutMs, { signal: over.signal }).then(
-        () => reject(new Error(`no response within ${Math.round(timeoutMs)} ms`)),
-        () => undefined,
-      );
-      this.#stream.write(jsonLine({ id, call, body }));
-    });
-    return reply.finally(() => {
-      this.#waiting.delete(id);
-      over.abort();
-    });
+    const reason = (): Error => new Error(`no response within ${Math.round(timeoutMs)} ms`);
+    const send = (): Promise<T> =>
+      new Promise((resolve, reject) => {
+        this.#waiting.set(id, { resolve, reject });
+        this.#send({ id, call, body });
+      });
+    return raceDeadline({ clock: this.#clock, timeoutMs, reason }, send).finally(() => this.#waiting.delete(id));
   }
 
   async #take({ id, call, body, error }: Message): Promise<void> {
@@ -105,11 +117,20 @@ export class JsonCalls {
       return;
     }
     let reply: Message;
+    if (id !== undefined) this.#running += 1;
     try {
+      if (id !== undefined && this.#running > MAX_RUNNING_CALLS) throw new Error('too many calls are running');
       reply = { body: await this.#handle(call, body) };
     } catch (thrown) {
       reply = { error: errorMessage(thrown) };
     }
-    if (id !== undefined && this.isOpen) this.#stream.write(jsonLine({ id, ...reply }));
+    if (id === undefined) return;
+    this.#running -= 1;
+    this.#send({ id, ...reply });
+  }
+
+  #send(message: Message): void {
+    if (this.#stream.writableLength > MAX_UNSENT_BYTES) this.close();
+    if (this.isOpen) this.#stream.write(jsonLine(message));
   }
 }

@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { makePrivateFolder, programFile, SocketFolder } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
@@ -25,6 +26,8 @@ export interface SupervisorClientOptions extends SupervisorOptions {
 }
 
 const MAX_LAUNCHES = 3;
+/** etcd logs every slow request. The burst has room for the stack traces of a panic. */
+const ETCD_LOG_RATE = { burst: 1_000, perSecond: 1 };
 /** Timeout for starting or stopping etcd, in milliseconds. */
 const CHANGE_MS = 30_000;
 /** A small heap is enough, because the supervisor only proxies data. */
@@ -35,6 +38,8 @@ export class SupervisorClient {
   readonly #directory: string;
   readonly #options: SupervisorClientOptions;
   readonly #deps: SupervisorClientDeps;
+  readonly #etcdLogger: Logger;
+  readonly #tunnelLogger: Logger;
   readonly #sockets: SocketFolder;
   #supervisor: JsonCalls | undefined;
   #connecting: Promise<JsonCalls> | undefined;
@@ -45,6 +50,8 @@ export class SupervisorClient {
     this.#directory = directory;
     this.#options = options;
     this.#deps = deps;
+    this.#etcdLogger = rateLimitedLogger(deps.logger, deps.clock, ETCD_LOG_RATE);
+    this.#tunnelLogger = rateLimitedLogger(deps.logger, deps.clock);
     this.#sockets = new SocketFolder(directory);
   }
 
@@ -127,13 +134,12 @@ export class SupervisorClient {
   }
 
   #take(name: string, body: unknown): unknown {
-    const { logger } = this.#deps;
     if (name === 'question') return this.#deps.onPeerRequest(body as PeerRequest);
-    if (name === 'line') logEtcdLine(body as string, logger);
+    if (name === 'line') logEtcdLine(body as string, this.#etcdLogger);
     else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
     else {
       const { message, fields, isDebug = false } = body as SupervisorWarning;
-      logger[isDebug ? 'debug' : 'warn'](message, fields);
+      this.#tunnelLogger[isDebug ? 'debug' : 'warn'](message, fields);
     }
     return undefined;
   }

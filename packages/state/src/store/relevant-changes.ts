@@ -1,3 +1,4 @@
+import { LRUCache } from '@steppe/values/internal';
 import type { RowIndexes, TableIndex } from '../table/table.js';
 import { RecentIndexes } from './recent-indexes.js';
 import type { WatchTarget } from './watch-target.js';
@@ -17,7 +18,7 @@ interface Followed {
 
 /** Remembers the last change to a table that mattered to each named predicate, from its first use on. */
 export class RelevantChanges {
-  readonly #followed = new Map<string, Followed>();
+  readonly #followed = new LRUCache<string, Followed>({ max: MAX_PREDICATES });
 
   /** An index at or after the last change that mattered to the target. */
   lastOf({ table, key, where, prefix, namespace, matters, mattersName }: WatchTarget, tableIndex: number): number {
@@ -27,12 +28,7 @@ export class RelevantChanges {
     if (selector === undefined) return tableIndex;
     const name = JSON.stringify([mattersName, where?.index ?? namespace !== undefined]);
     const followed = this.#followed.get(name) ?? { matters, selector, indexes: new RecentIndexes(tableIndex) };
-    this.#followed.delete(name);
     this.#followed.set(name, followed);
-    for (const oldest of this.#followed.keys()) {
-      if (this.#followed.size <= MAX_PREDICATES) break;
-      this.#followed.delete(oldest);
-    }
     return followed.indexes.get(where?.value ?? namespace ?? '');
   }
 

@@ -1,5 +1,6 @@
 import { isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, StateImage } from '../change/commit.js';
 import type { EngineLimits, StateEngine } from '../engine/state-engine.js';
@@ -124,7 +125,7 @@ export class EngineStateStore implements StateStore, Startable {
   readonly #changeIndexes = new ChangeIndexes();
   readonly #listeners = new Set<(commit: Commit | undefined) => void>();
   #queue: Waiting[] = [];
-  #exclusive: Promise<void> = Promise.resolve();
+  readonly #exclusive = new SerialQueue();
   #isDraining = false;
   #isOpen = false;
   /** Whether the engine has delivered the state for the first time. */
@@ -205,7 +206,7 @@ export class EngineStateStore implements StateStore, Startable {
   async stop(): Promise<void> {
     this.#isOpen = false;
     // Transactions requested earlier are written or rejected before the engine closes.
-    await this.#exclusive;
+    await this.#exclusive.drained();
     await this.#deps.engine.close();
   }
 
@@ -222,7 +223,7 @@ export class EngineStateStore implements StateStore, Startable {
       this.#queue.push({ work, resolve: resolve as Waiting['resolve'], reject });
       if (this.#isDraining) return;
       this.#isDraining = true;
-      void this.#exclusively(() => this.#drain());
+      void this.#exclusive.run(() => this.#drain());
     });
   }
 
@@ -253,7 +254,7 @@ export class EngineStateStore implements StateStore, Startable {
     if (!this.#isOpen) throw closed();
     // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
-    return this.#exclusively(async () => {
+    return this.#exclusive.run(async () => {
       await this.#assertWritable();
       return this.#deps.engine.replace(image);
     });
@@ -265,16 +266,6 @@ export class EngineStateStore implements StateStore, Startable {
     if (where !== undefined && !Object.hasOwn(snapshot.declaration(table).indexes, where.index))
       throw new RangeError(`table ${table.name} has no index ${where.index}`);
     return this.#changeIndexes.mayHaveMattered(snapshot, target, index) && this.changeIndex(target) > index;
-  }
-
-  /** Runs `work` exclusively, with no other write in progress. */
-  #exclusively<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#exclusive.then(work);
-    this.#exclusive = done.then(
-      () => undefined,
-      () => undefined,
-    );
-    return done;
   }
 
   async #drain(): Promise<void> {

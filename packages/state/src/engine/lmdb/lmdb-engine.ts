@@ -1,6 +1,7 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { SystemClock } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, Mutation, StateImage, StoredRow } from '../../change/commit.js';
 import { FIRST_INDEX } from '../../change/commit.js';
@@ -54,8 +55,7 @@ export class LmdbEngine implements StateEngine {
   #remapTimer: Timer | undefined;
   /** Whether the latest write has failed. Closing the file would then wait for its flush for ever. */
   #hasFailed = false;
-  /** Tail of the queue that serializes accesses. */
-  #access: Promise<unknown> = Promise.resolve();
+  readonly #access = new SerialQueue();
   #index = FIRST_INDEX;
   /** Log entries that the next commit deletes. */
   #expired: readonly number[] = [];
@@ -121,7 +121,7 @@ export class LmdbEngine implements StateEngine {
 
   async close(): Promise<void> {
     this.#sink = undefined;
-    await this.#access;
+    await this.#access.drained();
     this.#remapTimer?.cancel();
     this.#remapTimer = undefined;
     await this.#closeStorage();
@@ -129,13 +129,11 @@ export class LmdbEngine implements StateEngine {
 
   /** Serializes accesses, because disk and memory differ while one is in progress. */
   #exclusively<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
-    const done = this.#access.then(async () => {
+    return this.#access.run(async () => {
       const sink = this.#sink;
       if (sink === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
       return work({ storage: this.#storage ?? (await this.#reopenStorage()), sink });
     });
-    this.#access = done.catch(() => undefined);
-    return done;
   }
 
   async #closeStorage(): Promise<void> {

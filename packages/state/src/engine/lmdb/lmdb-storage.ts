@@ -1,9 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { Database, RootDatabase } from '#lmdb';
+import { renameDurably, syncDirectory } from '@steppe/runtime/internal';
 import { statfsSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open as openFile, rename, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, open as openFile, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { stateError } from '../../errors.js';
 import { loadLmdb } from './load-lmdb.js';
@@ -64,6 +65,8 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
     const rows = root.openDB<string, string>({ name: 'rows', encoding: 'string' });
     const log = root.openDB<string, number>({ name: 'log', encoding: 'string' });
     if (format === undefined) {
+      // LMDB flushes its file, but not the names that lead to it.
+      await Promise.all([directory, dirname(directory)].map(syncDirectory));
       await meta.put('format', FORMAT);
       await root.flushed;
     }
@@ -133,8 +136,7 @@ export async function compactLmdb(directory: string, storage: LmdbStorage): Prom
     return error instanceof Error ? error : new Error(String(error));
   }
   await storage.root.close();
-  await rename(compacted, join(directory, FILE));
-  await sync(directory);
+  await renameDurably(compacted, join(directory, FILE));
   return openLmdb(directory);
 }
 
