@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
 import { DNS_METRICS } from '../metrics.js';
 import type { Instance, ServiceSource } from './service-source.js';
 import { AccessDenied } from './service-source.js';
@@ -34,7 +35,7 @@ interface Entry {
 export class Catalog {
   readonly #deps: CatalogDeps;
   readonly #namespaces: readonly (readonly [namespace: string, names: Watch<Names>])[];
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new LRUCache<string, Entry>({ max: MAX_WATCHED, dispose: ({ watch }) => watch.stop() });
   readonly #sweep: Timer;
   #isStopped = false;
 
@@ -122,10 +123,6 @@ export class Catalog {
       known.usedMs = clock.monotonic();
       return known.watch;
     }
-    if (this.#entries.size >= MAX_WATCHED) {
-      const [oldest] = [...this.#entries].reduce((a, b) => (b[1].usedMs < a[1].usedMs ? b : a));
-      this.#drop(oldest);
-    }
     const watch = new Watch<readonly Instance[]>(
       async (read) => {
         const { value, index } = await source.instances(namespace, name, read);
@@ -141,12 +138,8 @@ export class Catalog {
   #dropIdle(): void {
     const sinceMs = this.#deps.clock.monotonic() - IDLE_MS;
     // Stale instances could not be read again.
-    for (const [key, { usedMs, watch }] of this.#entries) if (usedMs < sinceMs && !watch.isStale) this.#drop(key);
-  }
-
-  #drop(key: string): void {
-    this.#entries.get(key)?.watch.stop();
-    this.#entries.delete(key);
+    const idle = [...this.#entries].filter(([, { usedMs, watch }]) => usedMs < sinceMs && !watch.isStale);
+    for (const [key] of idle) this.#entries.delete(key);
     this.#deps.metrics.setGauge(DNS_METRICS.watched, this.#entries.size);
   }
 }

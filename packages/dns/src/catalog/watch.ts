@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { AbortScope, backoffMs } from '@steppe/runtime/internal';
 import type { BlockingRead, Versioned } from './service-source.js';
 import { AccessDenied, WAIT_MS } from './service-source.js';
 
@@ -9,8 +10,7 @@ const MIN_INTERVAL_MS = 100;
 const GRACE_MS = 15_000;
 /** How long queries wait for the first read; resolvers give up after 5 seconds. */
 const FIRST_READ_MS = 2_000;
-const FIRST_RETRY_MS = 250;
-const MAX_RETRY_MS = 4_000;
+const RETRY = { baseMs: 500, maxMs: 4_000 };
 
 export interface WatchDeps {
   readonly clock: Clock;
@@ -25,7 +25,7 @@ export class Watch<T> {
   readonly ready: Promise<void>;
   readonly #deps: WatchDeps;
   readonly #stopped = new AbortController();
-  #attempt = new AbortController();
+  #attempt: AbortScope | undefined;
   #markReady: () => void = () => undefined;
   #index = 0;
   #value: T | undefined;
@@ -55,12 +55,12 @@ export class Watch<T> {
   /** Reads again without waiting for a change, because the token or the meaning of indexes has changed. */
   refresh(): void {
     this.#index = 0;
-    this.#attempt.abort();
+    this.#attempt?.abort();
   }
 
   stop(): void {
     this.#stopped.abort();
-    this.#attempt.abort();
+    this.#attempt?.abort();
     this.#markReady();
   }
 
@@ -69,18 +69,16 @@ export class Watch<T> {
     const { signal } = this.#stopped;
     while (!signal.aborted) {
       await this.#readOnce(read);
-      const retryMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures);
-      const pauseMs = this.#failures === 0 ? MIN_INTERVAL_MS : (retryMs * (1 + random.next())) / 2;
+      const pauseMs = this.#failures === 0 ? MIN_INTERVAL_MS : backoffMs(RETRY, this.#failures, random.next());
       await sleep(clock, pauseMs, { signal }).catch(() => undefined);
     }
   }
 
   async #readOnce(read: (options: BlockingRead) => Promise<Versioned<T>>): Promise<void> {
     const { clock, onRead } = this.#deps;
-    const attempt = new AbortController();
+    const timeoutMs = (this.#index > 0 ? WAIT_MS : 0) + GRACE_MS;
+    const attempt = new AbortScope({ clock, timeoutMs, reason: () => new Error('no server responded in time') });
     this.#attempt = attempt;
-    const late = new Error('no server responded in time');
-    const timer = clock.setTimer((this.#index > 0 ? WAIT_MS : 0) + GRACE_MS, () => attempt.abort(late));
     try {
       const { value, index } = await read({ index: this.#index, signal: attempt.signal });
       attempt.signal.throwIfAborted();
@@ -89,13 +87,13 @@ export class Watch<T> {
       this.#failures = 0;
       onRead?.();
     } catch (error) {
-      if (attempt.signal.aborted && attempt.signal.reason !== late) return;
+      if (attempt.signal.aborted && !attempt.isExpired) return;
       if (error instanceof AccessDenied) this.#value = undefined;
       this.#index = 0;
       this.#failures += 1;
-      onRead?.(attempt.signal.aborted ? late : error);
+      onRead?.(attempt.isExpired ? attempt.signal.reason : error);
     } finally {
-      timer.cancel();
+      attempt.release();
     }
     this.#markReady();
   }

@@ -1,4 +1,5 @@
 import type { Clock, Random } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import type { Answer, Question } from 'dns-packet';
 import dnsPacket from 'dns-packet';
 import { createSocket } from 'node:dgram';
@@ -32,7 +33,7 @@ export interface ForwarderDeps {
  */
 export class Forwarder {
   readonly #deps: ForwarderDeps;
-  readonly #attempts = new Set<AbortController>();
+  readonly #attempts = new Set<AbortScope>();
   /** The number of queries in flight, by client address. */
   readonly #clients = new Map<string, number>();
   /** The recursor that answered last, which is asked first, so that a dead one delays only one query. */
@@ -77,12 +78,11 @@ export class Forwarder {
     let failure: Buffer | undefined;
     for (const recursor of ordered) {
       if (this.#isStopped) break;
-      const attempt = new AbortController();
-      const timer = clock.setTimer(recursor === ordered.at(-1) ? LAST_ATTEMPT_MS : ATTEMPT_MS, () => attempt.abort());
+      const attempt = new AbortScope({ clock, timeoutMs: recursor === ordered.at(-1) ? LAST_ATTEMPT_MS : ATTEMPT_MS });
       this.#attempts.add(attempt);
       const reply = await ask(query, recursor, attempt.signal).catch(() => undefined);
       this.#attempts.delete(attempt);
-      timer.cancel();
+      attempt.release();
       if (reply !== undefined && !isServerFailure(reply)) {
         // A recursor that has failed for one name keeps its place.
         if (failure === undefined) this.#preferred = recursor;

@@ -1,5 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { Profiler } from 'node:inspector';
 import { captureTime } from '../inspector/capture-time.js';
 import type { CaptureEnds } from '../inspector/capture-time.js';
@@ -66,16 +66,11 @@ function startWorker(worker: WorkerSession, interval: number): void {
 }
 
 async function stopWorker(worker: WorkerSession, clock: Clock): Promise<ThreadCpuProfile | undefined> {
-  const abort = new AbortController();
-  const late = sleep(clock, COLLECT_MS, { signal: abort.signal });
   try {
-    const result = await Promise.race([worker.call('Profiler.stop'), late]);
+    const result = await raceDeadline({ clock, timeoutMs: COLLECT_MS }, () => worker.call('Profiler.stop'));
     if (result === undefined) return undefined;
     return { thread: worker.threadName, profile: (result as Profiler.StopReturnType).profile };
   } catch {
     return undefined;
-  } finally {
-    abort.abort(new Error('collected'));
-    await late.catch(() => undefined);
   }
 }

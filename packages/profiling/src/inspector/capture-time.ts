@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { withSignals } from '@steppe/runtime/internal';
 
 /** Signals that end a capture: `signal` discards it, `enough` keeps what was captured so far. */
 export interface CaptureEnds {
@@ -10,9 +11,8 @@ export interface CaptureEnds {
 
 /** Waits for the duration of a capture. Rejects with the reason of `signal` as soon as that aborts. */
 export async function captureTime(durationMs: number, { clock, signal, enough }: CaptureEnds): Promise<void> {
-  const either = enough === undefined ? signal : AbortSignal.any([signal, enough]);
   try {
-    await sleep(clock, durationMs, { signal: either });
+    await withSignals([signal, enough], (either) => sleep(clock, durationMs, { signal: either }));
   } catch (error) {
     if (signal.aborted) throw error;
   }

@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import type { Session } from 'node:inspector/promises';
 import { captureTime } from '../inspector/capture-time.js';
@@ -54,10 +55,9 @@ export async function captureTrace(
 
 /** Stops recording and waits for the recorded events to arrive. */
 async function stop(session: Session, clock: Clock): Promise<void> {
-  const deadline = new AbortController();
-  const timer = clock.setTimer(COMPLETE_MS, () => deadline.abort());
-  const complete = once(session, 'NodeTracing.tracingComplete', { signal: deadline.signal }).catch(() => undefined);
-  await session.post('NodeTracing.stop');
-  await complete;
-  timer.cancel();
+  await withDeadline({ clock, timeoutMs: COMPLETE_MS }, async (signal) => {
+    const complete = once(session, 'NodeTracing.tracingComplete', { signal }).catch(() => undefined);
+    await session.post('NodeTracing.stop');
+    await complete;
+  });
 }

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
@@ -151,7 +152,7 @@ export class Http2RpcClient implements RpcClient, Startable {
     address: string,
     region: string | undefined,
     method: string,
-    { timeoutMs, signal }: RpcCallOptions,
+    { timeoutMs = Number.POSITIVE_INFINITY, signal }: RpcCallOptions,
   ): Promise<CallSession> {
     signal?.throwIfAborted();
     const target = this.#targetOf(address, region);
@@ -176,24 +177,15 @@ export class Http2RpcClient implements RpcClient, Startable {
     dialling: Promise<CallSession>,
     address: string,
     method: string,
-    timeoutMs: number | undefined,
+    timeoutMs: number,
     signal: AbortSignal | undefined,
   ): Promise<CallSession> {
-    return new Promise((resolve, reject) => {
-      const onAbort = (): void => reject(signal?.reason as Error);
-      const timer =
-        timeoutMs === undefined
-          ? undefined
-          : this.#deps.clock.setTimer(timeoutMs, () => {
-              const sentence = `rpc: ${method} at ${address} took longer than ${Math.round(timeoutMs)} ms`;
-              reject(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method }, sentence));
-            });
-      signal?.addEventListener('abort', onAbort, { once: true });
-      dialling.then(resolve, reject).finally(() => {
-        timer?.cancel();
-        signal?.removeEventListener('abort', onAbort);
-      });
-    });
+    const reason = (): RpcError =>
+      rpcError(
+        { code: 'RPC_DEADLINE_EXCEEDED', method },
+        `rpc: ${method} at ${address} took longer than ${Math.round(timeoutMs)} ms`,
+      );
+    return raceDeadline({ clock: this.#deps.clock, timeoutMs, reason, signals: [signal] }, () => dialling);
   }
 
   async #open(target: Target, address: string, region: string | undefined): Promise<CallSession> {

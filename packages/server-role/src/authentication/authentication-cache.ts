@@ -1,5 +1,6 @@
 import { signedTokenInvalid } from '@steppe/acl';
 import type { Clock } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';
 import type { Authenticated, AuthenticatorChain } from './authenticator-chain.js';
 
@@ -12,14 +13,14 @@ const ACCEPTED = { size: 4_096, ttlMs: 30_000 } as const;
 const REJECTED = { size: 1_024, ttlMs: 1_000 } as const;
 const MAX_PENDING = 256;
 
-type Entries<T> = Map<string, { readonly value: T; readonly untilMs: number }>;
+type Entries<T> = LRUCache<string, { readonly value: T; readonly untilMs: number }>;
 
 /** Caches the results of authenticators by the digest of the token. Concurrent requests share a call. */
 export class AuthenticationCache {
   readonly #deps: AuthenticationCacheDeps;
-  readonly #accepted: Entries<Authenticated> = new Map();
+  readonly #accepted: Entries<Authenticated> = new LRUCache({ max: ACCEPTED.size });
   /** Separate, so that a flood of invalid tokens does not evict the valid ones. */
-  readonly #rejected: Entries<Promise<Authenticated | undefined>> = new Map();
+  readonly #rejected: Entries<Promise<Authenticated | undefined>> = new LRUCache({ max: REJECTED.size });
   readonly #pending = new Map<string, Promise<Authenticated | undefined>>();
 
   constructor(deps: AuthenticationCacheDeps) {
@@ -39,8 +40,8 @@ export class AuthenticationCache {
     this.#pending.set(key, result);
     const settle = (accepted?: Authenticated): void => {
       this.#pending.delete(key);
-      if (accepted === undefined) this.#store(this.#rejected, key, result, REJECTED);
-      else this.#store(this.#accepted, key, accepted, { ...ACCEPTED, ttlMs: this.#ttlOf(accepted) });
+      if (accepted === undefined) this.#store(this.#rejected, key, result, REJECTED.ttlMs);
+      else this.#store(this.#accepted, key, accepted, this.#ttlOf(accepted));
     };
     result.then(settle, () => settle());
     return result;
@@ -57,15 +58,7 @@ export class AuthenticationCache {
     return entry !== undefined && this.#deps.clock.monotonic() < entry.untilMs ? entry.value : undefined;
   }
 
-  #store<T>(
-    entries: Entries<T>,
-    key: string,
-    value: T,
-    limits: { readonly size: number; readonly ttlMs: number },
-  ): void {
-    entries.delete(key);
-    const [oldest] = entries.keys();
-    if (oldest !== undefined && entries.size >= limits.size) entries.delete(oldest);
-    entries.set(key, { value, untilMs: this.#deps.clock.monotonic() + limits.ttlMs });
+  #store<T>(entries: Entries<T>, key: string, value: T, ttlMs: number): void {
+    entries.set(key, { value, untilMs: this.#deps.clock.monotonic() + ttlMs });
   }
 }

@@ -1,8 +1,9 @@
 import { signedTokenInvalid } from '@steppe/acl';
 import type { Authenticator, Principal } from '@steppe/extension';
-import { describeFailure, withDeadline, withoutSecrets } from '@steppe/extension/internal';
+import { describeFailure, withoutSecrets } from '@steppe/extension/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { collectByKey } from '@steppe/runtime';
+import { raceDeadline, rateLimitedLogger } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 
 export interface AuthenticatorChainDeps {
@@ -43,7 +44,7 @@ export class AuthenticatorChain {
       }
     }
     this.#authenticators = collectByKey('Authenticator', deps.authenticators, ({ name }) => name);
-    this.#deps = deps;
+    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
   }
 
   /**
@@ -57,7 +58,7 @@ export class AuthenticatorChain {
       let result: ReturnType<typeof checked>;
       try {
         const limits = { clock, timeoutMs: Math.ceil(endMs - clock.monotonic()) };
-        result = checked(await withDeadline((signal) => authenticator.authenticate(token, { signal }), limits));
+        result = checked(await raceDeadline(limits, (signal) => authenticator.authenticate(token, { signal })));
       } catch (error) {
         logger.error('authenticator failed', { authenticator: name, error: describeFailure(error, [token]) });
         throw signedTokenInvalid(`authenticator "${name}" failed; see the log of the server`);

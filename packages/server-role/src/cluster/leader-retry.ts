@@ -2,6 +2,7 @@ import { errorMessage, isSteppeError } from '@steppe/domain';
 import { apiError } from '@steppe/http';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
+import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { Leader, Leadership } from '@steppe/state';
 
 /** Delay before an unreachable leader is tried again, unless leadership changes earlier. */
@@ -39,19 +40,11 @@ export class LeaderRetry {
   }
 
   /** Resolves when leadership changes, when the caller disconnects, or after `ms`. */
-  #waitForChange(ms: number, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const finish = (): void => {
-        timer.cancel();
-        unlisten();
-        signal.removeEventListener('abort', finish);
-        resolve();
-      };
-      const timer = this.#clock.setTimer(ms, finish);
-      const unlisten = this.#leadership.onDidChange(finish);
-      signal.addEventListener('abort', finish, { once: true });
-      if (signal.aborted) finish();
-    });
+  async #waitForChange(ms: number, signal: AbortSignal): Promise<void> {
+    const wait = new AbortScope({ clock: this.#clock, timeoutMs: ms, signals: [signal] });
+    const unlisten = this.#leadership.onDidChange(() => wait.abort());
+    await new Promise((resolve) => void onAbort(wait.signal, resolve));
+    unlisten();
   }
 }
 
