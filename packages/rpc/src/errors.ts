@@ -23,7 +23,7 @@ export type RpcErrorDetail =
   | { readonly code: 'RPC_METHOD_UNKNOWN'; readonly method: string }
   /** This agent's role may not call the method. */
   | { readonly code: 'RPC_METHOD_NOT_ALLOWED'; readonly method: string }
-  /** The session has too many calls, on this side or the peer's. */
+  /** Too many calls are open or their buffers are full, on this side or the peer's. */
   | { readonly code: 'RPC_TOO_MANY_CALLS'; readonly method: string }
   /** The peer's handler threw an error without a code. The message is the peer's. */
   | { readonly code: 'RPC_REMOTE_FAILED'; readonly method: string };
@@ -50,7 +50,7 @@ export type RefusalReason =
   | 'remote'
   /** The handshake took too long. */
   | 'timeout'
-  /** Too many sessions from the same address. */
+  /** Too many connections or handshakes. */
   | 'limit';
 
 /**

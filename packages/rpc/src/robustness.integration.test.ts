@@ -1,16 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { noMetrics, SystemClock } from '@steppe/runtime';
-import { RecordingLogger, SimClock } from '@steppe/testing';
+import { SimClock } from '@steppe/testing';
 import type { ClientHttp2Session, ServerHttp2Stream } from 'node:http2';
-import { Dialler } from './client/dialler.js';
 import { greetDialler } from './handshake/listener-handshake.js';
 import { securityNow } from './handshake/security.js';
 import { rpcEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';
-import { CallMeter } from './session/call-meter.js';
-import { openCallingSession, openServingSession } from './session/session-settings.js';
-import { addressOf, CLIENT, SERVER, TestAgents, until } from './testing/test-agents.js';
+import { openServingSession } from './session/session-settings.js';
+import { addressOf, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
@@ -45,26 +42,6 @@ describe('invalid behaviour of peers', () => {
     for (const end of ends) end();
     await agents.stop();
   });
-
-  /** An authenticated session on which a test can send arbitrary data. */
-  async function rawSession(port: number): Promise<ClientHttp2Session> {
-    const clock = new SystemClock();
-    const dialler = new Dialler(
-      { dialTimeoutMs: 5_000 },
-      {
-        self: () => CLIENT,
-        security: {},
-        clock,
-        logger: new RecordingLogger(),
-        meter: new CallMeter('dialler', { metrics: noMetrics, clock }),
-      },
-    );
-    const { socket } = await dialler.dial({ address: addressOf({ port }), direction: 'forward' });
-    const session = openCallingSession(socket);
-    session.on('error', () => undefined);
-    ends.push(() => session.destroy());
-    return session;
-  }
 
   /** Opens a stream, sends `body`, and returns everything that is received. */
   async function send(
@@ -103,7 +80,7 @@ describe('invalid behaviour of peers', () => {
     ['a request one byte too large', announced(MAX_MESSAGE_BYTES + 1), 'too-large'],
   ])('%s is refused and counted without affecting the session', async (_, body, reason) => {
     const server = await agents.server(endpoints);
-    const session = await rawSession(server.port);
+    const session = await agents.rawSession(server.port);
     const code = reason === 'malformed' ? 'RPC_MESSAGE_INVALID' : 'RPC_MESSAGE_TOO_LARGE';
     expect(await send(session, '/Test.Ping', body)).toContain(code);
     expect(agents.count(RPC_METRICS.frameRefused, { reason })).toBe(1);
@@ -113,7 +90,7 @@ describe('invalid behaviour of peers', () => {
 
   test('refuses a second request on a stream, and aborts the handler', async () => {
     const server = await agents.server(endpoints);
-    const session = await rawSession(server.port);
+    const session = await agents.rawSession(server.port);
     expect(await send(session, '/Test.Hang', Buffer.concat([frame(0, 'null'), frame(0, 'null')]))).toContain(
       'RPC_MESSAGE_INVALID',
     );
@@ -122,14 +99,14 @@ describe('invalid behaviour of peers', () => {
 
   test.each(['soon', '-1', '1.5', '9'.repeat(16)])('refuses a deadline of "%s"', async (value) => {
     const server = await agents.server(endpoints);
-    const session = await rawSession(server.port);
+    const session = await agents.rawSession(server.port);
     const answer = await send(session, '/Test.Ping', frame(0, 'null'), { 'steppe-timeout-ms': value });
     expect(answer).toContain('RPC_MESSAGE_INVALID');
   });
 
   test('truncates long method names in replies and logs', async () => {
     const server = await agents.server(endpoints);
-    const session = await rawSession(server.port);
+    const session = await agents.rawSession(server.port);
     const answer = await send(session, `/${'x'.repeat(2_000)}`, frame(0, 'null'));
     expect(answer).toContain('RPC_METHOD_UNKNOWN');
     expect(answer.length).toBeLessThan(300);
@@ -168,7 +145,7 @@ describe('invalid behaviour of peers', () => {
   test('resets a stream that the caller leaves open after the reply', async () => {
     const clock = new SimClock();
     const server = await agents.server(endpoints, { clock, stopGraceMs: 1_000 });
-    const session = await rawSession(server.port);
+    const session = await agents.rawSession(server.port);
     const stream = session.request({ ':method': 'POST', ':path': '/Test.Ping' });
     const closed = new Promise((resolve) => stream.once('close', resolve));
     stream.on('error', () => undefined).resume();

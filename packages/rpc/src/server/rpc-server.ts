@@ -1,7 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
+import type { QuotaLimits, QuotaShare } from '@steppe/runtime/internal';
+import { FairQuota, rateLimitedLogger, TokenBucket } from '@steppe/runtime/internal';
+import { joinHostPort } from '@steppe/values/internal';
 import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
-import { createServer as createTcpServer, isIPv6 } from 'node:net';
+import { createServer as createTcpServer } from 'node:net';
 import type { RefusalReason } from '../errors.js';
 import { rpcError } from '../errors.js';
 import { PeerRefusedUs } from '../handshake/handshake-channel.js';
@@ -22,9 +25,11 @@ import type { ResolvedSessionOptions, RpcSessionOptions } from '../options.js';
 import { DEFAULT_SESSION_OPTIONS } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
 import { CallSession } from '../session/call-session.js';
+import { ClientQuotas } from '../session/client-quotas.js';
 import { ServeSession } from '../session/serve-session.js';
 import { DEFAULT_TIMEOUT_MS } from '../client/rpc-client.js';
 import { ClusterKeyClients } from './cluster-key-clients.js';
+import { LISTENER_LIMITS } from './listener-limits.js';
 import type { ReverseSessions } from './reverse-sessions.js';
 import { ReverseSessionTable } from './reverse-sessions.js';
 
@@ -85,6 +90,13 @@ export class RpcServer implements Startable {
   readonly #reverse: ReverseSessionTable;
   /** Open connections by address, including those in the handshake. */
   readonly #connections = new Map<string, Set<Socket>>();
+  readonly #connectionQuota = new FairQuota(LISTENER_LIMITS.connections);
+  readonly #handshakeQuota = new FairQuota(LISTENER_LIMITS.handshakes);
+  readonly #clientQuotas: ClientQuotas;
+  /** Refusals have the address in their message, so `rateLimitedLogger` would give each peer a rate of its own. */
+  readonly #refusalLines: TokenBucket;
+  /** For all other records that peers cause. */
+  readonly #peerLogger: Logger;
   readonly #sessions = new Set<{ close(): void }>();
   #server: TcpServer | undefined;
 
@@ -97,6 +109,9 @@ export class RpcServer implements Startable {
     this.#endpoints = endpointTable(deps.endpoints.map((each) => (admit ? withAdmission(each, admit) : each)));
     this.#meter = new CallMeter('listener', deps);
     this.#clusterKeyClients = new ClusterKeyClients(deps.logger);
+    this.#refusalLines = new TokenBucket({ burst: 100, perSecond: 0.1 }, deps.clock);
+    this.#peerLogger = rateLimitedLogger(deps.logger, deps.clock);
+    this.#clientQuotas = this.#createClientQuotas();
     this.#checkSchemas();
   }
 
@@ -116,12 +131,16 @@ export class RpcServer implements Startable {
     const { host, port } = this.#options;
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) => {
-        const address = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
+        const address = joinHostPort(host, port);
         const reason = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
         reject(rpcError({ code: 'RPC_LISTEN_FAILED', address }, `listen tcp ${address}: ${reason}`, error));
       });
       server.listen(port, host, resolve);
     });
+    // A failed accept must not end the agent.
+    server.on('error', (error) =>
+      this.#peerLogger.warn('failed to accept an rpc connection', { error: error.message }),
+    );
     this.#server = server;
     this.#options.onListening?.(this.port);
   }
@@ -134,6 +153,18 @@ export class RpcServer implements Startable {
     for (const session of this.#sessions) session.close();
     for (const sockets of this.#connections.values()) for (const socket of sockets) socket.destroy();
     await closed;
+  }
+
+  #createClientQuotas(): ClientQuotas {
+    const { calls, bytes } = LISTENER_LIMITS;
+    const { maxSessionsPerAddress } = this.#options;
+    // An operator who allows more connections has many agents behind one address.
+    const scale = maxSessionsPerAddress > 0 ? Math.ceil(maxSessionsPerAddress / 100) : Number.POSITIVE_INFINITY;
+    const scaled = ({ total, perOwner = total }: QuotaLimits): QuotaLimits => ({ total, perOwner: perOwner * scale });
+    return new ClientQuotas({ calls: scaled(calls), bytes: scaled(bytes) }, (peer, error) => {
+      this.#meter.frameRefused('too-many');
+      this.#peerLogger.warn('rpc call refused', { peer, error: error.message });
+    });
   }
 
   #checkSchemas(): void {
@@ -152,10 +183,14 @@ export class RpcServer implements Startable {
     // Without this listener, a broken connection would cause an uncaught exception.
     raw.on('error', () => undefined);
     if (!this.#admit(raw, address)) return;
+    const connection = this.#count(raw, this.#connectionQuota, 'connections');
+    raw.once('close', () => connection.release());
+    const handshake = this.#count(raw, this.#handshakeQuota, 'handshakes');
     const timer = this.#handshakeTimer(raw, address);
     try {
       const security = securityNow(this.#deps.security);
       const socket = security.tls === undefined ? raw : await acceptTls(raw, security.tls);
+      if (socket !== raw) socket.on('error', () => socket.destroy());
       const { self, nodeKeys } = this.#deps;
       const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, canStandBy: true });
       this.#clusterKeyClients.check(accepted);
@@ -167,7 +202,18 @@ export class RpcServer implements Startable {
       if (!(error instanceof Refusal)) raw.destroy();
     } finally {
       timer?.cancel();
+      handshake.release();
     }
+  }
+
+  #count(socket: Socket, quota: FairQuota, unit: string): QuotaShare {
+    const address = socket.remoteAddress ?? '';
+    const share = quota.open(address, (limit) => {
+      this.#refused(address, new Refusal('limit', `${limit} ${unit} are open, and its address has the most`));
+      socket.destroy();
+    });
+    share.resize(1);
+    return share;
   }
 
   /** Counts the connection for its address. Returns `false` if it exceeds the limit. */
@@ -197,10 +243,18 @@ export class RpcServer implements Startable {
   }
 
   #open(socket: Socket, { peer, direction, isOnStandby }: AcceptedPeer): void {
-    const { clock, logger } = this.#deps;
+    const { clock } = this.#deps;
+    const quotas = this.#clientQuotas;
     const meter = this.#meter;
     if (direction === 'forward') {
-      const deps = { endpoints: this.#endpoints, clock, logger, meter, onClose: () => this.#sessions.delete(session) };
+      const deps = {
+        endpoints: this.#endpoints,
+        clock,
+        logger: this.#peerLogger,
+        meter,
+        quotas,
+        onClose: () => this.#sessions.delete(session),
+      };
       const session: ServeSession = new ServeSession(
         socket,
         { limits: this.#session, isOnStandby, peer, direction },
@@ -216,6 +270,7 @@ export class RpcServer implements Startable {
       {
         clock,
         meter,
+        quotas,
         onClose: () => {
           this.#sessions.delete(session);
           this.#reverse.remove(session);
@@ -233,7 +288,8 @@ export class RpcServer implements Startable {
       return;
     }
     this.#meter.peerRefused(refused.reason);
-    this.#deps.logger.warn(`rpc peer ${address} refused: ${refused.sentence}`, { reason: refused.reason });
+    const level = this.#refusalLines.tryTake() ? 'warn' : 'debug';
+    this.#deps.logger[level](`rpc peer ${address} refused: ${refused.sentence}`, { reason: refused.reason });
   }
 }
 

@@ -10,6 +10,7 @@ import type { ResolvedSessionOptions } from '../options.js';
 import { encodeTextFrame, FrameKind } from '../wire/frame.js';
 import { parseJson } from '../wire/failure.js';
 import type { CallMeter } from './call-meter.js';
+import type { ClientQuotas } from './client-quotas.js';
 import { ItemQueue } from './item-queue.js';
 import { NO_BODY } from './no-body.js';
 import { keepAlive } from './keep-alive.js';
@@ -70,6 +71,7 @@ export interface CallSessionOptions {
 export interface CallSessionDeps {
   readonly clock: Clock;
   readonly meter: CallMeter;
+  readonly quotas?: ClientQuotas;
   readonly onClose: () => void;
 }
 
@@ -133,6 +135,7 @@ export class CallSession implements RpcCaller {
         {
           clock: this.#deps.clock,
           meter: this.#deps.meter,
+          openShare: (onEvict) => this.#deps.quotas?.open(this.peer, name, onEvict),
           onAnswer: (payload) => (reply = payload),
           onEnd: (error) => {
             this.#waiting?.delete(call);
@@ -163,6 +166,7 @@ export class CallSession implements RpcCaller {
       decode: (payload) => (items === 'bytes' ? payload : decodeMessage(name, target, payload)) as Item,
       pause: () => call.pause(),
       resume: () => call.resume(),
+      onRead: () => call.account(),
       stop: () => call.stop(undefined),
     });
     const call: OutgoingCall = new OutgoingCall(
@@ -170,6 +174,8 @@ export class CallSession implements RpcCaller {
       {
         clock: this.#deps.clock,
         meter: this.#deps.meter,
+        openShare: (onEvict) => this.#deps.quotas?.open(this.peer, name, onEvict),
+        queue,
         onAnswer: (payload) => queue.push(payload),
         onEnd: (error) => {
           this.#waiting?.delete(call);

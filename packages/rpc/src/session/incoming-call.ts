@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { Gate } from '@steppe/runtime';
+import type { QuotaShare } from '@steppe/runtime/internal';
 import type { ServerHttp2Stream } from 'node:http2';
 import { constants } from 'node:http2';
 import type { RpcError } from '../errors.js';
@@ -32,6 +33,8 @@ export interface IncomingCallOptions {
 export interface IncomingCallDeps {
   readonly clock: Clock;
   readonly meter: CallMeter;
+  /** Is told how many bytes the call buffers. */
+  readonly share?: QuotaShare | undefined;
   /** The request violates the protocol. Followed by `onFailed`. */
   onRefused(error: RpcError): void;
   /** The handler threw an error, or the request was refused. */
@@ -39,6 +42,9 @@ export interface IncomingCallDeps {
   /** The reply is complete and the handler has returned. */
   onDone(): void;
 }
+
+/** Callers send the request with the headers. This is enough for the largest one on a slow link. */
+const REQUEST_TIMEOUT_MS = 60_000;
 
 /** The reason with which a handler's signal is aborted. */
 class CallerStopped extends Error {
@@ -59,6 +65,9 @@ export class IncomingCall implements RpcCallContext {
   /** The body for the handler; `undefined` for a method without one. */
   readonly #body: ItemQueue<Uint8Array> | undefined;
   #deadline: Timer | undefined;
+  #requestDeadline: Timer | undefined;
+  /** Size of the request while its handler runs. */
+  #requestBytes = 0;
   #abort: AbortController | undefined;
   /** Why the call ended before its reply was complete. */
   #stopped: { readonly reason: unknown } | undefined;
@@ -88,6 +97,9 @@ export class IncomingCall implements RpcCallContext {
     const stream = this.#stream;
     const { timeoutMs } = this;
     if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
+    if (timeoutMs === undefined || timeoutMs > REQUEST_TIMEOUT_MS) {
+      this.#requestDeadline = this.#deps.clock.setTimer(REQUEST_TIMEOUT_MS, () => this.#failUnfinished());
+    }
     stream.on('data', this.#onData);
     // The caller ends the request to signal that it wants no more.
     stream.once('end', this.#onStopped);
@@ -114,21 +126,34 @@ export class IncomingCall implements RpcCallContext {
       decode: (payload) => payload,
       pause: () => stream.pause(),
       resume: () => stream.resume(),
+      onRead: this.#account,
       stop: dropTheRest,
     });
   }
 
   /** Ends the call with an error on both sides. */
-  #fail(error: unknown): void {
+  fail(error: unknown): void {
     this.#stop(error);
     this.#answerFailure(error);
   }
+
+  #failUnfinished(): void {
+    const { name } = this.#endpoint.method;
+    const message = `rpc: the request of ${name} did not arrive within ${REQUEST_TIMEOUT_MS} ms`;
+    this.fail(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method: name }, message));
+  }
+
+  readonly #account = (): void => {
+    const received = this.#decoder.bufferedBytes + this.#requestBytes + (this.#body?.bufferedBytes ?? 0);
+    this.#deps.share?.resize(received + this.#stream.writableLength);
+  };
 
   readonly #onData = (chunk: Buffer): void => {
     // The rest of a body that is no longer needed.
     if (this.#isAnswered) return;
     const problem = this.#decoder.push(chunk);
     if (problem !== undefined && !this.#isStopped()) this.#refuse(problem);
+    this.#account();
   };
 
   readonly #onStopped = (): void => {
@@ -140,7 +165,7 @@ export class IncomingCall implements RpcCallContext {
 
   readonly #onDeadline = (): void => {
     const { name } = this.#endpoint.method;
-    this.#fail(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method: name }, `rpc: ${name} took longer than its deadline`));
+    this.fail(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method: name }, `rpc: ${name} took longer than its deadline`));
   };
 
   readonly #onInvalid = (error: RpcError): never => {
@@ -160,13 +185,15 @@ export class IncomingCall implements RpcCallContext {
           )
         : rpcError({ code: 'RPC_MESSAGE_INVALID', method: name }, `rpc: the request of ${name} is malformed`);
     this.#deps.onRefused(error);
-    this.#fail(error);
+    this.fail(error);
   }
 
   /** Handles the request and, for a method with a body, its bytes and their end. */
   #onFrame(kind: FrameKind, payload: Buffer): void {
     if (kind === FrameKind.message && !this.#isRequested) {
       this.#isRequested = true;
+      this.#requestDeadline?.cancel();
+      this.#requestDeadline = undefined;
       if (this.#body === undefined) this.#decoder.close();
       this.#answer(payload);
     } else if (kind === FrameKind.bytes && this.#isRequested) this.#body?.push(payload);
@@ -184,17 +211,22 @@ export class IncomingCall implements RpcCallContext {
       return;
     }
     this.#isRunning = true;
-    this.#run(request.value)
+    this.#requestBytes = payload.length;
+    const { name, schema } = this.#endpoint.method;
+    // `#run` must not get the raw message, or its unknown fields would stay in memory for as long as the handler runs.
+    const running =
+      schema === undefined
+        ? this.#run(request.value)
+        : decodeRequest(name, schema, request.value).then((decoded) => this.#run(decoded), this.#onInvalid);
+    running
       .catch((error: unknown) => {
-        if (!this.#isStopped()) this.#fail(error);
+        if (!this.#isStopped()) this.fail(error);
       })
       .finally(() => this.#finished());
   }
 
-  async #run(message: unknown): Promise<void> {
+  async #run(request: unknown): Promise<void> {
     const endpoint = this.#endpoint;
-    const { name, schema } = endpoint.method;
-    const request = schema === undefined ? message : await decodeRequest(name, schema, message).catch(this.#onInvalid);
     if (this.#isStopped()) return;
     if (isStreamEndpoint(endpoint)) {
       await this.#produce(endpoint, request);
@@ -234,7 +266,10 @@ export class IncomingCall implements RpcCallContext {
       this.#answered(false);
       return false;
     }
-    const hasRoom = isBytes ? writeBytes(this.#stream, value as Uint8Array) : this.#stream.write(this.#encode(value));
+    const hasRoom = isBytes
+      ? writeBytes(this.#stream, value as Uint8Array, this.#account)
+      : this.#stream.write(this.#encode(value), this.#account);
+    this.#account();
     return hasRoom ? !this.#isStopped() : this.#room().then(() => !this.#isStopped());
   }
 
@@ -296,12 +331,16 @@ export class IncomingCall implements RpcCallContext {
     this.#body?.close(undefined);
     this.#stream.resume();
     this.#deadline?.cancel();
+    this.#requestDeadline?.cancel();
     this.#metered.end(isFailed);
     if (!this.#isRunning) this.#deps.onDone();
+    this.#account();
   }
 
   #finished(): void {
     this.#isRunning = false;
+    this.#requestBytes = 0;
+    this.#account();
     this.#deps.onDone();
   }
 }

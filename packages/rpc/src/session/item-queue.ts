@@ -1,3 +1,5 @@
+import { STREAM_WINDOW_BYTES } from './session-settings.js';
+
 /** If the reader falls this far behind, the stream is paused, and HTTP/2 then slows down the peer. */
 const PAUSE_BYTES = 64 * 1024;
 const PAUSE_ITEMS = 64;
@@ -7,6 +9,8 @@ export interface ItemQueueDeps<Item> {
   decode(payload: Buffer): Item;
   pause(): void;
   resume(): void;
+  /** Called when {@link ItemQueue.bufferedBytes} may have fallen. */
+  onRead(): void;
   /** Called when the reader wants no more items. */
   stop(): void;
 }
@@ -28,6 +32,11 @@ export class ItemQueue<Item> implements AsyncIterableIterator<Item, undefined> {
 
   constructor(deps: ItemQueueDeps<Item>) {
     this.#deps = deps;
+  }
+
+  /** The queued bytes, and those that the peer may still send to a paused stream. */
+  get bufferedBytes(): number {
+    return this.#bytes + (this.#isPaused ? STREAM_WINDOW_BYTES : 0);
   }
 
   push(payload: Buffer): void {
@@ -55,6 +64,7 @@ export class ItemQueue<Item> implements AsyncIterableIterator<Item, undefined> {
     return new Promise((resolve, reject) => {
       this.#waiters.push({ resolve, reject });
       this.#serve();
+      this.#deps.onRead();
     });
   }
 

@@ -1,7 +1,10 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { Gate } from '@steppe/runtime';
+import type { QuotaShare } from '@steppe/runtime/internal';
+import { onAbort } from '@steppe/runtime/internal';
 import type { ClientHttp2Stream, IncomingHttpHeaders, IncomingHttpStatusHeader } from 'node:http2';
 import { constants } from 'node:http2';
+import type { RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import { encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
 import { decodeFailure } from '../wire/failure.js';
@@ -23,6 +26,10 @@ export interface OutgoingCallOptions {
 export interface OutgoingCallDeps {
   readonly clock: Clock;
   readonly meter: CallMeter;
+  /** Counts the call, if its peer is limited. */
+  openShare(onEvict: (error: RpcError) => void): QuotaShare | undefined;
+  /** Items that the caller has not taken yet. */
+  readonly queue?: { readonly bufferedBytes: number };
   onAnswer(payload: Buffer): void;
   /** Called once, at the end. Without an error, the reply is complete. */
   onEnd(error?: unknown): void;
@@ -42,6 +49,8 @@ export class OutgoingCall {
   readonly #metered: MeteredCall;
   #deadline: Timer | undefined;
   #grace: Timer | undefined;
+  #share: QuotaShare | undefined;
+  #unsubscribe: (() => void) | undefined;
   #isOver = false;
   /** Blocks the producer of the body while the stream applies backpressure. */
   readonly #gate = new Gate();
@@ -66,7 +75,7 @@ export class OutgoingCall {
     this.#body = body?.[Symbol.asyncIterator]();
     const { timeoutMs, signal } = this.#options;
     if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
-    signal?.addEventListener('abort', this.#onAbort, { once: true });
+    this.#unsubscribe = onAbort(signal, (reason) => this.stop(reason));
   }
 
   /** Sends the request of a call that has started and not ended. Can be called once. */
@@ -80,8 +89,11 @@ export class OutgoingCall {
       this.#lost(undefined);
       this.#deadline?.cancel();
       this.#grace?.cancel();
+      this.#share?.release();
     });
-    stream.write(request);
+    stream.write(request, this.account);
+    this.#share = this.#deps.openShare((error) => this.stop(error));
+    this.account();
     if (this.#body !== undefined) void this.#sendBody(stream, this.#body);
   }
 
@@ -89,6 +101,12 @@ export class OutgoingCall {
   stop(error: unknown): void {
     this.#finish(error, true);
   }
+
+  /** Tells the quota how many bytes the call buffers. */
+  readonly account = (): void => {
+    const received = this.#decoder.bufferedBytes + (this.#deps.queue?.bufferedBytes ?? 0);
+    this.#share?.resize(received + (this.#stream?.writableLength ?? 0));
+  };
 
   pause(): void {
     this.#stream?.pause();
@@ -105,7 +123,9 @@ export class OutgoingCall {
         const { done, value } = await chunks.next();
         if (this.#isEnded()) return;
         if (done === true) break;
-        if (!writeBytes(stream, value)) await this.#room(stream);
+        const hasRoom = writeBytes(stream, value, this.account);
+        this.account();
+        if (!hasRoom) await this.#room(stream);
         if (this.#isEnded()) return;
       }
       stream.write(encodeFrameHeader(FrameKind.end, 0));
@@ -134,12 +154,11 @@ export class OutgoingCall {
   readonly #onData = (chunk: Buffer): void => {
     if (this.#isOver) return;
     const problem = this.#decoder.push(chunk);
+    this.account();
     if (problem === undefined || this.#isOver) return;
     const what = problem === 'too-large' ? 'too large' : 'malformed';
     this.#refuse(`the answer of ${this.#options.target} to ${this.#options.method} is ${what}`, problem);
   };
-
-  readonly #onAbort = (): void => this.stop(this.#options.signal?.reason);
 
   readonly #onDeadline = (): void => {
     this.#deadline = undefined;
@@ -194,7 +213,7 @@ export class OutgoingCall {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#decoder.close();
-    this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    this.#unsubscribe?.();
     this.#metered.end(error !== undefined);
     this.#gate.close();
     if (this.#body !== undefined) closeBody(this.#body);

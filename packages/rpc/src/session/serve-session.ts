@@ -11,6 +11,7 @@ import type { ResolvedSessionOptions } from '../options.js';
 import { encodeFailure } from '../wire/failure.js';
 import type { CallMeter, FrameRefusal } from './call-meter.js';
 import { TIMEOUT_HEADER } from './call-session.js';
+import type { ClientQuotas } from './client-quotas.js';
 import { abandon, IncomingCall, isOpen } from './incoming-call.js';
 import { keepAlive } from './keep-alive.js';
 import { openServingSession } from './session-settings.js';
@@ -30,6 +31,7 @@ export interface ServeSessionDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: CallMeter;
+  readonly quotas?: ClientQuotas;
   readonly onClose: () => void;
   /** Called for each call once the session is running out of stream ids. */
   readonly onExhausted?: () => void;
@@ -116,14 +118,20 @@ export class ServeSession {
   }
 
   #serve(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
-    const { logger, clock, meter, endpoints } = this.#deps;
+    const { logger, clock, meter, endpoints, quotas } = this.#deps;
     const { peer } = this.#options;
     // Without this listener, a reset stream would cause an uncaught exception.
     stream.on('error', (error) => logger.debug('rpc stream failed', { peer, error }));
     stream.once('finish', () => this.#watch(stream));
     if ((stream.id ?? 0) > this.#options.limits.lastStreamId) this.#deps.onExhausted?.();
-    stream.once('close', () => this.#forget(stream));
     const name = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
+    /** Set until the handler has returned. */
+    let call: IncomingCall | undefined;
+    const share = quotas?.open(peer, name, (error) => this.#evict(stream, call, error));
+    stream.once('close', () => {
+      this.#forget(stream);
+      if (call === undefined) share?.release();
+    });
     const timeoutMs = parseTimeout(headers[TIMEOUT_HEADER]);
     const endpoint = endpoints.get(name);
     const refused = this.#refusal(name, timeoutMs);
@@ -132,18 +140,30 @@ export class ServeSession {
       return;
     }
     this.#running += 1;
-    const call = new IncomingCall(
+    call = new IncomingCall(
       stream,
       { endpoint, peer, timeoutMs: timeoutMs as number | undefined },
       {
         clock,
         meter,
+        share,
         onRefused: (error) => logger.warn('rpc call refused', { peer, error: error.message }),
         onFailed: (error) => logger.debug('rpc call failed', { method: name, peer, error: errorMessage(error) }),
-        onDone: () => (this.#running -= 1),
+        onDone: () => {
+          this.#running -= 1;
+          call = undefined;
+          if (stream.destroyed) share?.release();
+        },
       },
     );
     call.receive();
+  }
+
+  #evict(stream: ServerHttp2Stream, call: IncomingCall | undefined, error: RpcError): void {
+    // Only a reset frees a reply that the caller does not read.
+    if (stream.writableLength > 0) abandon(stream);
+    call?.fail(error);
+    this.#watch(stream);
   }
 
   #refusal(name: string, timeoutMs: number | undefined | 'malformed'): Refused | undefined {

@@ -1,11 +1,13 @@
 import { Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { MetricsRegistry, SystemClock } from '@steppe/runtime';
+import { MetricsRegistry, noMetrics, SystemClock } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
+import type { ClientHttp2Session } from 'node:http2';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { Dialler } from '../client/dialler.js';
 import type { ReverseLinkOptions } from '../client/reverse-link.js';
 import { ReverseLink } from '../client/reverse-link.js';
 import type { RpcClientOptions } from '../client/rpc-client.js';
@@ -17,6 +19,8 @@ import type { RpcSecurity, RpcTls } from '../handshake/security.js';
 import type { RpcEndpoint } from '../method/rpc-endpoint.js';
 import type { RpcServerOptions } from '../server/rpc-server.js';
 import { RpcServer } from '../server/rpc-server.js';
+import { CallMeter } from '../session/call-meter.js';
+import { openCallingSession } from '../session/session-settings.js';
 
 interface AgentOptions {
   readonly self?: RpcIdentity;
@@ -93,6 +97,18 @@ export class TestAgents {
     await link.start();
     this.#running.push(link);
     return link;
+  }
+
+  /** An authenticated session on which a test can send arbitrary data. */
+  async rawSession(port: number): Promise<ClientHttp2Session> {
+    const clock = new SystemClock();
+    const meter = new CallMeter('dialler', { metrics: noMetrics, clock });
+    const deps = { self: () => CLIENT, security: {}, clock, logger: new RecordingLogger(), meter };
+    const dialler = new Dialler({ dialTimeoutMs: 120_000 }, deps);
+    const { socket } = await dialler.dial({ address: addressOf({ port }), direction: 'forward' });
+    const session = openCallingSession(socket).on('error', () => undefined);
+    this.#running.push({ stop: async () => session.destroy() });
+    return session;
   }
 
   /** Starts a TCP relay in front of `port`. */

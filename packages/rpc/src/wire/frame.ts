@@ -40,13 +40,13 @@ export function encodeFrameHeader(kind: FrameKind, length: number): Buffer {
 }
 
 /** Writes bytes as one or more frames of the allowed size. @returns whether the stream can accept more data */
-export function writeBytes(stream: Writable, bytes: Uint8Array): boolean {
+export function writeBytes(stream: Writable, bytes: Uint8Array, onWritten?: () => void): boolean {
   let hasRoom = !stream.writableNeedDrain;
   for (let at = 0; at < bytes.length; at += MAX_MESSAGE_BYTES) {
     const piece = bytes.subarray(at, at + MAX_MESSAGE_BYTES);
     stream.cork();
     stream.write(encodeFrameHeader(FrameKind.bytes, piece.length));
-    hasRoom = stream.write(piece);
+    hasRoom = stream.write(piece, onWritten);
     stream.uncork();
   }
   return hasRoom;
@@ -78,14 +78,15 @@ export class FrameDecoder {
     this.#onFrame = onFrame;
   }
 
-  /** Whether the data received so far ends between two frames. */
-  get isBetweenFrames(): boolean {
-    return this.#headerBytes === 0;
+  /** Memory that an unfinished frame holds. */
+  get bufferedBytes(): number {
+    return this.#payload.length;
   }
 
   /** Treats all further data as malformed, because the last frame has been received. */
   close(): void {
     this.#closed = true;
+    this.#payload = EMPTY;
   }
 
   push(chunk: Buffer): FrameProblem | undefined {
