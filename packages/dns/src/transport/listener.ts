@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { FairQuota } from '@steppe/runtime/internal';
 import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -12,10 +13,11 @@ import type { Protocol } from './messages.js';
 const MAX_QUERY_BYTES = 4_096;
 /** For a client to send a whole query and take its reply. */
 const EXCHANGE_MS = 10_000;
-const MAX_CONNECTIONS = 256;
-const MAX_CONNECTIONS_PER_CLIENT = 64;
+/** At a limit, the longest idle connection of the client with the most is closed. */
+const CONNECTIONS = { total: 256, perOwner: 64 };
 /** Queries that wait for the servers or a recursor, and replies that wait for the network. Further ones are dropped. */
 const MAX_PENDING_DATAGRAMS = 2_048;
+const MAX_PENDING_PER_CLIENT = 1_024;
 
 export interface Client {
   readonly address: string;
@@ -34,8 +36,9 @@ export class Listener {
   readonly #deps: ListenerDeps;
   readonly #udp: UdpSocket;
   readonly #tcp: Server;
-  /** With the addresses of their clients, the longest idle first. */
-  readonly #connections = new Map<Socket, string>();
+  readonly #connections = new Set<Socket>();
+  readonly #quota = new FairQuota(CONNECTIONS);
+  readonly #pendingByClient = new Map<string, number>();
   #pending = 0;
   #isClosed = false;
 
@@ -73,7 +76,7 @@ export class Listener {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    for (const socket of this.#connections.keys()) socket.destroy();
+    for (const socket of this.#connections) socket.destroy();
     await Promise.all([
       new Promise((resolve) => void this.#tcp.close(resolve)),
       new Promise<void>((resolve) => void this.#udp.close(resolve)),
@@ -82,15 +85,16 @@ export class Listener {
 
   async #receive(message: Buffer, { address, port }: RemoteInfo): Promise<void> {
     const isBusy = this.#pending + this.#udp.getSendQueueCount() >= MAX_PENDING_DATAGRAMS;
-    if (isBusy || message.length > MAX_QUERY_BYTES) return;
-    this.#pending += 1;
+    const isGreedy = (this.#pendingByClient.get(address) ?? 0) >= MAX_PENDING_PER_CLIENT;
+    if (isBusy || isGreedy || message.length > MAX_QUERY_BYTES) return;
+    this.#countPending(address, 1);
     try {
       const reply = await this.#deps.respond(message, { address, protocol: 'udp' });
       if (reply !== undefined && !this.#isClosed) this.#udp.send(reply, port, address);
     } catch (error) {
       this.#note(error);
     } finally {
-      this.#pending -= 1;
+      this.#countPending(address, -1);
     }
   }
 
@@ -98,8 +102,9 @@ export class Listener {
     const { clock, respond } = this.#deps;
     const address = socket.remoteAddress ?? '';
     socket.on('error', () => socket.destroy());
-    this.#makeRoom(address);
-    this.#connections.set(socket, address);
+    this.#connections.add(socket);
+    const share = this.#quota.open(address, () => socket.destroy());
+    share.resize(1);
     let deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
     try {
       for await (const message of messagesOf(socket, MAX_QUERY_BYTES)) {
@@ -108,7 +113,8 @@ export class Listener {
         await new Promise((resolve) => void socket.write(framed(reply), resolve));
         deadline.cancel();
         deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
-        if (this.#connections.delete(socket)) this.#connections.set(socket, address);
+        // Marks the connection as recently used.
+        share.resize(1);
         // A client that sends many queries at once must not hold the event loop.
         await nextTurn();
       }
@@ -116,19 +122,17 @@ export class Listener {
       this.#note(error);
     } finally {
       deadline.cancel();
+      share.release();
       this.#connections.delete(socket);
       socket.destroy();
     }
   }
 
-  /** Closes the longest idle connection at a limit. Refusing the new one would let idle clients lock out all others. */
-  #makeRoom(address: string): void {
-    const all = [...this.#connections.keys()];
-    const own = all.filter((socket) => this.#connections.get(socket) === address);
-    const [oldest] = own.length >= MAX_CONNECTIONS_PER_CLIENT ? own : all.length >= MAX_CONNECTIONS ? all : [];
-    if (oldest === undefined) return;
-    this.#connections.delete(oldest);
-    oldest.destroy();
+  #countPending(address: string, change: number): void {
+    const count = (this.#pendingByClient.get(address) ?? 0) + change;
+    if (count === 0) this.#pendingByClient.delete(address);
+    else this.#pendingByClient.set(address, count);
+    this.#pending += change;
   }
 
   #note(error: unknown): void {

@@ -1,8 +1,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { createSocket } from 'node:dgram';
+import { EventEmitter, once } from 'node:events';
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
 import type { Recursor } from '../tasks/forwarder.js';
@@ -61,6 +62,36 @@ test('oversized and unfinished queries end their connections, and idle ones lock
   await ends[0];
   await clock.advance(10_000);
   await Promise.all(ends);
+});
+
+test('the pipelined queries of a connection are handled one at a time', async () => {
+  let asked = 0;
+  const socket = await connected(await listen(() => new Promise(() => void (asked += 1))));
+  socket.write(Buffer.concat(Array.from({ length: 100 }, () => framed(QUERY))));
+  await eventually(() => expect(asked).toBe(1));
+  await Promise.all([closed(socket), clock.advance(10_000)]);
+  expect(asked).toBe(1);
+});
+
+skipUnless(
+  test,
+  process.platform === 'linux',
+  'needs Linux',
+)('one client cannot take all places for waiting datagrams', async () => {
+  const queries = new EventEmitter();
+  const { port } = await listen((_, { address }) => new Promise(() => void queries.emit('query', address)));
+  const [greedy, other] = [createSocket('udp4').bind(0, '127.0.0.1'), createSocket('udp4').bind(0, host)];
+  try {
+    for (let n = 0; n < 1_024; n += 1) {
+      greedy.send(QUERY, port, host);
+      await once(queries, 'query');
+    }
+    greedy.send(QUERY, port, host, () => other.send(QUERY, port, host));
+    expect(await once(queries, 'query')).toEqual([host]);
+  } finally {
+    greedy.close();
+    other.close();
+  }
 });
 
 test('a port that is taken is an error', async () => {

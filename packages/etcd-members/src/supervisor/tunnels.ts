@@ -7,6 +7,7 @@ import { connect, createServer } from 'node:net';
 import type { SecureContext, Server as TlsServer, TLSSocket } from 'node:tls';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
 import { firstLine } from './first-line.js';
+import { PendingHandshakes } from './pending-handshakes.js';
 import { pipeSockets } from './pipe-sockets.js';
 import type { Handle } from './json-calls.js';
 import { JsonCalls, noCalls } from './json-calls.js';
@@ -42,6 +43,8 @@ interface Welcome {
 const STEP_MS = 3_000;
 /** Delay before a connection to an unreachable member is closed, in milliseconds. */
 const REFUSED_MS = 500;
+const MAX_CONNECTIONS = 4_096;
+const REJECTED = 'rejected a connection from another server';
 const CHANNELS = ['peer', 'client'] as const;
 
 /**
@@ -55,6 +58,7 @@ export class Tunnels {
   readonly #rpcChannels = new Map<string, Promise<JsonCalls>>();
   /** Open connections, with the cluster that they were opened for. */
   readonly #open = new Map<Socket, string>();
+  readonly #handshakes: PendingHandshakes;
   #settings: TunnelSettings | undefined;
   /** Cached until the settings change. */
   #context: SecureContext | undefined;
@@ -62,6 +66,7 @@ export class Tunnels {
 
   constructor(deps: TunnelsDeps) {
     this.#deps = deps;
+    this.#handshakes = new PendingHandshakes(deps.clock, (error, from) => deps.onWarning(REJECTED, { error, from }));
   }
 
   /** @throws an `Error` if the port or the certificates cannot be used */
@@ -117,11 +122,12 @@ export class Tunnels {
         ...contextOptions(tls),
         requestCert: true,
         rejectUnauthorized: true,
-        handshakeTimeout: STEP_MS,
         ALPNProtocols: [TUNNEL_PROTOCOL],
       },
       (socket) => void this.#accept(socket),
     );
+    listener.maxConnections = MAX_CONNECTIONS;
+    listener.on('connection', (raw: Socket) => this.#handshakes.add(raw));
     listener.on('tlsClientError', (error, socket) => this.#handshakeFailed(error, socket));
     await listening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
@@ -137,7 +143,7 @@ export class Tunnels {
     // Only the underlying socket counts the bytes of a handshake. A port check sends none.
     const { _parent: raw } = socket as { readonly _parent?: Socket | null };
     if (raw?.bytesRead === 0) this.#deps.onDebug?.('connection closed without data', fields);
-    else this.#deps.onWarning('rejected a connection from another server', fields);
+    else this.#deps.onWarning(REJECTED, fields);
   }
 
   /** Routes an incoming tunnel to the local member or agent. */
@@ -154,9 +160,10 @@ export class Tunnels {
       const welcome: Welcome = refusal === undefined ? {} : { refusal };
       socket.write(jsonLine(welcome));
       if (refusal !== undefined) {
-        socket.end();
+        socket.destroySoon();
         return;
       }
+      this.#handshakes.complete(socket);
       socket.setNoDelay(true).setKeepAlive(true, 10_000);
       if (hello.channel === 'questions') {
         const answer: Handle = (name, body) => this.#deps.onPeerRequest({ from: hello.from, name, body });
@@ -166,7 +173,7 @@ export class Tunnels {
         pipeSockets(socket, connect({ path: socketName(settings.self, hello.channel) }));
       }
     } catch (error) {
-      this.#deps.onWarning('rejected a connection from another server', {
+      this.#deps.onWarning(REJECTED, {
         error: errorMessage(error),
         from: remoteAddress,
       });

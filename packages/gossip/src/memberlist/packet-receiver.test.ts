@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { RecordingLogger } from '@steppe/testing';
 import type { ScriptedPeer } from '../testing/scripted-peer.js';
 import { scriptedPool } from '../testing/scripted-pool.js';
 import type { PacketMessage } from '../wire/memberlist-message.js';
@@ -43,4 +44,12 @@ test('drops messages beyond the size of the queue', async () => {
   for (let i = 0; i < 10; i += 1) peers[0]?.send(at, ...messages);
   await cluster.advance(100);
   expect(heard).toBe(500);
+});
+
+test('a flood of packets causes a limited number of warnings', async () => {
+  const logger = new RecordingLogger();
+  const { cluster, peers, at } = await scriptedPool(1, { options: SILENT, logger });
+  for (let seqNo = 0; seqNo < 300; seqNo += 1) peers[0]?.send(at, { type: 'ping', node: `other-${seqNo}`, seqNo });
+  await cluster.advance(10);
+  expect(logger.messages('warn')).toHaveLength(100);
 });

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
+import { FairQuota } from '@steppe/runtime/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -9,6 +10,8 @@ import type { StreamCodec, StreamDirection } from '../wire/stream-codec.js';
 
 /** Maximum number of open streams from peers. Further ones are closed unread. */
 const MAX_INBOUND = 1024;
+/** Unfinished requests and unsent replies. A request can only be authenticated once all of it has arrived. */
+const INBOUND_BYTES = { total: 128 * 2 ** 20, perOwner: 64 * 2 ** 20 };
 /** Warns early, long before the pool is too large for new members to join. */
 const WARN_BYTES = 0.6 * MAX_STREAM_BYTES;
 
@@ -35,6 +38,7 @@ export class StreamPort {
   readonly #options: { readonly tcpTimeoutMs: number };
   readonly #deps: StreamPortDeps;
   readonly #cancels = new Set<() => void>();
+  readonly #inboundBytes = new FairQuota(INBOUND_BYTES);
   #inbound = 0;
 
   constructor(options: { readonly tcpTimeoutMs: number }, deps: StreamPortDeps) {
@@ -116,6 +120,11 @@ export class StreamPort {
     let afterClose: (() => void) | undefined;
     const destroy = (): void => stream.destroy();
     this.#cancels.add(destroy);
+    const share = this.#inboundBytes.open(stream.remote.host, (limit) => {
+      metrics.incrCounter(GOSSIP_METRICS.streamsClosed);
+      logger.warn('closing a stream: the buffers for streams are full', { from: stream.remote.host, limit });
+      destroy();
+    });
     let timer = clock.setTimer(this.#options.tcpTimeoutMs, destroy);
     const send = (message: StreamMessage): void => {
       replied = true;
@@ -124,6 +133,7 @@ export class StreamPort {
       const bytes = this.#encode(message, 'reply');
       stream.write(bytes);
       stream.end();
+      share.resize(bytes.length);
     };
     const reader = codec.reader('request', (result) => {
       if (result.type === 'rejected') {
@@ -146,13 +156,15 @@ export class StreamPort {
       });
       if (!replied) stream.end();
     });
-    let hasData = false;
+    let receivedBytes = 0;
     stream.onData = (chunk) => {
-      hasData = true;
+      receivedBytes += chunk.length;
       reader.push(chunk);
+      if (!replied) share.resize(receivedBytes);
     };
     stream.onClose = () => {
-      if (!hasData) logger.debug('connection closed without data', { from: stream.remote.host });
+      share.release();
+      if (receivedBytes === 0) logger.debug('connection closed without data', { from: stream.remote.host });
       timer.cancel();
       this.#inbound -= 1;
       this.#cancels.delete(destroy);

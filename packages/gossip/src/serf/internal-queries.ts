@@ -137,7 +137,7 @@ function applyChange(change: () => KeyChangeResult): string {
   try {
     return change();
   } catch (error) {
-    // The keyring file could not be written, so nothing has changed.
+    // The keyring is full or its file could not be written, so nothing has changed.
     return errorMessage(error);
   }
 }

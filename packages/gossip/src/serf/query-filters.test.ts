@@ -18,6 +18,8 @@ describe('passesFilters', () => {
     ['two filters of which one fails', [tag('role', 'web'), tag('dc', 'dc2')], false],
     ['an unsupported expression', [tag('role', '(?=web)')], false],
     ['an unknown filter', [{ type: 'unknown' }], false],
+    ['a large pattern', [tag('role', 'web|x{900}')], true],
+    ['patterns that are too large together', Array.from({ length: 20 }, () => tag('role', 'web|x{900}')), false],
     ['too many filters', Array.from({ length: 33 }, () => tag('role', 'web')), false],
   ])('%s', (_what, filters, expected) => expect(passesFilters(filters, member)).toBe(expected));
 });

@@ -43,6 +43,13 @@ describe('UserEvents', () => {
     expect(lamport.time).toBe(2);
   });
 
+  test('ignores an event that is larger than any member may send', () => {
+    const { events, heard } = newUserEvents();
+    events.receive(message(1, 'large', 'x'.repeat(9_000)), RAW);
+    events.receive(message(2, 'oversized', 'x'.repeat(10_000)), RAW);
+    expect(heard.map(({ name }) => name)).toEqual(['large']);
+  });
+
   test('delivers a new event and forwards it unchanged, and ignores a known one', () => {
     const { events, sent, heard } = newUserEvents();
     events.receive(message(4, 'deploy', 'v2'), RAW);
