@@ -54,7 +54,7 @@ function placeAfter(words: readonly string[], flags: FlagTable): Place {
   return { argument: 0, mayBeFlag: true };
 }
 
-const nameOf = (flag: string): string => flag.replace(/^--?/, '').replace(/=.*$/s, '');
+const nameOf = (flag: string): string => flag.replace(/^--?/, '').replace(/=.*/s, '');
 const specOf = (flags: FlagTable, name: string): FlagSpec | undefined =>
   Object.hasOwn(flags, name) ? flags[name] : undefined;
 
@@ -85,7 +85,7 @@ async function valuesFor(placeholder: string, start: string, names: NameSource):
 
 /** The placeholder of an argument, such as `job` of `<job>...`; the last one can repeat. */
 function placeholderAt(takes: string, index: number): string | undefined {
-  const all = Array.from(takes.matchAll(/<([^>]+)>(\.\.\.)?/g), ([, name, repeats]) => ({ name, repeats }));
+  const all = Array.from(takes.matchAll(/<([^<>]+)>(\.\.\.)?/g), ([, name, repeats]) => ({ name, repeats }));
   const last = all.at(-1);
   return (all[index] ?? (last?.repeats === undefined ? undefined : last))?.name;
 }

@@ -14,7 +14,7 @@ export function addLine(file: string, line: string): void {
 export function removeLines(file: string, matches: (line: string) => boolean): boolean {
   const text = textOf(file);
   // Each line with its line end.
-  const lines = text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
+  const lines = text.match(/[^\n]+\n?|\n/g) ?? [];
   const isRemoved = (line: string): boolean => matches(line.replace(/\r?\n$/, ''));
   if (!lines.some(isRemoved)) return false;
   const last = lines.at(-1) ?? '';

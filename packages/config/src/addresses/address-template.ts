@@ -8,7 +8,8 @@ import { configError } from '../errors.js';
  * @throws CONFIG_INVALID naming the setting and the template if it cannot be evaluated or finds no address
  */
 export function fillAddressTemplate(text: string, key: string, interfaces: Interfaces): string {
-  return text.replace(/\{\{([^]*?)\}\}/g, (template, inner: string) => {
+  return text.replace(/\{\{((?:[^}]|\}(?!\}))*)(\}\})?/g, (template, inner: string, closing?: string) => {
+    if (closing === undefined) return template;
     let found: string;
     try {
       found = findAddresses(inner, interfaces);

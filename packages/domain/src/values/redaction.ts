@@ -12,7 +12,8 @@ export function isSecretName(name: string): boolean {
   );
 }
 
-const USER_INFO = /\b([a-z][a-z0-9+.-]*:\/\/)([^\s/?#@]*)@/gi;
+/** Only the last character of the scheme is matched: a search for its start would take quadratic time. */
+const USER_INFO = /([a-z0-9+.-]:\/\/)[^\s/?#@]*@/gi;
 
 /** Replaces the credentials of every URL in a string: `postgres://user:pw@host/db` keeps everything but `user:pw`. */
 export function redactUrlCredentials(text: string): string {

@@ -7,7 +7,7 @@ export const GO_ZERO_TIME_MS = -62_135_596_800_000;
  */
 export function encodeTimestamp(unixMs: number): string {
   const micros = Math.floor((unixMs % 1_000) * 1_000);
-  const fraction = `${micros}`.padStart(6, '0').replace(/0+$/, '');
+  const fraction = `${micros}`.padStart(6, '0').replace(/(?<!0)0+$/, '');
   return `${toSeconds(new Date(unixMs))}${fraction === '' ? '' : `.${fraction}`}Z`;
 }
 

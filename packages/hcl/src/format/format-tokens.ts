@@ -9,7 +9,7 @@ export interface FormatToken {
   readonly text: string;
 }
 
-const COMMENT = /#[^\n]*|\/\/[^\n]*|\/\*[^]*?\*\//g;
+const COMMENT = /#[^\n]*|\/\/[^\n]*|\/\*[^]*?(?:\*\/|$)/g;
 const OPENING = new Set(['{', '[', '(']);
 const CLOSING = new Set(['}', ']', ')', '~}']);
 

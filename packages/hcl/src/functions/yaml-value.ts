@@ -32,7 +32,7 @@ const tooDeep = (): BudgetError => new BudgetError(`YAML may be nested ${MAX_DEP
 
 /** For unclosed brackets, Nomad reports the number of lines up to the end of the input. */
 function syntaxError(source: string, message: string, offset: number): FunctionError {
-  const unclosed = /Flow (sequence|map) .*end with a/.exec(message);
+  const unclosed = /^Flow (sequence|map) .*end with a/.exec(message);
   if (unclosed !== null) {
     const lines = source.replace(/\n$/, '').split('\n').length;
     const close = unclosed[1] === 'map' ? '}' : ']';

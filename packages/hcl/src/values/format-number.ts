@@ -35,7 +35,7 @@ function spareDigits(low: string, high: string): number {
   const start = low.padStart(high.length, '0');
   let shared = 0;
   while (shared < high.length && start[shared] === high[shared]) shared += 1;
-  return high.length - Math.min(shared + 1, start.replace(/0+$/, '').length);
+  return high.length - Math.min(shared + 1, start.replace(/(?<!0)0+$/, '').length);
 }
 
 /** The nearest integer to a positive quotient, rounded half to even. */

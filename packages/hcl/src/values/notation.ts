@@ -17,7 +17,7 @@ export function scientificNotation(value: BigFloat, decimals?: number): string {
  */
 export function generalNotation(value: BigFloat, precision?: number): string {
   const found = significantDigits(value, precision === undefined ? undefined : Math.max(precision, 1));
-  const digits = found.digits.replace(/0+$/, '') || '0';
+  const digits = found.digits.replace(/(?<!0)0+$/, '') || '0';
   const { exponent } = found;
   if (exponent < -4 || exponent >= (precision ?? 6)) return scientific(digits, exponent);
   return placePoint(BigInt(digits), digits.length - 1 - exponent);
@@ -36,7 +36,7 @@ function significantDigits(value: BigFloat, count?: number): { digits: string; e
   const start = all.search(/[1-9]/);
   if (start === -1) return { digits: '0'.repeat(count ?? 1), exponent: 0 };
   const exponent = whole.length - 1 - start;
-  if (count === undefined) return { digits: all.slice(start).replace(/0+$/, ''), exponent };
+  if (count === undefined) return { digits: all.slice(start).replace(/(?<!0)0+$/, ''), exponent };
   const digits = scaled(value, count - 1 - exponent).toString();
   // Rounding up can add a digit.
   return digits.length > count ? { digits: digits.slice(0, count), exponent: exponent + 1 } : { digits, exponent };

@@ -63,6 +63,6 @@ function fraction(part: string, time: Date): string {
   const digits = pad(time.getUTCMilliseconds(), 3)
     .padEnd(part.length - 1, '0')
     .slice(0, part.length - 1);
-  const kept = part.endsWith('9') ? digits.replace(/0+$/, '') : digits;
+  const kept = part.endsWith('9') ? digits.replace(/(?<!0)0+$/, '') : digits;
   return kept === '' ? '' : part.charAt(0) + kept;
 }

@@ -65,7 +65,8 @@ export function parseNumber(text: string): NumberLiteral {
     return { integer: value, float: Number(value) };
   }
   const digits = text.replace(/(?<=\d)_(?=\d)/g, '');
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(digits)) throw new Error(`illegal number syntax: "${text}"`);
+  if (!/^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(digits))
+    throw new Error(`illegal number syntax: "${text}"`);
   const float = Number(digits);
   if (!Number.isFinite(float)) throw new Error(`illegal number syntax: "${text}"`);
   return { float, integer: Number.isInteger(float) && Math.abs(float) < 2 ** 63 ? BigInt(float) : undefined };

@@ -11,7 +11,7 @@ export function formatGeneral(value: number, precision: number | undefined): str
   const text = places === undefined ? value.toExponential() : value.toExponential(places - 1);
   const [digits = '', exponentText = '0'] = text.split('e');
   const exponent = Number(exponentText);
-  const significant = digits.includes('.') ? digits.replace(/\.?0+$/, '') : digits;
+  const significant = digits.includes('.') ? digits.replace(/\.?(?<!0)0+$/, '') : digits;
   const isPlain = exponent >= -4 && exponent < (places ?? PLAIN_BELOW);
   return isPlain ? plainDigits(significant, exponent) : `${significant}e${signedExponent(exponent)}`;
 }

@@ -1,5 +1,5 @@
 /** The end of the first line of a `problemText`. */
-const LIST_START = /\d+ errors? occurred:$/;
+const LIST_START = /(?<!\d)\d+ errors? occurred:$/;
 const ITEM = '\t* ';
 
 /** Splits a problem with nested lists into one message for each item, which starts with the titles of its lists. */

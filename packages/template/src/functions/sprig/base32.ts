@@ -18,7 +18,7 @@ export function decodeBase32(text: string): Uint8Array | undefined {
   if (text.length % 8 !== 0 || !/^[A-Z2-7]*(?:={6}|={4}|={3}|=)?$/.test(text)) return undefined;
   const bytes: number[] = [];
   let [bits, count] = [0, 0];
-  for (const digit of text.replace(/=+$/, '')) {
+  for (const digit of text.replace(/(?<!=)=+$/, '')) {
     bits = ((bits << 5) | DIGITS.indexOf(digit)) & 0xfff;
     count += 5;
     if (count >= 8) {

@@ -13,7 +13,7 @@ const dir = convert((path) => clean(path.slice(0, path.lastIndexOf('/') + 1)));
 const ext = convert((path) => /\.[^./]*$/.exec(path)?.[0] ?? '');
 const isAbs = convert((path) => path.startsWith('/'));
 
-const URL_PARTS = /^(?:([a-zA-Z][a-zA-Z\d+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s;
+const URL_PARTS = /^(?:([a-zA-Z][a-zA-Z\d+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?/s;
 
 function parseUrl(text: string): GoMap {
   const [, scheme = '', userinfo = '', host = '', path = '', query = '', fragment = ''] = URL_PARTS.exec(text) ?? [];
