@@ -15,6 +15,9 @@ allowBuilds:
   msgpackr-extract: false
   lmdb: false
   protobufjs: false
+# recheck has native programs and a JavaScript fallback, so Java is never needed.
+ignoredOptionalDependencies:
+  - recheck-jar
 publicHoistPattern:
   - '@biomejs/biome'
   - '@jest/globals'

@@ -11,10 +11,11 @@ const CHECKS = [
     command: ['depcruise', '--config', 'tooling/dependency-cruiser.cjs', 'packages', 'apps'],
   },
   { name: 'duplicate code', command: ['jscpd', '--config', 'tooling/jscpd.json', 'packages', 'apps'] },
+  { name: 'regular expressions', command: ['node', 'tooling/linear-regexps.mjs'] },
 ];
 
 /** Checks that read only source files, so that they can run during a build. */
-export const DURING_BUILD = ['format', 'duplicate code'];
+export const DURING_BUILD = ['format', 'duplicate code', 'regular expressions'];
 export const AFTER_BUILD = CHECKS.map(({ name }) => name).filter((name) => !DURING_BUILD.includes(name));
 
 /** Runs all checks at once, or the named ones; prints the output of those that fail. */
@@ -22,7 +23,8 @@ export async function runChecks({ root, env, only }) {
   const wanted = CHECKS.filter(({ name }) => only.length === 0 || only.includes(name));
   return Promise.all(
     wanted.map(async ({ name, command: [tool, ...args] }) => {
-      const { passed, output } = await finished(join(root, 'node_modules', '.bin', tool), args, { cwd: root, env });
+      const program = tool === 'node' ? process.execPath : join(root, 'node_modules', '.bin', tool);
+      const { passed, output } = await finished(program, args, { cwd: root, env });
       process.stdout.write(`${passed ? 'ok' : 'FAILED'}  ${name}\n`);
       if (!passed) process.stdout.write(`${output}\n`);
       return { name, passed };
