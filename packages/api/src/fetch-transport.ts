@@ -31,7 +31,7 @@ export function fetchTransport(address = defaultAddress()): Transport {
 function baseOf(address: string): string {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url?.protocol === 'unix:') throw new Error('Unix sockets need the client of @steppe/api/node');
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') return address.replace(/\/+$/, '');
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') return address.replace(/(?<!\/)\/+$/, '');
   throw new Error(`invalid address '${address}': it must be a http:// or https:// URL`);
 }
 

@@ -31,7 +31,7 @@ export function targetOf({ address, environment }: Pick<ConnectionOptions, 'addr
     isSecure: url.protocol === 'https:',
     isSocket: false,
     options: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port, ...auth },
-    folder: url.pathname.replace(/\/+$/, ''),
+    folder: url.pathname.replace(/(?<!\/)\/+$/, ''),
     origin: url.origin,
     proxy: proxyOf(url, environment),
   };

@@ -35,7 +35,7 @@ export function findChecksum(list: string, fileName: string): Checksum {
   const lines = list.split('\n').flatMap((line) => {
     const [, named, hex] = /^\w+ \((.+)\) = ([0-9a-fA-F]+)\s*$/.exec(line) ?? [];
     if (named !== undefined && hex !== undefined) return [{ hex, name: named }];
-    const [, plain, name = ''] = /^([0-9a-fA-F]{32,128})(?:\s+\*?(\S.*?))?\s*$/.exec(line) ?? [];
+    const [, plain, name = ''] = /^([0-9a-fA-F]{32,128})(?:\s+\*?(\S.*))?$/.exec(line.trimEnd()) ?? [];
     return plain === undefined ? [] : [{ hex: plain, name }];
   });
   const found =

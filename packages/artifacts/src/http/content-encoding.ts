@@ -10,7 +10,7 @@ const CODINGS: ReadonlyMap<string, Coding> = new Map([
   ['xz', 'xz'],
 ]);
 /** Labels that change nothing. Object stores repeat what the uploader has set, which is often a character set. */
-const NO_CODING = /^(?:|identity|none|binary|[78]bit|aws-chunked|utf-?\d+|(?:us-)?ascii|iso-8859-\d+|.*\/.*)$/;
+const NO_CODING = /^(?:|identity|none|binary|[78]bit|aws-chunked|utf-?\d+|(?:us-)?ascii|iso-8859-\d+|[^/]*\/.*)$/;
 /** Each one multiplies the work that a few bytes can cause. */
 const MAX_CODINGS = 2;
 /** The first bytes of each format that has a signature, in hexadecimal. */

@@ -18,7 +18,7 @@ export async function* listObjects(
   http: Omit<HttpRequest, 'url'>,
 ): AsyncGenerator<FoundObject> {
   const { bucket, key } = splitBucket(source.url);
-  const prefix = key === '' ? '' : key.replace(/\/*$/, '/');
+  const prefix = key === '' ? '' : key.replace(/(?<!\/)\/*$/, '/');
   for (let next: string | undefined = ''; next !== undefined; ) {
     const url = new URL(bucket);
     const query = {

@@ -1,5 +1,5 @@
 /** `[BUCKET.]s3[-fips][.dualstack][.REGION].amazonaws.com`, with a dot or a dash before the region. */
-const AWS_HOST = /^(?:(.+)\.)?(s3(?:[.-][a-z0-9-]+){0,3}\.amazonaws\.com(?:\.cn)?)$/;
+const AWS_HOST = /^(?:(.+)\.)?(s3(?:[.-][a-z0-9-]+(?:\.[a-z0-9-]+){0,2})?\.amazonaws\.com(?:\.cn)?)$/;
 /** The oldest regions, whose endpoints may be written with a dash. Nomad accepts the dash for all. */
 const DASH_REGIONS = /^(?:us-west-[12]|us-gov-west-1|eu-west-1|ap-southeast-[12]|ap-northeast-1|sa-east-1)$/;
 
@@ -42,7 +42,8 @@ function useWorkingHost(url: URL): void {
 export function splitBucket(url: URL): { readonly bucket: URL; readonly key: string } {
   const bucket = new URL('/', url);
   const [first = '', ...rest] = decodeURIComponent(url.pathname.slice(1)).split('/');
-  if (/^.+\.s3[.-].*amazonaws\.com(?:\.cn)?$/.test(url.hostname)) return { bucket, key: [first, ...rest].join('/') };
+  const isInHost = /.\.s3[.-]/.test(url.hostname) && /amazonaws\.com(?:\.cn)?$/.test(url.hostname);
+  if (isInHost) return { bucket, key: [first, ...rest].join('/') };
   bucket.pathname = `/${first}/`;
   return { bucket, key: rest.join('/') };
 }

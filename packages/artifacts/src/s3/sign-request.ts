@@ -68,9 +68,11 @@ function inFile(path: string, profile: string): AwsCredentials | undefined {
   } catch {
     return undefined;
   }
-  const sections = text.split(/^\s*\[/m).map((section) => section.split(/\]\s*$/m));
+  const sections = text.split(/^[ \t\ufeff]*\[/m).map((section) => section.split(/\]\s*$/m));
   const [, body = ''] = sections.find(([name]) => name?.trim() === profile) ?? [];
-  const values = new Map([...body.matchAll(/^\s*(\w+)\s*=\s*(\S+)\s*$/gm)].map(([, name, value]) => [name, value]));
+  const values = new Map(
+    [...body.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(\S+)[ \t]*$/gm)].map(([, name, value]) => [name, value]),
+  );
   const [accessKeyId, secretAccessKey] = [values.get('aws_access_key_id'), values.get('aws_secret_access_key')];
   if (accessKeyId === undefined || secretAccessKey === undefined) return undefined;
   return { accessKeyId, secretAccessKey, sessionToken: values.get('aws_session_token') };

@@ -4,7 +4,7 @@ export function splitDirectory(source: string): { readonly rest: string; readonl
   const scheme = path.indexOf('://');
   const place = path.indexOf('//', scheme === -1 ? 0 : scheme + 3);
   if (place === -1) return { rest: source, folder: '' };
-  const folder = path.slice(place + 2).replace(/^\/+|\/+$/g, '');
+  const folder = path.slice(place + 2).replace(/^\/+|(?<!\/)\/+$/g, '');
   if (folder.split('/').includes('..'))
     throw new Error('subdirectory component contain path traversal out of the repository');
   return { rest: [path.slice(0, place), ...query].join('?'), folder };

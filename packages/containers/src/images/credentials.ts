@@ -76,13 +76,13 @@ async function fromFile(path: string, key: string, sources: CredentialSources): 
 const entryOf = (auths: Fields, key: string): unknown =>
   auths[key] ?? Object.entries(auths).find(([name]) => hostOf(name) === hostOf(key))?.[1];
 
-const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
+const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*/s, '');
 
 function storedCredentials(entry: unknown): Credentials | undefined {
   const identitytoken = textAt(entry, 'identitytoken');
   const [user = '', ...rest] = Buffer.from(textAt(entry, 'auth'), 'base64').toString('utf8').split(':');
   const username = user || textAt(entry, 'username');
-  const password = rest.join(':').replace(/\0+$/, '') || textAt(entry, 'password');
+  const password = rest.join(':').replace(/(?<!\0)\0+$/, '') || textAt(entry, 'password');
   if (identitytoken !== '') return { username, identitytoken };
   return username === '' && password === '' ? undefined : { username, password };
 }

@@ -45,7 +45,7 @@ interface Pull {
 
 const PROGRESS_INTERVAL_MS = 2 * 60_000;
 const ACTIVITY_CHECK_MS = 10_000;
-const MISSING = /Error: image .+ not found/;
+const MISSING = /Error: image \S+ not found/;
 
 /** Settings of an image that no task has asked for. */
 const PLAIN_IMAGE = {

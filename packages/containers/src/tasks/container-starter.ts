@@ -19,7 +19,7 @@ export interface NewContainer {
 
 const RETRY = { baseMs: 100, maxMs: 60_000 };
 /** Podman has no specific HTTP status for this. */
-const TAKEN = /name .* already in use/;
+const TAKEN = /name \S+ (?:is )?already in use/;
 
 /** Creates and starts containers, and decides which failures another attempt may fix. */
 export class ContainerStarter {

@@ -6,6 +6,6 @@ export function extensionError(
   problem: string,
   cause?: unknown,
 ): SteppeError<{ readonly code: 'EXTENSION_NOT_LOADED'; readonly extension: string }> {
-  const message = `extension "${extension}": ${problem.trim().replaceAll(/\s*\n\s*/g, ' ')}`;
+  const message = `extension "${extension}": ${problem.trim().replaceAll(/(?<!\s)[^\S\n]*\n\s*/g, ' ')}`;
   return new SteppeError({ code: 'EXTENSION_NOT_LOADED', extension }, message, cause === undefined ? {} : { cause });
 }

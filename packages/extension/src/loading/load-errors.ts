@@ -5,9 +5,10 @@ import { inspect } from 'node:util';
 const CHECK_TIMEOUT_MS = 10_000;
 /** Node.js prints the file and line of a syntax error, the source of that line, and carets below the place. */
 const EXCERPT = /^(?:file:\/\/)?(.+):(\d+)\n.*\n(\s*)\^?/;
+// super-linear: the stack comes from loading an extension, whose code the agent trusts.
 const FRAME = /^ +at (?:async )?(?:.* \()?(.+:\d+:\d+)\)?$/gm;
 /** The directory of the loader: in the stock programs, that of the whole bundle. */
-const OWN = import.meta.url.replace(/^file:\/\/|(loading\/)?[^/]*$/g, '');
+const OWN = import.meta.url.replace(/^file:\/\/|(?<=\/)(loading\/)?[^/]*$/g, '');
 
 /** The message of what an extension has thrown, and the place in its code. */
 export function describeLoadError(error: unknown): string {

@@ -9,7 +9,7 @@ import type { ExtensionSource, LoadedExtension } from '../definition/extension.j
 
 type Resolved = Pick<LoadedExtension, 'module' | 'package'>;
 
-const PACKAGE_SPECIFIER = /^((?:@[^/]+\/)?[^/]+)(.*)$/;
+const PACKAGE_SPECIFIER = /^((?:@[^/]+\/)?[^/]+)(.*)/s;
 
 /**
  * Finds the file of an extension, without running it. A package is looked up in the `node_modules` directories in and above

@@ -63,7 +63,7 @@ export function httpHandler<Request extends IncomingMessage>(
       if (request.method !== 'GET') throw new HttpRefusal(405, 'only GET is allowed');
       // The client may have left before this handler was called, during the middleware in front of it.
       if (request.socket.destroyed) return;
-      const [, path = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
+      const [, path = '', search] = /^([^?]*)(.*)/s.exec(request.url ?? '') ?? [];
       await serve({ request, response, path, query: new URLSearchParams(search), signal: gone.signal });
     } catch (error) {
       if (gone.signal.aborted) return;

@@ -87,7 +87,7 @@ async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Prom
   const log = runner === 'systemd' ? await unitLog(layout, host) : await tail(layout.log);
   const lines = log.split('\n').filter((line) => line.trim() !== '');
   const notable = lines.filter(
-    (line) => !/\[(?:TRACE|DEBUG|INFO)\]|^ {4}\s*[\w ]+[:=]/.test(line) || /waiting/.test(line),
+    (line) => !/\[(?:TRACE|DEBUG|INFO)\]|^ {4}\s*\w[\w ]*[:=]/.test(line) || /waiting/.test(line),
   );
   const shown = (notable.length > 0 ? notable : lines).slice(-LOG_LINES).map((line) => `  ${printable(line)}\n`);
   return `\nFrom ${runner === 'systemd' ? `journalctl -u ${unitOf(layout)}` : layout.log}:\n${shown.join('')}`;

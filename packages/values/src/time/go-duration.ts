@@ -52,7 +52,10 @@ export function parseGoDuration(text: string): bigint {
 }
 
 const trimFraction = (value: bigint, divisor: bigint, digits: number): string => {
-  const fraction = (value % divisor).toString().padStart(digits, '0').replace(/0+$/, '');
+  const fraction = (value % divisor)
+    .toString()
+    .padStart(digits, '0')
+    .replace(/(?<!0)0+$/, '');
   return fraction === '' ? `${value / divisor}` : `${value / divisor}.${fraction}`;
 };
 

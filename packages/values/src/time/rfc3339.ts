@@ -29,7 +29,10 @@ export function formatRfc3339(nanoseconds: bigint): string {
   const perSecond = 1_000_000_000n;
   const rest = ((nanoseconds % perSecond) + perSecond) % perSecond;
   const text = new Date(Number((nanoseconds - rest) / NS_PER_MS)).toISOString().slice(0, 19);
-  const fraction = rest.toString().padStart(9, '0').replace(/0+$/, '');
+  const fraction = rest
+    .toString()
+    .padStart(9, '0')
+    .replace(/(?<!0)0+$/, '');
   return `${text}${fraction === '' ? '' : `.${fraction}`}Z`;
 }
 

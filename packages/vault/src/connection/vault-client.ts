@@ -54,7 +54,7 @@ export class VaultClient implements VaultApi {
     const { protocol, pathname } = this.#address;
     const isSocket = protocol === 'unix:';
     const url = new URL(isSocket ? 'http://localhost' : this.#address);
-    url.pathname = `${url.pathname.replace(/\/+$/, '')}${apiPath(path)}`;
+    url.pathname = `${url.pathname.replace(/(?<!\/)\/+$/, '')}${apiPath(path)}`;
     url.search = new URLSearchParams(query).toString();
     return isSocket ? { url, socketPath: pathname } : { url };
   }
