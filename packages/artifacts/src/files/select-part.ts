@@ -1,3 +1,4 @@
+import { wildcardMatcher } from '@steppe/values/internal';
 import type { Stats } from 'node:fs';
 import { chmodSync, lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -30,9 +31,8 @@ export function selectPart(directory: string, part: string): string {
 }
 
 function onlyMatch(directory: BytePath, pattern: BytePath, part: string): BytePath {
-  const expression = new RegExp(`^${pattern.replace(/[\\^$+?.()|[\]{}]/g, '\\$&').replaceAll('*', '.*')}$`, 's');
   const names = statsOf(directory)?.isDirectory() === true ? namesIn(directory) : [];
-  const [name, ...others] = names.filter((each) => each === pattern || expression.test(each));
+  const [name, ...others] = names.filter(wildcardMatcher(pattern));
   if (name === undefined) throw new Error(`subdir "${part}" not found`);
   if (others.length > 0) throw new Error(`subdir "${part}" matches multiple paths`);
   return name;

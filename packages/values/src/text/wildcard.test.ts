@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { wildcardMatcher } from './wildcard.js';
+
+test('agrees with a regular expression', () => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^[ab*]{0,5}$/), fc.stringMatching(/^[ab]{0,5}$/), (pattern, text) => {
+      expect(wildcardMatcher(pattern)(text)).toBe(new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(text));
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test('does not backtrack', () => {
+  expect(wildcardMatcher(`${'*a'.repeat(100)}*b*`)('a'.repeat(1_000))).toBe(false);
+});
