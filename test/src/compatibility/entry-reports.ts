@@ -6,14 +6,11 @@ import type { Origin } from './declaration-graph.js';
 import { entriesOf, exportsOf } from './surface.js';
 
 /** Entries that the compatibility promise does not cover. */
-const isPrivate = (entry: string): boolean =>
+export const isPrivate = (entry: string): boolean =>
   ['@steppe/testing', '@steppe/consul/di', '@steppe/dns/di'].includes(entry) || entry.endsWith('/internal');
 
-/**
- * The declarations of each public entry of a built checkout, by the name of their report.
- * @param known - declarations to omit; those of this checkout are added
- */
-export function entryReports(root: string, known = new Set<string>()): ReadonlyMap<string, string> {
+/** The declarations of each public entry of a built checkout, by the name of their report. */
+export function entryReports(root: string): ReadonlyMap<string, string> {
   const entries = entriesOf(root);
   const graph = new DeclarationGraph(entries);
   const exports = Object.entries(exportsOf(root))
@@ -33,10 +30,9 @@ export function entryReports(root: string, known = new Set<string>()): ReadonlyM
       .filter((each) => each.entry === entry)
       .flatMap(({ name, origin }) => {
         const alone = new ApiReport(graph, publicNames);
-        const form = JSON.stringify([entry, alone.copy(origin, name), alone.preamble]);
+        const form = JSON.stringify([alone.copy(origin, name), alone.preamble]);
         // Types computed from the generated table of routes cannot be compared with a copy. The examples use them.
-        if (known.has(form) || form.includes('interface _Paths')) return [];
-        known.add(form);
+        if (form.includes('interface _Paths')) return [];
         return report.copy(origin, name).map((statement) => `export declare ${statement}`);
       });
     if (statements.length === 0) continue;
