@@ -1,16 +1,17 @@
-// Writes `test/stored-data` with the builds of the releases. Needs root on Linux, etcd 3.4 and GNU tar.
+// `node record-stored-data.js RELEASE`: writes its files in `test/stored-data`. Needs root on Linux, etcd 3.4, Vault and GNU tar.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildRelease, RELEASES } from './releases.js';
+import type { Release } from './releases.js';
+import { buildRelease, RELEASES, SECURE_RELEASES } from './releases.js';
+import { RECORDED_MS, SecureRegion } from './secure-region.js';
+import { populateSecure } from './secure-workload.js';
 import type { StoredRegion } from './stored-regions.js';
-import { archiveOf, snapshotOf, STORED_REGIONS } from './stored-regions.js';
+import { archiveOf, NEUTRAL, secureArchiveOf, snapshotOf, STORED_REGIONS } from './stored-regions.js';
 import { MANAGEMENT_TOKEN, TestRegion } from './test-region.js';
 import { populate } from './workload.js';
 
-/** An empty file system in the namespace, so that the data names no path of this machine. */
-const NEUTRAL = '/mnt';
 const INSIDE = '--in-namespaces';
 
 const run = (program: string, ...args: readonly string[]): void =>
@@ -35,18 +36,34 @@ async function record(stored: StoredRegion): Promise<void> {
   await region.stopAll('SIGTERM');
   // etcd reserves 64 MB for each file of its log.
   run('find', region.directory, '-name', '*.wal', '-exec', 'fallocate', '--dig-holes', '{}', ';');
-  const directories = readdirSync(region.directory).filter((name) => !name.endsWith('.hcl'));
-  const options = ['--sparse', '--numeric-owner', '--sort=name', '--exclude=*.tmp', '--use-compress-program=gzip -9n'];
-  run('tar', '-cf', archiveOf(stored), ...options, '-C', region.directory, ...directories);
+  pack(region.directory, archiveOf(stored));
 }
 
-const checkouts = RELEASES.map((release) => [buildRelease(release), join(NEUTRAL, release)] as const);
-if (process.argv[2] === INSIDE) {
+async function recordSecure(release: Release): Promise<void> {
+  const directory = join(NEUTRAL, `${release}-secure`);
+  await populateSecure(new SecureRegion(release, { directory, checkout: join(NEUTRAL, release), nowMs: RECORDED_MS }));
+  pack(directory, secureArchiveOf(release));
+}
+
+function pack(directory: string, archive: string): void {
+  const names = readdirSync(directory).filter((name) => !name.endsWith('.hcl'));
+  const options = ['--sparse', '--numeric-owner', '--sort=name', '--exclude=*.tmp', '--use-compress-program=gzip -9n'];
+  run('tar', '-cf', archive, ...options, '-C', directory, ...names);
+}
+
+const chosen = RELEASES.find((release) => release === process.argv[2]);
+if (chosen === undefined) throw new Error(`name one of the releases: ${RELEASES.join(', ')}`);
+const built = buildRelease(chosen);
+if (process.argv[3] === INSIDE) {
   run('hostname', 'example');
   run('ip', 'link', 'set', 'lo', 'up');
   run('mount', '-t', 'tmpfs', 'tmpfs', NEUTRAL);
-  for (const [checkout, neutral] of checkouts) run('mount', '--bind', '--mkdir', checkout, neutral);
-  for (const stored of STORED_REGIONS) await record(stored);
+  // Agents must not find the container engines of this machine.
+  run('mount', '-t', 'tmpfs', 'tmpfs', '/run');
+  run('mount', '--bind', '--mkdir', built, join(NEUTRAL, chosen));
+  process.chdir(NEUTRAL);
+  if (SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
+  for (const stored of STORED_REGIONS.filter(({ release }) => release === chosen)) await record(stored);
   process.exit(0);
 } else {
   const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -60,6 +77,7 @@ if (process.argv[2] === INSIDE) {
     'sh',
     process.execPath,
     fileURLToPath(import.meta.url),
+    chosen,
     INSIDE,
   );
 }

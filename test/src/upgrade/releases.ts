@@ -6,9 +6,11 @@ import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. */
-export const RELEASES = ['ae360ac', '4eda344e'] as const;
+export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7'] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = '4eda344e';
+export const LAST_RELEASE: Release = '8ca84cc7';
+/** Releases that have `init` and `join`. */
+export const SECURE_RELEASES: readonly Release[] = RELEASES.slice(2);
 
 const CLEAN = Object.fromEntries(
   Object.keys(process.env)

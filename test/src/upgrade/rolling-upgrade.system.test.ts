@@ -4,6 +4,7 @@ import { eventually, ownLoopbackHost, programOnPath, removeDirectory } from '@st
 import { ask } from '../e2e/token-requests.js';
 import { describeWith } from '../interop/describe-with-program.js';
 import { stopCheckingResponses } from '../openapi/check-responses.js';
+import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { buildRelease, LAST_RELEASE } from './releases.js';
 import { emptyRegion } from './stored-regions.js';
@@ -83,6 +84,11 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
       expect([agent.name, await tasksOf(own)]).toEqual([agent.name, tasks]);
     }
 
+    const Version = expect.stringContaining(`+steppe.${version}`);
+    expect(await own.get('/v1/nodes')).toMatchObject(nodes.map(() => ({ Version })));
+    expect(await own.get('/v1/agent/members')).toMatchObject({
+      Members: servers.map(() => ({ Tags: { build: Version } })),
+    });
     for (const [id, text] of Object.entries(jobFiles(LAST_RELEASE))) {
       await own.cli(root, ['job', 'run', '-detach', own.write(`${id}.job.hcl`, text)]);
     }

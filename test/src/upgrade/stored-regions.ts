@@ -9,6 +9,8 @@ import type { AgentPlan } from './test-region.js';
 import { TestRegion } from './test-region.js';
 
 const STORED_DATA = join(root, 'test', 'stored-data');
+/** Recordings use an empty file system at this path, so that the data names no directory of their machine. */
+export const NEUTRAL = '/mnt';
 
 /** A region whose data directories are in `test/stored-data`. The first agent also has a node. */
 export interface StoredRegion {
@@ -19,9 +21,12 @@ export interface StoredRegion {
   readonly etcd?: string;
 }
 
+/** The data contains these addresses. `ownLoopbackHost` stays below their range. */
+export const storedHost = (release: Release, region: number, n: number): string =>
+  `127.${240 + RELEASES.indexOf(release)}.${region}.${n}`;
+
 function storedRegion(release: Release, engine: StoredRegion['engine'], size: number): StoredRegion {
-  // The data contains these addresses. `ownLoopbackHost` stays below this range.
-  const host = (n: number): string => `127.${240 + RELEASES.indexOf(release)}.${size}.${n}`;
+  const host = (n: number): string => storedHost(release, size, n);
   const etcd = engine === 'external-etcd' ? host(9) : undefined;
   const external = `state {\nengine = "etcd"\netcd {\naddresses = ["${etcd}:2379"]\nlease_ttl = "4s"\n}\n}`;
   const server = etcd === undefined ? `bootstrap_expect = ${size}` : external;
@@ -37,24 +42,33 @@ function storedRegion(release: Release, engine: StoredRegion['engine'], size: nu
 export const STORED_REGIONS: readonly StoredRegion[] = [
   storedRegion('ae360ac', 'lmdb', 1),
   storedRegion('ae360ac', 'external-etcd', 2),
-  storedRegion('4eda344e', 'lmdb', 1),
-  storedRegion('4eda344e', 'external-etcd', 2),
-  storedRegion('4eda344e', 'own-etcd', 3),
+  ...RELEASES.slice(1).flatMap((release) => [
+    storedRegion(release, 'lmdb', 1),
+    storedRegion(release, 'external-etcd', 2),
+    storedRegion(release, 'own-etcd', 3),
+  ]),
 ];
 
 export const archiveOf = ({ release, engine }: StoredRegion): string =>
   join(STORED_DATA, `${release}-${engine}.tar.gz`);
+export const secureArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-secure.tar.gz`);
 export const snapshotOf = (release: Release): string => join(STORED_DATA, `${release}.snap`);
 
-/** A region in a new temporary directory, which tasks of other users can traverse. */
-export function emptyRegion(host: string): TestRegion {
+/** A new temporary directory, which tasks of other users can traverse. */
+function createDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'steppe-upgrade-'));
   chmodSync(directory, 0o755);
-  return new TestRegion(directory, host);
+  return directory;
 }
 
-export function unpack(stored: StoredRegion, host = stored.agents[0].host): TestRegion {
-  const region = emptyRegion(host);
-  execFileSync('tar', ['-xmzf', archiveOf(stored), '--no-same-owner', '-C', region.directory]);
-  return region;
+export const emptyRegion = (host: string): TestRegion => new TestRegion(createDirectory(), host);
+
+/** @returns a new temporary directory with the files of the archive */
+export function extract(archive: string): string {
+  const directory = createDirectory();
+  execFileSync('tar', ['-xmzf', archive, '--no-same-owner', '-C', directory]);
+  return directory;
 }
+
+export const unpack = (stored: StoredRegion): TestRegion =>
+  new TestRegion(extract(archiveOf(stored)), stored.agents[0].host);

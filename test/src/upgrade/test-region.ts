@@ -7,6 +7,10 @@ import { programOf } from './releases.js';
 
 export const MANAGEMENT_TOKEN = '0a0a0a0a-0000-4000-8000-000000000001';
 const CLUSTER_KEY = Buffer.alloc(32, 7).toString('base64');
+/** Stored data grows older than the default thresholds of garbage collection. */
+const KEEP_EVERYTHING = ['job', 'eval', 'batch_eval', 'deployment', 'node']
+  .map((kind) => `${kind}_gc_threshold = "876000h"`)
+  .join('\n');
 const PATIENCE_MS = 120_000;
 
 export interface AgentPlan {
@@ -139,7 +143,7 @@ export class TestRegion {
       log_ring { enabled = true max_age = "876000h" }
       server {
         encrypt = "${CLUSTER_KEY}"
-        ${server === undefined ? '' : `enabled = true\n${server}`}
+        ${server === undefined ? '' : `enabled = true\n${KEEP_EVERYTHING}\n${server}`}
       }
       ${client === undefined ? '' : node}`;
   }

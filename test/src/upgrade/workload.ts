@@ -4,7 +4,7 @@ import type { TestRegion } from './test-region.js';
 export const READER_TOKEN = '0a0a0a0a-0000-4000-8000-000000000002';
 
 /** A task that prints its pid and keeps running. */
-const lasting = (more = ''): string => `task "main" {
+export const lasting = (more = ''): string => `task "main" {
       driver = "raw_exec"
       config {
         command = "/bin/sh"
@@ -25,7 +25,7 @@ const BRIEF = `task "main" {
       }
     }`;
 
-const job = (id: string, settings: string, group: string): string => `job "${id}" {
+export const job = (id: string, settings: string, group: string): string => `job "${id}" {
   ${settings}
   group "g" {
     ${group}

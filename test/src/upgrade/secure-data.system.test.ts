@@ -1,0 +1,161 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
+import type { StateSnapshot } from '@steppe/state';
+import { EngineStateStore, LmdbEngine } from '@steppe/state';
+import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
+import { eventually, removeDirectory } from '@steppe/testing';
+import { once } from 'node:events';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { dirname, join } from 'node:path';
+import { root } from '../workspace/workspace-dirs.js';
+import { SECURE_RELEASES } from './releases.js';
+import type { Issued } from './secure-region.js';
+import { RECORDED_MS, SecureRegion } from './secure-region.js';
+import { NAMESPACE_IMPORT } from './secure-workload.js';
+import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
+import type { AllocationStub } from './test-region.js';
+
+/** Later than the end of any recording, and before anything is collected. */
+const NOW_MS = RECORDED_MS + 20 * 60_000;
+const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
+
+// The tests of a release are the steps of one story.
+describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
+  // Vault is sealed, so a task can get its token and secrets only from the records.
+  const vault = createServer((_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}'));
+  let region: SecureRegion;
+  let issued: Issued;
+  let stored: StateSnapshot;
+  let files: readonly string[];
+  let auditLog: string;
+
+  function fileNamed(end: string): string {
+    const found = files.find((name) => name.endsWith(end));
+    if (found === undefined) throw new Error(`the archive has no ${end}`);
+    return found;
+  }
+
+  /** Reads the tables that no route shows, while the server is stopped. */
+  async function readState(): Promise<StateSnapshot> {
+    const deps = { clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
+    const engine = new LmdbEngine({ folder: dirname(region.path(fileNamed('state.mdb'))) }, deps);
+    const state = new EngineStateStore({ tables: [REGION_IDENTITY, RESTART_SLOTS] }, { ...deps, engine });
+    await state.start();
+    const snapshot = state.snapshot();
+    await state.stop();
+    return snapshot;
+  }
+
+  async function expectReplies(): Promise<void> {
+    expect(await region.request('/v1/operator/state/unreadable')).toEqual([]);
+    const replies: Record<string, unknown> = {};
+    for (const path of Object.keys(issued.replies)) replies[path] = await region.request(path);
+    expect(replies).toMatchObject(issued.replies);
+  }
+
+  beforeAll(async () => {
+    const directory = extract(secureArchiveOf(release));
+    region = new SecureRegion(release, { directory, checkout: root, nowMs: NOW_MS });
+    files = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+    for (const file of ['server/server.hcl', 'worker/worker.hcl']) {
+      const moved = region.read(file).replaceAll(join(NEUTRAL, `${release}-secure`), directory);
+      // The mock also stands in for Consul, so that the agents leave one on this machine alone.
+      const mock = `${region.hosts.vault}:8200`;
+      writeFileSync(
+        region.path(file),
+        `${moved.replace(/(?<=http:\/\/)[\d.]+:8200/, mock)}consul { address = "${mock}" }\n`,
+      );
+    }
+    for (const end of ['secrets/vault_token', 'local/passwords']) rmSync(region.path(fileNamed(end)));
+    issued = JSON.parse(region.read('issued.json')) as Issued;
+    auditLog = region.read('server/audit.log');
+    stored = await readState();
+    await once(vault.listen(8200, region.hosts.vault), 'listening');
+  });
+
+  afterAll(async () => {
+    vault.close();
+    await region.stop();
+    removeDirectory(region.directory);
+  });
+
+  test('`init` and `join` start the agents, and change none of their files', async () => {
+    const read = (): readonly string[] =>
+      files.filter((name) => SETUP_FILE.test(name)).map((name) => region.read(name));
+    const before = read();
+    expect(await region.init()).toContain('The server server is ready.');
+    expect(await region.join('worker', issued.joinToken)).toContain('The client worker is ready.');
+    expect(read()).toEqual(before);
+  });
+
+  test('the API gives the responses of the release, with the rotated gossip key', async () => {
+    await expectReplies();
+    const { Keys } = await region.request<{ Keys: object }>('/v1/agent/keyring/list');
+    expect(Object.keys(Keys).map((key) => region.read('server/server.hcl').includes(key))).toEqual([false]);
+  });
+
+  test('the saved connections have the management token, and that of a login', async () => {
+    expect(await region.run('server', ['acl', 'token', 'self'])).toMatch(/Type += management/);
+    expect(await region.run('worker', ['acl', 'token', 'self'])).toContain('JWT-ci');
+  });
+
+  test('a task starts with its Vault token and secrets while Vault is sealed', async () => {
+    await eventually(() => {
+      expect(region.read(fileNamed('secrets/vault_token'))).toBe(issued.vaultToken);
+      expect(region.read(fileNamed('local/passwords'))).toBe('for-block for-template');
+      const output = fileNamed('local/passwords').replace('main/local/passwords', 'alloc/logs/main.stdout.0');
+      expect(region.read(output)).toMatch(/^pid \d+\npid \d+\n/);
+    });
+  });
+
+  test('the restart slot names its group and one of its allocations', async () => {
+    const slots = stored.rows(RESTART_SLOTS);
+    expect(slots).toMatchObject([{ group: '["default","slow","g"]' }]);
+    expect(slots[0]?.deadlineAtMs).toBeGreaterThan(NOW_MS);
+    expect(await region.request(`/v1/allocation/${slots[0]?.allocId}`)).toMatchObject({ JobID: 'slow' });
+  });
+
+  test('a login gets the policy of the binding rule, with its rule for the extension', async () => {
+    const login = { AuthMethodName: 'ci', LoginToken: issued.loginJwt };
+    const { SecretID } = await region.request<{ SecretID: string }>('/v1/acl/login', login, '');
+    expect(await region.request('/v1/acme/rack/stored', undefined, SecretID)).toMatchObject({ name: 'stored' });
+    await expect(region.request('/v1/acme/rack/other', undefined, SecretID)).rejects.toThrow('403');
+  });
+
+  test('the event subscriber continues', async () => {
+    await region.request('/v1/node/pool/later', { Name: 'later' });
+    await eventually(async () => expect(await region.request('/v1/acme/rack/later')).toMatchObject({ name: 'later' }));
+  });
+
+  test('a join token admits another machine, unless it was revoked', async () => {
+    const flags = ['-no-start', '-http-port=4656'];
+    await expect(region.join('late', issued.revokedJoinToken, ...flags)).rejects.toThrow('the join token was revoked');
+    await region.join('late', issued.joinToken, ...flags);
+    expect(existsSync(region.path('late/worker-data/agent-cert.pem'))).toBe(true);
+  });
+
+  test('a repeated import changes nothing, and a held job runs once it is released', async () => {
+    expect(await region.request('/v1/operator/import', NAMESPACE_IMPORT)).toMatchObject([{ Outcome: 'unchanged' }]);
+    const allocations = (): Promise<readonly AllocationStub[]> => region.request('/v1/job/held/allocations');
+    expect(await allocations()).toEqual([]);
+    await region.run('server', ['import', 'release', 'held']);
+    await eventually(async () => expect(await allocations()).toMatchObject([{ ClientStatus: 'running' }]));
+  });
+
+  test('the region keeps its identity, and the audit log its chain', async () => {
+    await region.stop();
+    expect(stored.rows(REGION_IDENTITY)).toHaveLength(1);
+    expect((await readState()).rows(REGION_IDENTITY)).toEqual(stored.rows(REGION_IDENTITY));
+    const continued = region.read('server/audit.log');
+    expect(continued.slice(0, auditLog.length)).toBe(auditLog);
+    expect(continued.slice(auditLog.length)).toContain('/v1/node/pool/later');
+    expect(await region.run('server', ['audit', 'verify', region.path('server/audit.log')])).toContain('all unchanged');
+  });
+
+  test('the snapshot brings back the state of the release', async () => {
+    await region.init();
+    await region.run('server', ['operator', 'snapshot', 'restore', region.path('state.snap')]);
+    await eventually(expectReplies);
+  });
+});

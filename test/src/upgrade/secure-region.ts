@@ -1,0 +1,105 @@
+import { isAlive, SystemClock } from '@steppe/runtime';
+import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
+import { eventually } from '@steppe/testing';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { killTasksIn } from '../e2e/kill-tasks.js';
+import type { Release } from './releases.js';
+import { programOf } from './releases.js';
+import { storedHost } from './stored-regions.js';
+
+/** The date on the programs' clocks when a recording begins. It is in the past, so that the certificates are valid everywhere. */
+export const RECORDED_MS = Date.UTC(2026, 0, 2);
+
+/** The server runs `steppe init`, and the worker `steppe-worker join`. */
+type Machine = 'server' | 'worker';
+
+/** What the release gave to its users, in `issued.json`. */
+export interface Issued {
+  readonly joinToken: string;
+  readonly revokedJoinToken: string;
+  readonly loginJwt: string;
+  readonly vaultToken: string;
+  /** Responses of the API, by path. */
+  readonly replies: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Two machines with TLS, each with a directory for its agent and its saved connection. Their programs run at a chosen date,
+ * because join tokens, logins and leases cannot be made to last.
+ */
+export class SecureRegion {
+  readonly directory: string;
+  readonly hosts: Readonly<Record<Machine | 'vault', string>>;
+  readonly #checkout: string;
+  readonly #nodeOptions: string;
+
+  constructor(
+    release: Release,
+    { directory, checkout, nowMs }: { directory: string; checkout: string; nowMs: number },
+  ) {
+    const host = (n: number): string => storedHost(release, 0, n);
+    const shiftClock = `const { now } = Date; Date.now = () => now() + ${nowMs - Date.now()};`;
+    this.directory = directory;
+    this.hosts = { server: host(1), worker: host(2), vault: host(3) };
+    this.#checkout = checkout;
+    this.#nodeOptions = `--import=data:text/javascript,${encodeURIComponent(shiftClock)}`;
+  }
+
+  path(name: string): string {
+    return join(this.directory, name);
+  }
+
+  read(name: string): string {
+    return readFileSync(this.path(name), 'utf8');
+  }
+
+  /** Runs a command with the saved connection of a machine. @returns its standard output */
+  async run(machine: string, args: readonly string[], app: Machine = 'server'): Promise<string> {
+    const environment = { XDG_CONFIG_HOME: this.path(`${machine}/home`), NODE_OPTIONS: this.#nodeOptions };
+    const program = programOf(this.#checkout, app, args, environment);
+    if ((await program.exit) !== 0) throw new Error(`${args.join(' ')}:\n${program.output}`);
+    return program.stdout;
+  }
+
+  init(...flags: readonly string[]): Promise<string> {
+    return this.run('server', ['init', `-dir=${this.path('server')}`, ...flags]);
+  }
+
+  join(machine: string, token: string, ...flags: readonly string[]): Promise<string> {
+    const own = [`-dir=${this.path(machine)}`, `-name=${machine}`, `-address=${this.hosts.worker}`];
+    return this.run(machine, ['join', ...own, ...flags, this.hosts.server, token], 'worker');
+  }
+
+  /** Sends a request that must succeed, by default with the management token. With a body, its method is `PUT`. */
+  async request<T>(path: string, body?: object, token?: string): Promise<T> {
+    const reply = await httpRequest(
+      {
+        url: new URL(`https://${this.hosts.server}:4646${path}`),
+        tls: clientTls({ ca: this.read('server/server-keys/ca.pem') }),
+        agent: false,
+        headers: { 'X-Nomad-Token': token ?? this.read('server/server-keys/management.token').trim() },
+        ...(body && { method: 'PUT', body: JSON.stringify(body) }),
+      },
+      { clock: new SystemClock(), timeoutMs: 120_000, maxBytes: 2 ** 24 },
+    );
+    const text = reply.body.toString();
+    if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${text}`);
+    return JSON.parse(text || 'null') as T;
+  }
+
+  /** Stops the agents, and kills their tasks. The server is first, so that the worker cannot free its restart slot. */
+  async stop(): Promise<void> {
+    for (const file of ['server/server-data/agent.pid', 'worker/worker-data/agent.pid']) {
+      if (!existsSync(this.path(file))) continue;
+      const pid = Number(this.read(file));
+      if (isAlive(pid)) process.kill(pid, 'SIGTERM');
+      await eventually(() => {
+        if (isAlive(pid)) throw new Error(`the agent of ${file} does not stop`);
+      });
+      // On another machine, the ID would be that of an unrelated process.
+      rmSync(this.path(file));
+    }
+    killTasksIn(this.directory);
+  }
+}
