@@ -1,2 +1,2 @@
 /** Formats `host:port`, with brackets around an IPv6 address. */
-export const addressOf = (ip: string, port: number): string => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`;
+export const addressOf = (ip: string, port: number | string): string => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`;

@@ -1,3 +1,5 @@
+import { deadlineSignal } from './deadline.js';
+
 /** Longer than a leader election, milliseconds. */
 const PATIENCE_MS = 6_000;
 /** Connections to dead hosts never close by themselves. */
@@ -19,17 +21,14 @@ export async function readWithTimeout<T>(
   read: (signal: AbortSignal) => Promise<T>,
   { signal, expectedMs, onSilence }: ReadWithTimeoutOptions,
 ): Promise<T> {
-  const attempt = new AbortController();
-  const stop = (): void => attempt.abort();
-  signal.addEventListener('abort', stop);
-  const timers = [setTimeout(onSilence, expectedMs + PATIENCE_MS), setTimeout(stop, expectedMs + MAX_SILENCE_MS)];
+  const attempt = deadlineSignal(expectedMs + MAX_SILENCE_MS, signal);
+  const timer = setTimeout(onSilence, expectedMs + PATIENCE_MS);
   try {
-    return await read(attempt.signal);
+    return await read(attempt);
   } catch (error) {
-    throw attempt.signal.aborted ? new Error(NOT_RESPONDING) : error;
+    throw attempt.aborted ? new Error(NOT_RESPONDING) : error;
   } finally {
-    for (const timer of timers) clearTimeout(timer);
-    signal.removeEventListener('abort', stop);
+    clearTimeout(timer);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { CheckResult } from '@steppe/api';
 import { client } from './client.js';
+import { deadlineSignal } from './deadline.js';
 import { useEach } from './use-each.js';
 
 /** The latest results of health checks, by the allocation that they belong to. */
@@ -11,7 +12,7 @@ export const CHECKS_TIMEOUT_MS = 5_000;
 /** Follows the health checks of allocations. */
 export const useChecks = (ids: readonly string[]): Checks =>
   useEach(ids, async (id, leave) => {
-    const signal = AbortSignal.any([leave, AbortSignal.timeout(CHECKS_TIMEOUT_MS)]);
+    const signal = deadlineSignal(CHECKS_TIMEOUT_MS, leave);
     // A terminal allocation has none, and a node may be unreachable.
     const results = await client.get('/v1/client/allocation/{id}/checks', { id }, { signal }).catch(() => ({}));
     return Object.values(results);

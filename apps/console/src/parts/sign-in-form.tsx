@@ -3,6 +3,7 @@ import { ApiClient } from '@steppe/api';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { refusalIn } from '../data/admission.js';
 import { apiAddress } from '../data/client.js';
+import { deadlineSignal } from '../data/deadline.js';
 import { logInWithJwt } from '../data/login/logins.js';
 import type { LoginFailure } from '../data/login/pending-login.js';
 import { region } from '../data/region.js';
@@ -25,7 +26,7 @@ async function checkToken(token: string, signal: AbortSignal): Promise<void> {
 async function problemWith(secret: string): Promise<string | undefined> {
   if (secret === '') return 'Enter the secret ID of an ACL token.';
   if (/[^!-~]/.test(secret)) return 'A secret ID contains no spaces or special characters.';
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = deadlineSignal(TIMEOUT_MS);
   try {
     await checkToken(secret, signal);
     return undefined;

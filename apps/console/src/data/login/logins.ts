@@ -1,5 +1,6 @@
 import { ApiClient } from '@steppe/api';
 import { apiAddress } from '../client.js';
+import { deadlineSignal } from '../deadline.js';
 import { problemOf } from '../problem-of.js';
 import { region } from '../region.js';
 import { setToken } from '../session.js';
@@ -19,7 +20,7 @@ async function attempt(
   method: string,
   logIn: (options: { readonly signal: AbortSignal; readonly headers: Record<string, string> }) => Promise<void>,
 ): Promise<LoginFailure | undefined> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = deadlineSignal(TIMEOUT_MS);
   try {
     await logIn({ signal, headers: { 'X-Requested-With': 'console' } });
     return undefined;

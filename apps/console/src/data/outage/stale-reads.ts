@@ -1,4 +1,5 @@
 import type { ApiRequest, ApiResponse } from '@steppe/api';
+import { deadlineSignal } from '../deadline.js';
 
 type Send = (request: ApiRequest) => Promise<ApiResponse>;
 
@@ -44,7 +45,7 @@ export class StaleReads {
     const attempt = new AbortController();
     this.#pending.add(attempt);
     try {
-      const signal = AbortSignal.any([attempt.signal, ...(request.signal === undefined ? [] : [request.signal])]);
+      const signal = deadlineSignal(Infinity, attempt.signal, request.signal);
       return await this.#send({ ...request, signal });
     } catch (error) {
       if (!attempt.signal.aborted || request.signal?.aborted === true) throw error;

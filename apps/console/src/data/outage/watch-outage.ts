@@ -1,5 +1,6 @@
 import { ApiClient } from '@steppe/api';
 import { apiAddress, lastFailure, staleReads } from '../client.js';
+import { deadlineSignal } from '../deadline.js';
 import { pause } from '../pause.js';
 import { homeRegion, region } from '../region.js';
 import { onSession, token } from '../session.js';
@@ -26,7 +27,7 @@ const newProbe = (): Probe =>
     signedIn: new ApiClient({ address: apiAddress, region, retries: 0, token }),
     region: place.region,
     homeRegion,
-    timeout: (ms) => AbortSignal.timeout(ms),
+    timeout: deadlineSignal,
     onLeaderInDoubt: () => staleReads.setEnabled(true),
   });
 

@@ -1,4 +1,5 @@
 import type { AgentMember, ReplyAt } from '@steppe/api';
+import { addressOf } from '../../data/address.js';
 import type { Peer } from '../../data/outage/quorum.js';
 import { nameOfPeer, needsMajority, quorumOf } from '../../data/outage/quorum.js';
 import type { Tone } from '../../parts/label.js';
@@ -44,10 +45,8 @@ export interface RegionSummary {
   readonly tolerance: number | undefined;
 }
 
-function addressOf({ Addr, Tags }: AgentMember): string {
-  const host = Tags?.['rpc_addr'] ?? Addr ?? '';
-  return `${host.includes(':') ? `[${host}]` : host}:${Tags?.['port'] ?? ''}`;
-}
+const rpcAddress = ({ Addr, Tags }: AgentMember): string =>
+  addressOf(Tags?.['rpc_addr'] ?? Addr ?? '', Tags?.['port'] ?? '');
 
 function statusOf(member: AgentMember, facts: ServerFacts): Pick<ServerRow, 'status' | 'tone'> {
   const { Name, Status } = member;
@@ -57,7 +56,7 @@ function statusOf(member: AgentMember, facts: ServerFacts): Pick<ServerRow, 'sta
   // Gossip takes a while to notice a failure, and only a leader checks more.
   const isHealthy = facts.leader
     ? (facts.autopilot?.Servers?.find((server) => server.Name === Name)?.Healthy ??
-      facts.active?.includes(addressOf(member)))
+      facts.active?.includes(rpcAddress(member)))
     : undefined;
   if (isHealthy === undefined) return { status: 'alive', tone: 'neutral' };
   return isHealthy ? { status: 'healthy', tone: 'success' } : { status: 'unhealthy', tone: 'danger' };
@@ -70,7 +69,7 @@ export function serverRows(facts: ServerFacts): readonly ServerRow[] {
   const roleOf = (isVoter: boolean | undefined): ServerRow['role'] =>
     isVoter === undefined ? '' : isVoter ? 'voter' : 'non-voter';
   const known = members.map((member): ServerRow => {
-    const address = addressOf(member);
+    const address = rpcAddress(member);
     const peer = peers.find(({ Node }) => Node === member.Name);
     const check = checked.find(({ Name }) => Name === member.Name);
     const isLeader = address === leader && member.Status === 'alive';

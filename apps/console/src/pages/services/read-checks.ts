@@ -1,4 +1,5 @@
 import { client } from '../../data/client.js';
+import { deadlineSignal } from '../../data/deadline.js';
 import { shortened } from '../../data/message-text.js';
 import { CHECKS_TIMEOUT_MS, healthOf } from '../../data/use-checks.js';
 import type { InstanceHealth } from './service-health.js';
@@ -13,7 +14,7 @@ const MAX_CAUSE = 200;
 
 /** Asks the node of an allocation for the results of a service's checks. */
 export async function readChecks(id: string, service: string, leave: AbortSignal): Promise<Checked> {
-  const signal = AbortSignal.any([leave, AbortSignal.timeout(CHECKS_TIMEOUT_MS)]);
+  const signal = deadlineSignal(CHECKS_TIMEOUT_MS, leave);
   const results = await client.get('/v1/client/allocation/{id}/checks', { id }, { signal }).catch(() => undefined);
   if (results === undefined) return { health: 'unknown', cause: '' };
   const own = Object.values(results).filter(({ Service }) => Service === service);

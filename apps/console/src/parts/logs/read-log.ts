@@ -1,4 +1,5 @@
 import { client } from '../../data/client.js';
+import { deadlineSignal } from '../../data/deadline.js';
 import type { Chunk } from './log-cursor.js';
 import type { LogAddress } from './log-feed.js';
 
@@ -14,12 +15,12 @@ export async function readLogEnd(
   bytes: number,
   leave: AbortSignal,
 ): Promise<readonly Chunk[]> {
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = deadlineSignal(TIMEOUT_MS, leave);
   const query = { id, task, type, origin: 'end', offset: bytes } as const;
   const chunks: Chunk[] = [];
   let size = 0;
   try {
-    const frames = client.stream('/v1/client/fs/logs/{id}', query, { signal: AbortSignal.any([leave, timeout]) });
+    const frames = client.stream('/v1/client/fs/logs/{id}', query, { signal });
     for await (const { Data = '', File = '', Offset = 0 } of frames) {
       if (Data === '') continue;
       const chunk = { file: Number(File.slice(File.lastIndexOf('.') + 1)), offset: Offset, bytes: bytesOf(Data) };
@@ -29,7 +30,7 @@ export async function readLogEnd(
       if (size > 2 * bytes) break;
     }
   } catch (error) {
-    throw timeout.aborted ? new Error('The node is not responding.') : error;
+    throw signal.aborted && !leave.aborted ? new Error('The node is not responding.') : error;
   }
   return chunks;
 }

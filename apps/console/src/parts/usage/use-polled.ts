@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { deadlineSignal } from '../../data/deadline.js';
 import { onSession } from '../../data/session.js';
 import { whileVisible } from '../../data/while-visible.js';
 import { isRefused } from './absence.js';
@@ -38,7 +39,7 @@ export function usePolled<T>(
     whileVisible((signal) => {
       let timer: number | undefined;
       const poll = async (): Promise<void> => {
-        const result: Polled<T> = await read(AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])).then(
+        const result: Polled<T> = await read(deadlineSignal(TIMEOUT_MS, signal)).then(
           (value) => ({ value }),
           (error: unknown) => ({ error }),
         );
