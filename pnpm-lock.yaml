@@ -89,10 +89,6 @@ importers:
         version: 3.11.1(preact@10.29.6)
 
   apps/server:
-    dependencies:
-      '@steppe/values':
-        specifier: workspace:*
-        version: link:../../packages/values
     devDependencies:
       '@steppe/agent':
         specifier: workspace:*
@@ -151,6 +147,9 @@ importers:
       '@steppe/task-files':
         specifier: workspace:*
         version: link:../../packages/task-files
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../../packages/values
       '@steppe/vault':
         specifier: workspace:*
         version: link:../../packages/vault

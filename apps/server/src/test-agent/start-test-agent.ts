@@ -3,9 +3,9 @@ import { nodeHost } from '@steppe/agent';
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 import type { AgentConfig, AgentSettings } from '@steppe/config';
 import { devAgentConfig } from '@steppe/config';
+import { joinHostPort } from '@steppe/values/internal';
 import type { ContainerModule } from 'inversify';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { isIPv6 } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -91,7 +91,7 @@ function testConfig(dataDir: string, settings: AgentSettings): AgentConfig {
 
 function urlOf({ httpAddresses: [address] }: Agent): string {
   const { host = '', port = 0 } = address ?? {};
-  return `http://${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  return `http://${joinHostPort(host, port)}`;
 }
 
 /** @returns the management token, or `''` without ACLs */

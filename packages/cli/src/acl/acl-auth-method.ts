@@ -1,6 +1,7 @@
 import type { ACLAuthMethodRequest } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
+import { isObject } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -143,6 +144,6 @@ async function readConfig(flag: string, io: CliIo): Promise<object> {
     const hint = text === flag && !text.trimStart().startsWith('{') ? '; write -config=@FILE to read a file' : '';
     throw new UsageError(`Unable to parse config: ${jsonSyntaxProblem(text) ?? 'invalid JSON'}${hint}`);
   }
-  if (typeof config === 'object' && config !== null && !Array.isArray(config)) return config;
+  if (isObject(config)) return config;
   throw new UsageError('Unable to parse config: it must be a JSON object');
 }

@@ -1,5 +1,6 @@
 import type { Allocation, AllocationMetric, AllocResourceUsage } from '@steppe/api';
 import { formatGoDuration } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 import { orNone, displayId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
@@ -96,7 +97,7 @@ function addresses({ AllocatedResources }: Allocation): readonly string[] {
   const { Ports, Networks } = AllocatedResources?.Shared ?? {};
   if (!Ports || Ports.length === 0) return [];
   const rows = Ports.map(({ Label, Value, To = 0, HostIP = '' }) => {
-    const address = `${HostIP.includes(':') ? `[${HostIP}]` : HostIP}:${Value}`;
+    const address = joinHostPort(HostIP, Value ?? 0);
     // Nomad marks all ports as dynamic.
     return [`*${Label}`, 'yes', To > 0 ? `${address} -> ${To}` : address];
   });

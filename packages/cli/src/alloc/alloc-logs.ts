@@ -1,6 +1,7 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
+import { AbortScope } from '@steppe/runtime/internal';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
@@ -73,8 +74,8 @@ export const allocLogs = defineCommand({
     };
     await withErrorPrefix('Error reading logs: ', () =>
       untilInterrupted(io, async (interrupted) => {
-        const over = new AbortController();
-        const signal = AbortSignal.any([interrupted, over.signal]);
+        const over = new AbortScope({ signals: [interrupted] });
+        const { signal } = over;
         const ending = isFollowing ? { ended: endOf(client, alloc, signal) } : {};
         const copies = outputs.map(({ type, write }) =>
           copyFrames(client, { path, query: { ...common, type }, lines, signal, write, ...ending }, io),

@@ -2,6 +2,8 @@ import type { ApiClient, RequestParameters } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
 import type { FlagTable, FlagValues } from '@steppe/config';
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { buffer } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
@@ -63,15 +65,13 @@ interface Copy {
 /** Writes the content of a stream of frames until it ends or the signal aborts. */
 export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Promise<void> {
   const { path, query, lines, write = io.writeOut, ended } = copy;
-  const silence = new AbortController();
-  const signal = AbortSignal.any([copy.signal, silence.signal]);
+  const scope = new AbortScope({ signals: [copy.signal] });
+  const { signal } = scope;
   const tail = lines === undefined ? undefined : new LineTail(lines);
   const reader = new FrameReader();
   let quiet: NodeJS.Timeout | undefined;
-  let last: NodeJS.Timeout | undefined;
   const awaitSilence = (): void => {
-    clearTimeout(last);
-    if (ended?.aborted === true) last = setTimeout(() => silence.abort(), SILENCE_MS);
+    if (ended?.aborted === true) scope.setDeadline({ clock: new SystemClock(), timeoutMs: SILENCE_MS });
   };
   const open = (): void => {
     clearTimeout(quiet);
@@ -84,7 +84,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
     for await (const chunk of body) {
       const frames = reader.push(chunk);
       const hasData = frames.some(({ data }) => data.length > 0);
-      if (hasData) clearTimeout(last);
+      if (hasData) scope.clearDeadline();
       for (const { data, fileEvent } of frames) {
         const shown = tail === undefined ? data : tail.push(data);
         if (shown.length > 0) write(shown);
@@ -104,7 +104,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
     // An interrupt aborts requests, so their errors are expected.
     if (!signal.aborted) throw error;
   } finally {
-    clearTimeout(last);
+    scope.release();
     ended?.removeEventListener('abort', awaitSilence);
     open();
   }

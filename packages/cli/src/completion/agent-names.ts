@@ -1,5 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import type { NameSource } from '@steppe/command-line';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { OBJECT_KINDS } from '../commands.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
@@ -12,24 +14,24 @@ const MAX_CANDIDATES = 200;
 /** Names of an agent's objects; none if the request times out or is denied. */
 export const agentNames =
   (connect: () => ApiClient): NameSource =>
-  async (placeholder, start) => {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    // Without a first character, every object would be offered twice.
-    const withNames = (kind: ObjectKind): readonly ObjectKind[] =>
-      kind.byName === undefined || start === '' ? [kind] : [kind, { ...kind, isUuid: false, list: kind.byName.list }];
-    const lists = kindsFor(placeholder)
-      .flatMap(withNames)
-      .map(async (kind) => {
-        try {
-          const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MAX_CANDIDATES, signal });
-          // The shell inserts what all candidates have in common, which may not be true of the names on other pages.
-          return hasMore && commonLength(names) > start.length ? [] : names;
-        } catch {
-          return [];
-        }
-      });
-    return (await Promise.all(lists)).flat();
-  };
+  (placeholder, start) =>
+    withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, async (signal) => {
+      // Without a first character, every object would be offered twice.
+      const withNames = (kind: ObjectKind): readonly ObjectKind[] =>
+        kind.byName === undefined || start === '' ? [kind] : [kind, { ...kind, isUuid: false, list: kind.byName.list }];
+      const lists = kindsFor(placeholder)
+        .flatMap(withNames)
+        .map(async (kind) => {
+          try {
+            const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MAX_CANDIDATES, signal });
+            // The shell inserts what all candidates have in common, which may not be true of the names on other pages.
+            return hasMore && commonLength(names) > start.length ? [] : names;
+          } catch {
+            return [];
+          }
+        });
+      return (await Promise.all(lists)).flat();
+    });
 
 /** Kinds of objects that a placeholder stands for. */
 export function kindsFor(placeholder: string): readonly ObjectKind[] {

@@ -1,5 +1,6 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
+import { backoffMs } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -16,7 +17,9 @@ const FINAL: ReadonlySet<string> = new Set(['successful', 'cancelled', 'blocked'
 /** Time for the servers to auto-revert the job after a failure. */
 const REVERT_MS = 1_000;
 /** Backoff between failed reads, in a terminal. */
-const BACKOFF_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, ...Array.from({ length: 6 }, () => 12_000)];
+const BACKOFF_MS: readonly number[] = Array.from({ length: 10 }, (_, at) =>
+  backoffMs({ baseMs: 1_000, maxMs: 12_000 }, at + 1),
+);
 
 interface MonitorOptions {
   readonly isVerbose: boolean;

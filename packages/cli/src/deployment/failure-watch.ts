@@ -1,4 +1,5 @@
 import type { ApiClient, Deployment } from '@steppe/api';
+import { withSignals } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Failure } from '../alloc/causes/failure.js';
 import { failuresOf } from '../alloc/causes/failure.js';
@@ -37,7 +38,9 @@ export class FailureWatch {
   /** Starts to watch, unless it has. */
   start(deployment: Deployment): void {
     // The monitor reports an agent that fails, and `finish` reads the allocations again.
-    this.#watching ??= this.#watch(deployment).catch(() => undefined);
+    this.#watching ??= withSignals([this.#stop.signal, this.#options.signal], (signal) =>
+      this.#watch(deployment, signal),
+    ).catch(() => undefined);
   }
 
   stop(): void {
@@ -57,8 +60,7 @@ export class FailureWatch {
     }
   }
 
-  async #watch({ ID, Namespace }: Deployment): Promise<void> {
-    const signal = AbortSignal.any([this.#stop.signal, this.#options.signal]);
+  async #watch({ ID, Namespace }: Deployment, signal: AbortSignal): Promise<void> {
     await wait(PAUSE_MS, undefined, { signal });
     const parameters = { id: ID, namespace: Namespace };
     const options = { signal, whileWaiting: { stale: 'true' } };

@@ -1,5 +1,7 @@
 import type { ACLToken } from '@steppe/api';
 import { ApiClient, UnexpectedResponse } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope, withDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '../format/control-characters.js';
 import type { Exchange } from './exchange.js';
 import { DENIED } from './exchange.js';
@@ -30,11 +32,12 @@ export async function explainDenial(suspect: Exchange): Promise<readonly string[
   const token = Object.entries(request.headers).findLast(([name]) => name.toLowerCase() === 'x-nomad-token')?.[1] ?? '';
   const region = new URLSearchParams(request.path.split('?')[1]).get('region') ?? '';
   const client = new ApiClient({ transport, token, region, retries: 0 });
-  const options = { signal: AbortSignal.timeout(TIMEOUT_MS) };
-  const denied = suspect.response?.status === 403 ? suspect : await repeated(suspect, options.signal);
-  if (denied === undefined) return [];
-  const lines = await causeOf(token, { client, options, denied }).catch(() => needs(missingOf(denied)));
-  return lines.map((line) => oneLine(line.slice(0, MAX_LINE)));
+  return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, async (signal) => {
+    const denied = suspect.response?.status === 403 ? suspect : await repeated(suspect, signal);
+    if (denied === undefined) return [];
+    const lines = await causeOf(token, { client, options: { signal }, denied }).catch(() => needs(missingOf(denied)));
+    return lines.map((line) => oneLine(line.slice(0, MAX_LINE)));
+  });
 }
 
 /**
@@ -42,11 +45,9 @@ export async function explainDenial(suspect: Exchange): Promise<readonly string[
  * Without the upgrade, it runs no command. @returns `undefined` unless it is denied
  */
 async function repeated({ transport, request }: Exchange, signal: AbortSignal): Promise<Exchange | undefined> {
-  const end = new AbortController();
-  const abort = (): void => end.abort();
-  signal.addEventListener('abort', abort);
+  const end = new AbortScope({ signals: [signal] });
   const response = await transport.send({ ...request, signal: end.signal }).catch(() => undefined);
-  abort();
+  end.abort();
   return response?.status === 403 ? { transport, request, response } : undefined;
 }
 

@@ -1,3 +1,4 @@
+import { isObject } from '@steppe/values/internal';
 import { inspect } from 'node:util';
 import { BUILT_IN } from '../dispatch/command-table.js';
 import { CLIENT_FLAGS } from '../shared/command.js';
@@ -9,8 +10,6 @@ const RESERVED_FLAGS: ReadonlySet<string> = new Set([...Object.keys(CLIENT_FLAGS
 const OPTIONAL_TEXTS = ['groupSynopsis', 'help', 'takes'];
 
 type Fields = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
 /** Validates a command, which may come from untyped code. @throws an `Error` that names the command and the cause */
 export function checkCommand(command: unknown): void {
@@ -39,7 +38,7 @@ function fieldProblem(command: Fields): string | undefined {
 }
 
 function flagsProblem(flags: unknown): string | undefined {
-  if (!isObject(flags)) return 'needs an object as "flags"';
+  if (!isObject(flags) && !Array.isArray(flags)) return 'needs an object as "flags"';
   for (const [name, spec] of Object.entries(flags)) {
     if (!FLAG_NAME.test(name)) return `has a flag with the invalid name ${inspect(name)}`;
     if (RESERVED_FLAGS.has(name)) return `redefines -${name}, which every command has`;

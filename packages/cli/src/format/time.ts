@@ -1,4 +1,5 @@
-import { formatGoDuration, GO_ZERO_TIME_MS, msToNanoseconds } from '@steppe/domain';
+import { GO_ZERO_TIME_MS } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 
 const NS_PER_MS = 1e6;
 const UNITS: readonly (readonly [name: string, ms: number])[] = [
@@ -37,7 +38,7 @@ export function formatAge(time: number | string | null | undefined, nowMs: numbe
  */
 export function formatUpcoming(time: string, nowMs: number = Date.now()): string {
   const seconds = Math.max(0, Math.round((Date.parse(time) - nowMs) / 1_000));
-  return `${time.replace(/\.\d+/, '')} (${formatGoDuration(msToNanoseconds(seconds * 1_000))} from now)`;
+  return `${time.replace(/\.\d+/, '')} (${formatDurationMs(seconds * 1_000)} from now)`;
 }
 
 /** A duration in its two largest units: `2d3h`, `12s`, `0s`. */

@@ -1,5 +1,7 @@
 import type { ImportResult } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { Connection } from './connections.js';
 import type { NomadReader } from './nomad-reader.js';
@@ -109,4 +111,6 @@ function send(
 }
 
 const toSteppe = <T>({ address }: Connection, request: (signal: AbortSignal) => Promise<T>): Promise<T> =>
-  withErrorPrefix(`Error writing to Steppe at ${address}: `, () => request(AbortSignal.timeout(TIMEOUT_MS)));
+  withErrorPrefix(`Error writing to Steppe at ${address}: `, () =>
+    withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, request),
+  );

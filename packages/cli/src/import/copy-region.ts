@@ -1,4 +1,6 @@
 import { UnexpectedResponse } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { json } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
@@ -73,7 +75,10 @@ async function checkNomad(nomad: NomadReader): Promise<boolean> {
 /** Also proves that the destination is Steppe, before it gets any secret. @returns their number */
 async function heldJobs({ address, client }: Connection): Promise<number> {
   try {
-    return (await client.get('/v1/operator/import/held', ALL, { signal: AbortSignal.timeout(PROBE_MS) })).length;
+    const held = await withDeadline({ clock: new SystemClock(), timeoutMs: PROBE_MS }, (signal) =>
+      client.get('/v1/operator/import/held', ALL, { signal }),
+    );
+    return held.length;
   } catch (error) {
     const status = error instanceof UnexpectedResponse ? error.status : 0;
     const advice =

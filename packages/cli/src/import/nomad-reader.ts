@@ -1,5 +1,7 @@
 import type { ApiClient, Page } from '@steppe/api';
 import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Connection } from './connections.js';
 
@@ -30,19 +32,20 @@ export class NomadReader {
   }
 
   /** @returns `undefined` for the status 404. @throws UnreadableObject if other requests may succeed */
-  async find<T>(request: (client: ApiClient, options: Options) => Promise<T>): Promise<T | undefined> {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    try {
-      return await request(this.#client, { signal });
-    } catch (error) {
-      if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
-      const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
-      const message = `Error reading from Nomad at ${this.address}: ${reason}`;
-      const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
-      throw advice === undefined
-        ? new UnreadableObject(message, { cause: error })
-        : new Error(`${message}\n${advice}`, { cause: error });
-    }
+  find<T>(request: (client: ApiClient, options: Options) => Promise<T>): Promise<T | undefined> {
+    return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, async (signal) => {
+      try {
+        return await request(this.#client, { signal });
+      } catch (error) {
+        if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
+        const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
+        const message = `Error reading from Nomad at ${this.address}: ${reason}`;
+        const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
+        throw advice === undefined
+          ? new UnreadableObject(message, { cause: error })
+          : new Error(`${message}\n${advice}`, { cause: error });
+      }
+    });
   }
 
   /** Yields the items of a list, page by page; none if this version of Nomad lacks the route. */

@@ -1,6 +1,8 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
@@ -82,16 +84,20 @@ export const jobDispatch = defineCommand({
 
 /** Waits until a job has ended. @returns whether all of its allocations have succeeded */
 async function endOfJob(client: ApiClient, job: JobKey, interrupted: AbortSignal): Promise<boolean> {
-  const timeout = AbortSignal.timeout(MAX_WAIT_MS);
-  const signal = AbortSignal.any([interrupted, timeout]);
-  try {
-    for await (const { Status } of client.watch('/v1/job/{id}', job, { signal })) {
-      if (Status === 'dead') break;
-    }
-  } catch (error) {
-    if (timeout.aborted) throw new Error(`Job ${goQuote(job.id)} did not finish within 5 minutes`, { cause: error });
-    throw error;
-  }
+  await withDeadline(
+    { clock: new SystemClock(), timeoutMs: MAX_WAIT_MS, signals: [interrupted] },
+    async (signal, scope) => {
+      try {
+        for await (const { Status } of client.watch('/v1/job/{id}', job, { signal })) {
+          if (Status === 'dead') break;
+        }
+      } catch (error) {
+        if (scope.isExpired)
+          throw new Error(`Job ${goQuote(job.id)} did not finish within 5 minutes`, { cause: error });
+        throw error;
+      }
+    },
+  );
   const { Summary } = await client.get('/v1/job/{id}/summary', job);
   return Object.values(Summary ?? {}).every(({ Failed, Lost }) => Failed === 0 && Lost === 0);
 }

@@ -12,6 +12,7 @@ import {
 import { unknownFieldWarnings } from '@steppe/domain/internal';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
+import { isObject } from '@steppe/values/internal';
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
@@ -106,7 +107,7 @@ function ofApiForm(source: string, path: string): JobSource {
   let given: unknown;
   try {
     const value = parseJsonFile(source);
-    const isWrapped = typeof value === 'object' && value !== null && 'Job' in value;
+    const isWrapped = isObject(value) && 'Job' in value;
     given = isWrapped ? value.Job : value;
     job = readJobDocument(given);
   } catch (error) {

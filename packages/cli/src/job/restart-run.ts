@@ -1,5 +1,6 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
+import { abortable } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -136,10 +137,7 @@ export class RestartRun {
   async #ask(question: string): Promise<string | undefined> {
     const { io, signal } = this.#run;
     io.writeOut(`==> ${formatTime(Date.now() * 1e6)}: ${question} `);
-    const interrupted = new Promise<never>((_, reject) => {
-      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-    });
-    return Promise.race([this.#prompter.next(), interrupted]);
+    return abortable(this.#prompter.next(), signal);
   }
 
   #headline(text: string): void {

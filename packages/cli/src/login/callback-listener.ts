@@ -1,4 +1,5 @@
 import { escapeHtml } from '@steppe/domain';
+import { abortable } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
@@ -6,7 +7,6 @@ import { finished } from 'node:stream/promises';
 import type { CallbackAddress } from './callback-address.js';
 import { CALLBACK_PATH, redirectUri } from './callback-address.js';
 import type { Callback } from './callback.js';
-import { unlessAborted } from './callback.js';
 
 const HEADERS = {
   'Content-Type': 'text/html; charset=utf-8',
@@ -51,7 +51,7 @@ export class CallbackListener implements Callback {
   }
 
   receive(state: string, signal: AbortSignal): Promise<URLSearchParams> {
-    return unlessAborted(new Promise((resolve) => (this.#awaited = { state, resolve })), signal);
+    return abortable(new Promise((resolve) => (this.#awaited = { state, resolve })), signal);
   }
 
   async close(problem: string | undefined): Promise<void> {

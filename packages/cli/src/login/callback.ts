@@ -6,13 +6,3 @@ export interface Callback {
   /** Tells the browser the outcome, and frees all resources. @param problem - `undefined` after a success */
   close(problem: string | undefined): Promise<void>;
 }
-
-/** Settles like `promise`, or rejects when the signal is aborted. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(new Error('aborted'));
-    if (signal.aborted) abort();
-    signal.addEventListener('abort', abort, { once: true });
-    promise.then(resolve, reject);
-  });
-}

@@ -1,4 +1,6 @@
 import type { ACLAuthMethodListStub, ACLToken, ApiClient } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { tokenDetails } from '../acl/acl-format.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -30,7 +32,6 @@ type Flags = FlagValues<typeof FLAGS>;
 type Method = Pick<ACLAuthMethodListStub, 'Name' | 'Type'>;
 
 const FAILED = 'Error performing login: ';
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export const login = defineCommand({
   flags: FLAGS,
@@ -40,7 +41,7 @@ export const login = defineCommand({
     // Mistakes must show before the user has gone through a login.
     if (flags.json === true) formatted(flags, {});
     const { timeout = '10m' } = flags;
-    const timeoutMs = Math.min(Math.ceil(positiveDuration('-timeout', timeout) / 1e6), MAX_TIMER_MS);
+    const timeoutMs = Math.ceil(positiveDuration('-timeout', timeout) / 1e6);
     const save =
       flags.save === true ? (await import('./save-token.js')).tokenSaver(connectionOf({ flags, io }), io) : undefined;
 
@@ -107,15 +108,13 @@ async function withinTime(
   { timeout, timeoutMs }: { readonly timeout: string; readonly timeoutMs: number },
   io: CliIo,
 ): Promise<ACLToken> {
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), timeoutMs);
-  try {
-    const token = await untilInterrupted(io, (interrupt) => logIn(AbortSignal.any([interrupt, late.signal])));
-    if (token === undefined) throw new Error('interrupted');
-    return token;
-  } catch (error) {
-    throw late.signal.aborted ? new Error(`the login was not completed within ${timeout}`, { cause: error }) : error;
-  } finally {
-    clearTimeout(timer);
-  }
+  const token = await untilInterrupted(io, (interrupt) =>
+    withDeadline({ clock: new SystemClock(), timeoutMs, signals: [interrupt] }, (signal, scope) =>
+      logIn(signal).catch((error: unknown) => {
+        throw scope.isExpired ? new Error(`the login was not completed within ${timeout}`, { cause: error }) : error;
+      }),
+    ),
+  );
+  if (token === undefined) throw new Error('interrupted');
+  return token;
 }

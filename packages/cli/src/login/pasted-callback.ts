@@ -1,9 +1,9 @@
+import { abortable } from '@steppe/runtime/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { Prompter } from '../shared/prompter.js';
 import type { CallbackAddress } from './callback-address.js';
 import { redirectUri } from './callback-address.js';
 import type { Callback } from './callback.js';
-import { unlessAborted } from './callback.js';
 
 /** Asks for the address at which a browser on another machine has ended, because it cannot reach a listener here. */
 export class PastedCallback implements Callback {
@@ -20,7 +20,7 @@ export class PastedCallback implements Callback {
   async receive(state: string, signal: AbortSignal): Promise<URLSearchParams> {
     this.#io.writeError(`The browser then fails to load ${this.redirectUri}. Paste its whole address here:\n`);
     for (;;) {
-      const line = await unlessAborted(this.#prompter.next(), signal);
+      const line = await abortable(this.#prompter.next(), signal);
       if (line === undefined) throw new Error('the input ended without the address of this login');
       const query = URL.canParse(line) ? new URL(line).searchParams : undefined;
       if (query?.get('state') === state) return query;

@@ -2,6 +2,7 @@ import type { ApiClient, ApiResponse, RequestParameters } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { FrameReader } from '@steppe/log-stream';
+import { backoffMs } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { jsonField } from '../shared/json-field.js';
 import { EventReader } from './event-reader.js';
@@ -22,8 +23,7 @@ export interface LogRequest {
 const MONITOR = '/v1/agent/monitor';
 /** How long an agent may be unreachable before following fails, for example during a restart. */
 const RECONNECT_TIMEOUT_MS = 30_000;
-const MIN_BACKOFF_MS = 250;
-const MAX_BACKOFF_MS = 2_000;
+const BACKOFF = { baseMs: 250, maxMs: 2_000 };
 
 /** Follows the log of an agent. Resolves when the log ends or the signal aborts. */
 export class LogFollower {
@@ -67,8 +67,8 @@ export class LogFollower {
 
   async #reopen(): Promise<ApiResponse> {
     const begun = performance.now();
-    for (let pause = MIN_BACKOFF_MS; ; pause = Math.min(MAX_BACKOFF_MS, pause * 2)) {
-      await wait(pause, undefined, { signal: this.#request.signal });
+    for (let failures = 1; ; failures += 1) {
+      await wait(backoffMs(BACKOFF, failures), undefined, { signal: this.#request.signal });
       try {
         return await this.#open();
       } catch (error) {

@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
-import { setTimeout as delay } from 'node:timers/promises';
+import { SystemClock } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { chosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
 
@@ -40,14 +41,10 @@ export const nodeAcceptRegion = defineCommand({
 });
 
 async function accept(client: ApiClient, id: string, deadline: number): Promise<boolean> {
-  for (;;) {
-    try {
-      return (await client.put('/v1/client/accept-region', { node_id: id })).Changed;
-    } catch (error) {
-      if (!errorMessage(error).includes('No path to node') || performance.now() >= deadline) throw error;
-      await delay(RETRY_MS);
-    }
-  }
+  const isRetryable = (error: unknown): boolean =>
+    errorMessage(error).includes('No path to node') && performance.now() < deadline;
+  const options = { clock: new SystemClock(), backoff: { baseMs: RETRY_MS, maxMs: RETRY_MS }, isRetryable };
+  return (await retry(options, () => client.put('/v1/client/accept-region', { node_id: id }))).Changed;
 }
 
 async function unreadyNodes(client: ApiClient): Promise<readonly string[]> {

@@ -1,5 +1,5 @@
 import type { DriverInfo, Node, NodeEvent } from '@steppe/api';
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
@@ -25,7 +25,7 @@ export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayO
     ['Status', node.Status],
     ['CSI Controllers', names(node.CSIControllerPlugins)],
     ['CSI Drivers', names(node.CSINodePlugins)],
-    ...(uptime === undefined ? [] : ([['Uptime', formatGoDuration(msToNanoseconds(uptime * 1_000))]] as const)),
+    ...(uptime === undefined ? [] : ([['Uptime', formatDurationMs(uptime * 1_000)]] as const)),
     ...(isVerbose && !isShort
       ? []
       : ([

@@ -1,6 +1,8 @@
 import type { Allocation, AllocResourceUsage, ApiClient, NodeListStub } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
 import { errorMessage } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
+import { mapLimit } from '@steppe/runtime/internal';
 import { allocUsage } from '../alloc/alloc-usage.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
@@ -99,18 +101,9 @@ async function usesOf(
   allocs: readonly Allocation[],
   io: CliIo,
 ): Promise<readonly AllocResourceUsage[]> {
-  const uses: AllocResourceUsage[] = [];
-  const left = allocs.values();
-  const askNext = async (): Promise<void> => {
-    for (const alloc of left) {
-      try {
-        uses.push(await allocUsage(client, alloc));
-      } catch {
-        // For example, it has just ended, or the token has fewer permissions in its namespace.
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENCY }, askNext));
+  // A request fails if the allocation has just ended, or the token has fewer permissions in its namespace.
+  const replies = await mapLimit(allocs, CONCURRENCY, (alloc) => allocUsage(client, alloc).catch(() => undefined));
+  const uses = replies.filter((reply) => reply !== undefined);
   const missed = allocs.length - uses.length;
   if (missed > 0) io.writeError(`Couldn't retrieve stats of ${missed} of ${allocs.length} running allocations\n`);
   return uses;
@@ -122,7 +115,7 @@ function nextPage(flags: Flags, token: string): string {
     ...(flags.verbose === true ? ['-verbose'] : []),
     ...(flags.allocs === true ? ['-allocs'] : []),
     ...(flags.os === true ? ['-os'] : []),
-    ...(flags.filter === undefined ? [] : [`-filter='${flags.filter.replaceAll("'", String.raw`'\''`)}'`]),
+    ...(flags.filter === undefined ? [] : [`-filter=${shellWord(flags.filter)}`]),
     ...(flags['per-page'] === undefined ? [] : [`-per-page=${flags['per-page']}`]),
   ];
   return ['steppe node status', ...given, `-page-token=${token}`].join(' ');

@@ -1,9 +1,7 @@
 import type { ApiResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
+import { replaceFile } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
-import { createWriteStream } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';
 
@@ -14,13 +12,12 @@ export const snapshotSave = defineCommand({
   run: async ({ flags, args, io }) => {
     const file = args[0] ?? datedName('steppe-state', '.snap');
     await requireNewFile(file);
-    const partial = `${file}.tmp`;
     try {
       const query: Record<string, string> = flags.stale === true ? { stale: '' } : {};
-      await write(await clientOf({ flags, io }).download('/v1/operator/snapshot', query), partial);
-      await rename(partial, file);
+      const response = await clientOf({ flags, io }).download('/v1/operator/snapshot', query);
+      // The state contains secrets, so only the owner may read the file, which is the default.
+      await replaceFile(file, verifiedBody(response), { temporary: `${file}.tmp` });
     } catch (error) {
-      await rm(partial, { force: true });
       throw new Error(`Error getting snapshot from server: ${errorMessage(error)}`, { cause: error });
     }
     io.writeOut(`State file written to ${file}\n`);
@@ -28,19 +25,13 @@ export const snapshotSave = defineCommand({
   },
 });
 
-/** Writes a snapshot and verifies its digest, so that an incomplete download is not mistaken for a snapshot. */
-async function write({ header, body }: ApiResponse, file: string): Promise<void> {
+/** Yields a snapshot and verifies its digest, so that an incomplete download is not mistaken for a snapshot. */
+async function* verifiedBody({ header, body }: ApiResponse): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
-  await pipeline(
-    async function* () {
-      for await (const chunk of body) {
-        hash.update(chunk);
-        yield chunk;
-      }
-    },
-    // The state contains secrets, so only the owner may read the file.
-    createWriteStream(file, { mode: 0o600, flush: true }),
-  );
+  for await (const chunk of body) {
+    hash.update(chunk);
+    yield chunk;
+  }
   const digest = `sha-256=${hash.digest('base64')}`;
   if (header('digest') !== digest)
     throw new Error('the digest of the received snapshot does not match that of the server');

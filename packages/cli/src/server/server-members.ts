@@ -1,5 +1,6 @@
 import type { AgentMember, ApiClient } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -91,10 +92,8 @@ function withRtts(rows: readonly (readonly string[])[], rtts: ReadonlyMap<string
   return rows.map((row, i) => [...row, i === 0 ? 'RTT' : (rtts.get(row[0] ?? '') ?? '-')]);
 }
 
-const isLeader = ({ Addr, Tags }: AgentMember, { addresses }: Leaders): boolean => {
-  const host = Addr?.includes(':') === true ? `[${Addr}]` : Addr;
-  return addresses.get(Tags?.['region'] ?? '') === `${host}:${Tags?.['port']}`;
-};
+const isLeader = ({ Addr, Tags }: AgentMember, { addresses }: Leaders): boolean =>
+  addresses.get(Tags?.['region'] ?? '') === joinHostPort(Addr ?? '', Tags?.['port'] ?? '');
 
 const sortKey = ({ Name, Tags }: AgentMember): string => [Tags?.['region'], Tags?.['dc'], Name].join('\0');
 

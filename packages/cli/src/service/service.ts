@@ -1,5 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/domain';
+import { joinHostPort } from '@steppe/values/internal';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -73,7 +74,7 @@ export const serviceInfo = defineCommand({
     const showsHealth = instances.some(({ Health = 'passing' }) => Health !== 'passing');
     const rows = instances.map(({ JobID, Address, Port, Tags, NodeID, AllocID, Health = '' }) => [
       JobID,
-      `${Address.includes(':') ? `[${Address}]` : Address}:${Port}`,
+      joinHostPort(Address, Port),
       tagsOf(Tags),
       idOf(NodeID),
       idOf(AllocID),

@@ -2,6 +2,7 @@ import type { ApiClient, VariableInput, VariableLock } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { onAbort, withDeadline, withSignals } from '@steppe/runtime/internal';
 import type { LockDeadlines } from './lock-guard-program.js';
 
 const VARIABLE = '/v1/var/{path}';
@@ -76,13 +77,14 @@ export class HeldLock {
   async confirm(interrupted: AbortSignal): Promise<string | undefined> {
     const nowMs = this.#settings.clock.monotonic();
     if (nowMs < this.#after(RENEW_AFTER)) return undefined;
-    const renewed = new AbortController();
     // No command runs yet, so only the servers decide whether it is too late.
     const giveUpAtMs = nowMs + TERM_AFTER * this.#ttlMs;
-    return this.#renew(
-      AbortSignal.any([interrupted, renewed.signal]),
-      () => renewed.abort(),
-      () => giveUpAtMs,
+    return withSignals([interrupted], (signal, scope) =>
+      this.#renew(
+        signal,
+        () => scope.abort(),
+        () => giveUpAtMs,
+      ),
     );
   }
 
@@ -97,21 +99,15 @@ export class HeldLock {
 
   /** Waits no longer than the lock would last anyway. */
   async release(): Promise<void> {
-    const late = new AbortController();
-    const timer = this.#settings.clock.setTimer(2 * this.#ttlMs, () =>
-      late.abort(new Error('timed out releasing the lock')),
+    const reason = (): Error => new Error('timed out releasing the lock');
+    await withDeadline({ clock: this.#settings.clock, timeoutMs: 2 * this.#ttlMs, reason }, (signal) =>
+      this.#send('lock-release', signal),
     );
-    try {
-      await this.#send('lock-release', late.signal);
-    } finally {
-      timer.cancel();
-    }
   }
 
   async #renew(signal: AbortSignal, onRenewed: () => void, giveUpAtMs: () => number): Promise<string | undefined> {
     if (signal.aborted) return undefined;
     const { clock, maxRetry } = this.#settings;
-    const over = new AbortController();
     // One controller per request, because Node.js warns about more than ten listeners on a signal.
     const requests = new Set<AbortController>();
     let timer: Timer | undefined;
@@ -125,7 +121,7 @@ export class HeldLock {
       const finish = (reason?: string): void => {
         timer?.cancel();
         abortRequests();
-        over.abort();
+        unsubscribe();
         resolve(reason);
       };
       const attemptAt = (atMs: number): void => {
@@ -153,7 +149,7 @@ export class HeldLock {
         attemptAt(this.#after(RENEW_AFTER));
         return onRenewed();
       };
-      signal.addEventListener('abort', () => finish(), { signal: over.signal });
+      const unsubscribe = onAbort(signal, () => finish());
       attemptAt(this.#after(RENEW_AFTER));
     });
   }

@@ -1,6 +1,8 @@
 import type { ApiClient, Task } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { AllocationCause } from '@steppe/domain/internal';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { constants } from 'node:os';
 import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';
@@ -36,14 +38,14 @@ export async function failureTexts(
   failures: readonly Failure[],
   { isVerbose, signal: interrupt }: DisplayOptions,
 ): Promise<string> {
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), DETAILS_MS);
-  const signal = interrupt === undefined ? late.signal : AbortSignal.any([late.signal, interrupt]);
-  const texts = await Promise.all(
-    failures
-      .slice(0, MAX_FAILURES)
-      .map((failure) => failureText(failure, { client, alloc: failure.example, signal }, isVerbose)),
-  ).finally(() => clearTimeout(timer));
+  const deadline = { clock: new SystemClock(), timeoutMs: DETAILS_MS, signals: [interrupt] };
+  const texts = await withDeadline(deadline, (signal) =>
+    Promise.all(
+      failures
+        .slice(0, MAX_FAILURES)
+        .map((failure) => failureText(failure, { client, alloc: failure.example, signal }, isVerbose)),
+    ),
+  );
   const more = failures.length - MAX_FAILURES;
   return [...texts, ...(more > 0 ? [`Other causes, not shown: ${more}`] : [])].join('\n');
 }

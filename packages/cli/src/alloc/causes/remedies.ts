@@ -1,7 +1,5 @@
+import { shellWord } from '@steppe/command-line';
 import type { AllocationCause } from '@steppe/domain/internal';
-
-/** Jobs choose the names, and users paste the commands into a shell. */
-const shellWord = (word: string): string => (/^[\w./@:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
 
 /** The requests in an event such as `Missing: kv.block(a), nomad.var.block(b@default.global)`. */
 const REQUEST = /(?:^Missing:|,) ([a-z.]+)\(([^()]*)\)/g;

@@ -2,6 +2,7 @@ import { ConnectionFailed } from '@steppe/api';
 import type { ConnectionOptions } from '@steppe/api/node';
 import { createClient } from '@steppe/api/node';
 import type { AgentConfig } from '@steppe/config';
+import { joinHostPort } from '@steppe/values/internal';
 import type { CheckResult } from './agent-facts.js';
 import { readHealth } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
@@ -18,7 +19,7 @@ export function localConnection(config: AgentConfig): Partial<ConnectionOptions>
   const { addresses, ports, tls, region } = config;
   const [bound = ''] = addresses.http.replace(/[[\]]/g, '').split(/\s+/);
   const host = LOOPBACK_OF[bound] ?? bound;
-  const address = `http${tls.http ? 's' : ''}://${host.includes(':') ? `[${host}]` : host}:${ports.http}`;
+  const address = `http${tls.http ? 's' : ''}://${joinHostPort(host, ports.http)}`;
   if (!tls.http) return { address };
   return {
     address,

@@ -2,6 +2,7 @@ import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api
 import type { ConnectionOptions } from '@steppe/api/node';
 import { createClient } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
+import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import type { AgentFacts, AgentTarget, CheckResult } from './agent-facts.js';
 import { readHealth } from './agent-facts.js';
@@ -68,12 +69,13 @@ export async function regionFacts(
     reader.seesAllJobs(),
     ask(`the agent at ${address}`, '', {}),
     reading.servers.then((all) =>
-      inTurns(
+      mapLimit(
         (valueOf(all) ?? []).filter(({ Status }) => Status === 'alive'),
+        CONCURRENCY,
         askServer,
       ),
     ),
-    sample.then((chosen) => inTurns(chosen, askNode)),
+    sample.then((chosen) => mapLimit(chosen, CONCURRENCY, askNode)),
   ]);
   return {
     address,
@@ -126,15 +128,4 @@ function distinct(agents: readonly AgentFacts[]): readonly AgentFacts[] {
     for (const name of names) seen.add(name);
     return isNew;
   });
-}
-
-/** Maps with bounded concurrency, and keeps the order. */
-async function inTurns<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<readonly R[]> {
-  const results: R[] = [];
-  const queue = items.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, item] of queue) results[index] = await map(item);
-  };
-  await Promise.all(Array.from({ length: CONCURRENCY }, work));
-  return results;
 }

@@ -1,5 +1,7 @@
 import type { RequestParameters } from '@steppe/api';
 import { errorMessage, parseGoDuration } from '@steppe/domain';
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -80,14 +82,13 @@ export const operatorDebug = defineCommand({
     }
     const { token, httpAuth } = connectionOf({ flags, io });
     const bundle = new DebugBundle(folder, new Redactor([token, httpAuth, httpAuth.slice(httpAuth.indexOf(':') + 1)]));
-    const controller = new AbortController();
-    const stopListening = io.onInterrupt(() => controller.abort());
-    const timer = setTimeout(() => controller.abort(), plan.durationMs);
+    const scope = new AbortScope({ clock: new SystemClock(), timeoutMs: plan.durationMs });
+    const stopListening = io.onInterrupt(() => scope.abort());
     try {
       io.writeOut('Capturing cluster data...\n');
       await bundle.writeJson('cluster/cli-flags.json', flags);
       await capture(
-        new DebugSession({ client, bundle, signal: controller.signal, query, show: io.writeOut }),
+        new DebugSession({ client, bundle, signal: scope.signal, query, show: io.writeOut }),
         targets,
         all,
         plan,
@@ -104,8 +105,7 @@ export const operatorDebug = defineCommand({
       io.writeError(`Failed to write the capture: ${errorMessage(error)}\n`);
       return NOT_WRITTEN;
     } finally {
-      clearTimeout(timer);
-      controller.abort();
+      scope.abort();
       stopListening();
       if (flags.output === undefined) await rm(folder, { recursive: true, force: true });
     }
