@@ -23,6 +23,7 @@ import {
   WebSocketCalls,
 } from '@steppe/http/internal';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Express } from 'express';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { AuditLog } from '../audit/audit-log.js';
@@ -77,7 +78,8 @@ export class HttpApi implements Startable, Reloadable {
   readonly #listener: HttpListener | undefined;
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
-    const { clock, logger, metrics, gate, errors, targets, relay, relayHandler, audit } = deps;
+    const { clock, metrics, gate, errors, targets, relay, relayHandler, audit } = deps;
+    const logger = rateLimitedLogger(deps.logger, clock);
     const responseHeaders = validHeaders(config.httpApiResponseHeaders);
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
@@ -90,7 +92,7 @@ export class HttpApi implements Startable, Reloadable {
         authoritativeRegion: config.server.authoritativeRegion,
         parameterDefaults: config.serviceDiscovery?.onlyHealthy === true ? { healthy: 'true' } : {},
       },
-      { table, gate, targets, relay, errors, audit, admission: deps.admission, logger },
+      { table, gate, targets, relay, errors, audit, admission: deps.admission, clock, logger },
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);
@@ -102,7 +104,7 @@ export class HttpApi implements Startable, Reloadable {
       sockets.stop();
     };
     const guarded = (handler: RequestHandler): MountedApi =>
-      new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock });
+      new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock, logger });
     this.#routes = guarded((request, response, next) => {
       if (!dispatcher.handle(request, response)) next?.();
     });

@@ -277,6 +277,7 @@ async function startFrame(options: FrameOptions = {}) {
       relay: new ApiRelay({ rpc: noRpc, nodes: undefined, knownServers: () => [] }),
       errors: new TableErrorMapper(),
       audit: new AuditLog({ path: undefined }, { clock }),
+clock,
       logger,
     },
   );

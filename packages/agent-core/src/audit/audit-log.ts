@@ -1,11 +1,14 @@
 import { callerLabel } from '@steppe/acl';
-import { encodeTimestamp, SteppeError } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain';
 import type { ApiCall, AuditedRequest } from '@steppe/http/internal';
-import { RotatingLogFile } from '@steppe/log-stream';
-import type { Clock, Phase, Startable } from '@steppe/runtime';
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { authenticatedLabel } from '@steppe/http/internal';
+import { logFilePath, RotatingLogFile } from '@steppe/log-stream';
+import type { Clock, Phase, Startable, Timer } from '@steppe/runtime';
+import type { RequestOrigin } from './audit-quota.js';
+import { AuditQuota } from './audit-quota.js';
 import type { AuditEntry, ChainEnd } from './audit-record.js';
-import { CHAIN_START, chainRecord, verifyRecord } from './audit-record.js';
+import { CHAIN_START, chainRecord } from './audit-record.js';
+import { recoverChain } from './recover-chain.js';
 
 export interface AuditLogOptions {
   /** `undefined` if the audit log is disabled. */
@@ -13,11 +16,14 @@ export interface AuditLogOptions {
 }
 
 const READING: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
-/** Far above the size of a record, because the limit for request headers also limits paths. */
-const MAX_RECORD_BYTES = 64 * 1_024;
+/** Interval of the records that count omitted ones. */
+const SUMMARY_MS = 60_000;
+const NO_REQUEST = { requestId: '', hops: 0, method: '', path: '', caller: '', decision: 'omitted', status: 0 } as const;
+
+type AuditedCall = Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>;
 
 /**
- * Records every mutating request with its caller and decision, as lines of JSON. The hash of each line covers the
+ * Records mutating requests with their caller and decision, as lines of JSON. The hash of each line covers the
  * previous one, so that changed or removed records are detected. Requests do not wait for the disk.
  */
 export class AuditLog implements Startable {
@@ -25,17 +31,22 @@ export class AuditLog implements Startable {
   readonly phase: Phase = 'storage';
   readonly #file: RotatingLogFile | undefined;
   readonly #clock: Clock;
+  readonly #quota: AuditQuota;
   #end = CHAIN_START;
+  #summary: Timer | undefined;
 
   /**
    * Continues the hash chain of an existing file.
-   * @throws LOG_FILE_UNWRITABLE; AUDIT_LOG_INVALID if the file does not end with a record
+   * @throws LOG_FILE_UNWRITABLE; AUDIT_LOG_INVALID if the last complete line is not a record
    */
   constructor({ path }: AuditLogOptions, { clock }: { readonly clock: Clock }) {
     this.#clock = clock;
+    this.#quota = new AuditQuota(clock);
     if (path === undefined) return;
+    const { end, discardedBytes } = recoverChain(logFilePath(path));
     this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock });
-    this.#end = lastRecord(this.#file.currentPath);
+    this.#end = end;
+    if (discardedBytes > 0) this.#writeGap({ discardedBytes });
   }
 
   async start(): Promise<void> {
@@ -43,6 +54,7 @@ export class AuditLog implements Startable {
   }
 
   async stop(): Promise<void> {
+    this.#summarize();
     await this.#file?.close();
   }
 
@@ -50,28 +62,31 @@ export class AuditLog implements Startable {
    * Starts the record of a request; `undefined` for read-only requests, and if the log is disabled.
    * @param mutates - records the request regardless of its method
    */
-  begin(call: ApiCall, { mutates = false }: { readonly mutates?: boolean } = {}): AuditedRequest | undefined {
+  begin(call: AuditedCall, { mutates = false, path: route = '' }: { readonly mutates?: boolean; readonly path?: string } = {}): AuditedRequest | undefined {
     if (this.#file === undefined) return undefined;
     if (!mutates && READING.has(call.method)) return undefined;
     let caller = '';
+    let isAuthenticated = false;
     let login: AuditEntry['login'];
     return {
       by: (resolved) => {
         caller = callerLabel(resolved);
+isAuthenticated = authenticatedLabel(resolved) !== undefined;
       },
       noteLogin: ({ authMethod, subject = '', accessorId }) => {
         login = { authMethod, subject };
-        if (accessorId !== undefined) caller = `token:${accessorId}`;
+        if (accessorId === undefined) return;
+caller = `token:${accessorId}`;
+isAuthenticated = true;
       },
-      end: (status) => this.#write(call, { caller, status, ...(login && { login }) }),
+      end: (status) => this.#write(call, { caller, status, ...(login && { login }) }, { isAuthenticated, route }),
     };
   }
 
-  #write(call: ApiCall, result: Pick<AuditEntry, 'caller' | 'status' | 'login'>): void {
+  #write(call: AuditedCall, result: Pick<AuditEntry, 'caller' | 'status' | 'login'>, origin: RequestOrigin): void {
     // Refused logins have various statuses.
     const isDenied = result.login === undefined ? [401, 403].includes(result.status) : result.status >= 400;
-    const { line, end } = chainRecord(
-      {
+    const entry: AuditEntry = {
         time: encodeTimestamp(this.#clock.now()),
         requestId: call.id,
         hops: call.hops,
@@ -79,49 +94,26 @@ export class AuditLog implements Startable {
         path: call.url.replace(/\?.*/s, ''),
         decision: isDenied ? 'denied' : 'authorised',
         ...result,
-      },
-      this.#end,
-    );
+    };
+    const record = chainRecord(entry, this.#end);
+    if (this.#quota.admit(entry, origin, Buffer.byteLength(record.line))) this.#append(record);
+    else this.#summary ??= this.#clock.setTimer(SUMMARY_MS, () => this.#summarize());
+  }
+
+  #summarize(): void {
+    if (this.#summary === undefined) return;
+    this.#summary.cancel();
+    this.#summary = undefined;
+    this.#writeGap({ omitted: this.#quota.takeOmitted() });
+  }
+
+  /** Records that something is missing. The record has all the usual fields, for programs that expect them. */
+  #writeGap(gap: Pick<AuditEntry, 'omitted' | 'discardedBytes'>): void {
+    this.#append(chainRecord({ ...NO_REQUEST, time: encodeTimestamp(this.#clock.now()), ...gap }, this.#end));
+  }
+
+  #append({ line, end }: { readonly line: string; readonly end: ChainEnd }): void {
     this.#end = end;
     this.#file?.write(line);
   }
 }
-
-/** Reads the end of a file's hash chain. */
-function lastRecord(path: string): ChainEnd {
-  const line = lastLine(path);
-  if (line === undefined) return CHAIN_START;
-  // Checks only the last record; `steppe audit verify` checks the whole chain.
-  const { Seq: sequence, Prev: hash } = parsed(line, path);
-  const end = verifyRecord(line, { sequence: sequence - 1, hash });
-  if (typeof end === 'string') throw invalid(path, end);
-  return end;
-}
-
-function parsed(line: string, path: string): { readonly Seq: number; readonly Prev: string } {
-  try {
-    const record = JSON.parse(line) as { readonly Seq: number; readonly Prev: string } | null;
-    if (typeof record?.Seq === 'number' && typeof record.Prev === 'string') return record;
-  } catch {
-    // Reported below.
-  }
-  throw invalid(path, 'not a record');
-}
-
-function lastLine(path: string): string | undefined {
-  const file = openSync(path, 'r');
-  try {
-    const { size } = fstatSync(file);
-    const tail = Buffer.alloc(Math.min(size, MAX_RECORD_BYTES));
-    readSync(file, tail, 0, tail.length, size - tail.length);
-    return tail.toString('utf8').trimEnd().split('\n').at(-1) || undefined;
-  } finally {
-    closeSync(file);
-  }
-}
-
-const invalid = (path: string, reason: string): SteppeError =>
-  new SteppeError(
-    { code: 'AUDIT_LOG_INVALID', path },
-    `audit_log.path: the last line of ${path} is invalid: ${reason}; move the file aside to start a new log`,
-  );

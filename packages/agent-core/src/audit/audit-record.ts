@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 
+const MAX_FIELD_LENGTH = 1_024;
+
 /** A mutating request and its result, without body, query and secret. */
 export interface AuditEntry {
   /** RFC 3339. */
@@ -11,10 +13,14 @@ export interface AuditEntry {
   readonly path: string;
   /** `token:<accessor>` or `client:<node>`; empty if the caller is unknown. */
   readonly caller: string;
-  readonly decision: 'authorised' | 'denied';
+  readonly decision: 'authorised' | 'denied' | 'omitted';
   readonly status: number;
   /** For a login, whose new token is the caller. The subject is empty unless it was verified. */
   readonly login?: { readonly authMethod: string; readonly subject: string };
+  /** Numbers of requests without a record, by quota. */
+  readonly omitted?: Readonly<Record<string, number>>;
+  /** Size of a half-written record that was removed at the start. */
+  readonly discardedBytes?: number;
 }
 
 /** The end of a hash chain. */
@@ -40,11 +46,13 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
     RequestID: entry.requestId,
     Hops: entry.hops,
     Method: entry.method,
-    Path: entry.path,
-    Caller: entry.caller,
+    Path: truncate(entry.path),
+    Caller: truncate(entry.caller),
     Decision: entry.decision,
     Status: entry.status,
-    ...(entry.login && { AuthMethod: entry.login.authMethod, Subject: entry.login.subject }),
+    ...(entry.login && { AuthMethod: truncate(entry.login.authMethod), Subject: truncate(entry.login.subject) }),
+    ...(entry.omitted && { Omitted: entry.omitted }),
+    ...(entry.discardedBytes !== undefined && { DiscardedBytes: entry.discardedBytes }),
     Prev: before.hash,
   };
   const hash = hashOf(content);
@@ -52,10 +60,10 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
 }
 
 /**
- * Checks a line against the previous one.
+ * Checks a line, and its link to the previous one if that is given.
  * @returns the new end of the chain, or a description of the problem
  */
-export function verifyRecord(line: string, before: ChainEnd): ChainEnd | string {
+export function verifyRecord(line: string, before?: ChainEnd): ChainEnd | string {
   let record: { readonly Hash?: unknown; readonly Seq?: unknown; readonly Prev?: unknown };
   try {
     record = JSON.parse(line) as typeof record;
@@ -65,10 +73,13 @@ export function verifyRecord(line: string, before: ChainEnd): ChainEnd | string 
   if (typeof record !== 'object' || record === null || Array.isArray(record)) return 'not a record';
   const { Hash: hash, ...content } = record;
   if (typeof hash !== 'string' || hashOf(content) !== hash) return 'its content does not match its hash';
+  if (before === undefined) return typeof content.Seq === 'number' ? { sequence: content.Seq, hash } : 'not a record';
   if (content.Prev !== before.hash) return 'it does not link to the previous record';
   if (content.Seq !== before.sequence + 1)
     return `its sequence number is ${String(content.Seq)}, expected ${before.sequence + 1}`;
   return { sequence: before.sequence + 1, hash };
 }
+
+const truncate = (text: string): string => (text.length > MAX_FIELD_LENGTH ? `${text.slice(0, MAX_FIELD_LENGTH)}...` : text);
 
 const hashOf = (content: object): string => createHash('sha256').update(JSON.stringify(content)).digest('hex');

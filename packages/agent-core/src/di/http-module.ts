@@ -7,6 +7,7 @@ import { TableErrorMapper } from '@steppe/http';
 import { AclGate, MountedRoutes, checkRouteResources } from '@steppe/http/internal';
 import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import { Clock, many, Metrics, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { ContainerModule } from 'inversify';
 import { HttpApi } from '../api/http-api.js';
 import { AuditLog } from '../audit/audit-log.js';
@@ -40,7 +41,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
     ({ config, resolver, clock, logger }) =>
       new AclGate(
         { enableDebug: config.enableDebug },
-        { resolver, watch: new CallerWatch({}, { clock, resolver }), logger },
+        { resolver, watch: new CallerWatch({}, { clock, resolver }), logger: rateLimitedLogger(logger, clock) },
       ),
   );
   provide(bind(RelayedRequestHandler), {}, () => new RelayedRequestHandler());

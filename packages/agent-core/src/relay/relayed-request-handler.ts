@@ -2,18 +2,11 @@ import { TokenReference } from '@steppe/acl/internal';
 import { Secret } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
 import { apiError, Query } from '@steppe/http';
-import type { ApiCall, EncodedReply, RequestPipeline, RouteTable } from '@steppe/http/internal';
-import {
-  CallBody,
-  collectBody,
-  encodeReply,
-  limitBody,
-  namesAgent,
-  PASS_ON_PREFIX,
-  routeFor,
-} from '@steppe/http/internal';
+import type { EncodedReply, ReceivedCall, RequestPipeline, RouteTable } from '@steppe/http/internal';
+import { encodeReply, namesAgent, PASS_ON_PREFIX, routeFor } from '@steppe/http/internal';
 import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
 import { rpcStreamEndpoint } from '@steppe/rpc';
+import { AbortScope } from '@steppe/runtime/internal';
 import type { RelayRequest } from './relay-method.js';
 import { AgentApi, encodeRelayHead, FORWARDED_FOR } from './relay-method.js';
 
@@ -47,13 +40,12 @@ export class RelayedRequestHandler implements RpcContribution {
     const isPassedOn = sent.url.startsWith(`${PASS_ON_PREFIX}/`);
     const request = isPassedOn ? { ...sent, url: sent.url.slice(PASS_ON_PREFIX.length) } : sent;
     if (context.peer.role === 'client') this.#requireForwardable(request);
-    const controller = new AbortController();
+    const scope = new AbortScope({ signals: [context.signal] });
     try {
-      const signal = AbortSignal.any([context.signal, controller.signal]);
-      yield* this.#respond(request, callOf(request, { body: context.body, signal }, readToken));
+      yield* this.#respond(request, callOf(request, { body: context.body, signal: scope.signal }, readToken));
     } finally {
       // Aborts all remaining work for the request.
-      controller.abort(new Error('the request has ended'));
+      scope.abort(new Error('the request has ended'));
     }
   }
 
@@ -80,7 +72,7 @@ export class RelayedRequestHandler implements RpcContribution {
     return (await this.#encodedReply(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
   }
 
-  async *#respond(request: RelayRequest, call: ApiCall): AsyncGenerator<Uint8Array> {
+  async *#respond(request: RelayRequest, call: ReceivedCall): AsyncGenerator<Uint8Array> {
     // Starts a stream before its head is sent, so that the caller misses nothing after the head.
     const { encoded, isEmpty } = await this.#encodedReply(request, call);
     const { status, headers, body } = encoded;
@@ -90,7 +82,7 @@ export class RelayedRequestHandler implements RpcContribution {
 
   async #encodedReply(
     { url }: RelayRequest,
-    call: ApiCall,
+    call: ReceivedCall,
   ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {
     const { path, query } = splitUrl(url);
     const reply = await this.#reply(call, path, query);
@@ -98,7 +90,7 @@ export class RelayedRequestHandler implements RpcContribution {
     return { encoded, isEmpty: reply.kind === 'empty' };
   }
 
-  #reply(call: ApiCall, path: string, query: Query): Reply | Promise<Reply> {
+  #reply(call: ReceivedCall, path: string, query: Query): Reply | Promise<Reply> {
     const match = this.#api?.table.match(path);
     // Agents of the same version have the same routes; another version may lack some.
     if (this.#api === undefined || match === undefined) throw apiError('ROUTE_UNKNOWN', path);
@@ -120,11 +112,7 @@ function callOf(
   { id, method, url, authToken, headers, hops }: RelayRequest,
   { signal, body: chunks }: Pick<RpcCallContext, 'signal' | 'body'>,
   readToken: TokenReader,
-): ApiCall {
-  const body = new CallBody({
-    whole: () => collectBody(chunks),
-    stream: (limits) => limitBody(chunks, limits),
-  });
+): ReceivedCall {
   return {
     id,
     method,
@@ -134,7 +122,6 @@ function callOf(
     hops,
     forwardedFor: headers?.[FORWARDED_FOR]?.slice(0, MAX_ADDRESS_LENGTH),
     signal,
-    body: (limits) => body.whole(limits),
-    bodyStream: (limits) => body.stream(limits),
+    chunks: () => chunks,
   };
 }

@@ -2,6 +2,8 @@ type Read = Promise<IteratorResult<Uint8Array>>;
 
 /** Enough for nearly every job. A larger body streams through without being kept. */
 const MAX_KEPT_BYTES = 1_024 * 1_024;
+/** Tiny chunks take many times their size. */
+const MAX_KEPT_CHUNKS = 4_096;
 
 /** One transmission of the body. */
 interface Attempt {
@@ -67,7 +69,7 @@ export class ResendableBody {
   }
 
   #read(): Read {
-    if (this.#bytes > MAX_KEPT_BYTES) this.#kept = undefined;
+    if (this.#bytes > MAX_KEPT_BYTES || this.#kept?.length === MAX_KEPT_CHUNKS) this.#kept = undefined;
     this.#source ??= this.#body[Symbol.asyncIterator]();
     const read = this.#source.next().then((result) => {
       if (result.done !== true) this.#bytes += result.value.length;

@@ -50,7 +50,7 @@ export class AclGate {
     }
     const enforce = (resolved: ResolvedCaller): ResolvedCaller => {
       onCaller?.(resolved);
-      return this.#enforce(rule.requires, resolved, call, target);
+      return this.enforce(rule.requires, resolved, call, target);
     };
     if (!('then' in caller)) return enforce(caller);
     return caller.then(enforce, (error: unknown) => {
@@ -94,7 +94,8 @@ export class AclGate {
     );
   }
 
-  #enforce(
+  /** Checks a caller that is already resolved. @throws PERMISSION_DENIED */
+  enforce(
     requires: readonly RuleRequirement[],
     caller: ResolvedCaller,
     call: ApiCall,
@@ -142,7 +143,7 @@ export class AclGate {
   }
 
   /** @param caller - empty if it is not known */
-  logDenial({ id, method, url }: ApiCall, caller: string, reason: string): void {
+  logDenial({ id, method, url }: Pick<ApiCall, 'id' | 'method' | 'url'>, caller: string, reason: string): void {
     // The query may contain secrets, and the log entry does not need it.
     const path = url.replace(/\?.*/s, '');
     this.#deps.logger.info('request denied', { request_id: id, method, path, caller, reason });

@@ -1,4 +1,4 @@
-import type { AclCheck, AclResource, PlainCheckName } from '@steppe/acl';
+import type { Acl, AclCheck, AclResource, PlainCheckName } from '@steppe/acl';
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import type { PathParameters } from '../request/path-parameters.js';
 import type { Query } from '../request/query.js';
@@ -55,6 +55,11 @@ export interface AclRule {
    * of its caller or its token counts too.
    */
   readonly strict?: boolean;
+  /**
+   * Refuses callers that cannot pass the `later` check with any body, before the body is read. Returns a check that the
+   * caller must pass, or `undefined` to leave the decision to the handler.
+   */
+  readonly precheck?: (acl: Acl, target: RequestTarget) => Requirement | undefined;
   readonly tokenErrors: TokenErrorStyle;
 }
 
@@ -84,6 +89,13 @@ export function inNamespace(...operations: readonly string[]): AclRule {
   const label = `NsOpAnyOf(namespace, ${operations.join(', ')})`;
   return { requires: [{ label, of: ({ query }) => anyOf(namespaceOf(query), operations) }], tokenErrors: 'plain' };
 }
+
+/** Like {@link checkedByHandler}, but first refuses callers that have none of these capabilities in any namespace. */
+export const inSomeNamespace = (operations: readonly string[], later: string): AclRule => ({
+  ...checkedByHandler(later),
+  precheck: (acl, { query }) =>
+    acl.allowNamespaceOperationAnyOf('*', operations) ? undefined : anyOf(query.get('namespace') || '*', operations),
+});
 
 export const anyOf = (namespace: string, operations: readonly string[]): AclCheck => ({
   check: 'NsOpAnyOf',

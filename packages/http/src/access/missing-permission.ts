@@ -28,7 +28,7 @@ export function missingPermission(
 ): string {
   // A request for an ID must not reveal the name of a namespace that is closed to the caller.
   const namespace = (name: string): string =>
-    name === namespaceOf(query) || acl.allowNamespace(name)
+    name === namespaceOf(query) || (name !== '*' && acl.allowNamespace(name))
       ? `namespace ${quote(name)}`
       : 'the namespace of the object';
   switch (ask.check) {

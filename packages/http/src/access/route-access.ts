@@ -46,6 +46,14 @@ export class RouteAccess implements CallerAccess {
     return whenReady(caller, (resolved) => observed(resolved, () => this.noteInspection()));
   }
 
+  /** Runs the rule's `precheck`, which does not count as the handler's check. @throws PERMISSION_DENIED */
+  precheck(): void {
+    const { rule, caller, call, target } = this.#context;
+    if (caller === undefined) return;
+    const requirement = rule?.precheck?.(caller.acl, target);
+    if (requirement !== undefined) this.#gate.enforce([requirement], caller, call, target);
+  }
+
   noteInspection(): void {
     if (this.#context.rule?.strict !== true) this.#isCheckPending = false;
   }

@@ -1,6 +1,7 @@
-import type { Clock } from '@steppe/runtime';
-import type { ServerResponse } from 'node:http';
+import type { Clock, Logger } from '@steppe/runtime';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { apiError } from '../errors/api-error.js';
+import { ConnectionGuard } from '../listener/connection-guard.js';
 import type { RequestHandler } from './request-handler.js';
 import { mountPath } from './request-handler.js';
 
@@ -11,6 +12,7 @@ export interface MountedApiDeps {
   /** Ends live streams so that their replies can end. */
   readonly onStop: () => void;
   readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** Grace period for in-flight responses when the agent stops. */
@@ -19,16 +21,27 @@ const DRAIN_MS = 1_000;
 /** Serves the API in the HTTP server of another application, which owns the connections. */
 export class MountedApi {
   readonly #deps: MountedApiDeps;
+  readonly #guard: ConnectionGuard;
   readonly #inFlight = new Set<ServerResponse>();
   /** Why the API is unavailable; `undefined` while the agent is running. */
   #unavailable: 'has not started yet' | 'has stopped' | undefined = 'has not started yet';
 
   constructor(deps: MountedApiDeps) {
     this.#deps = deps;
+    this.#guard = new ConnectionGuard(deps);
   }
 
   /** For servers that remove the path of the API from the URL, or serve the API at the root. */
   readonly handler: RequestHandler = (request, response, next) => {
+    if (this.#unavailable !== undefined || this.#isForApplication(request, next)) this.#serve(request, response, next);
+    else this.#guard.serve(request, response, () => this.#serve(request, response, next));
+  };
+
+  #isForApplication({ url = '' }: IncomingMessage, next: unknown): boolean {
+    return next !== undefined && !this.#deps.hasRoute(url.split('?', 1)[0] ?? '');
+  }
+
+  readonly #serve: RequestHandler = (request, response, next) => {
     // The caller has disconnected while middleware of the application was waiting. `close` has already fired, so
     // nothing would abort the request.
     if (response.destroyed) return;
@@ -38,8 +51,7 @@ export class MountedApi {
       this.#deps.handler(request, response, next && this.#wrapNext(response, next));
       return;
     }
-    const [path = ''] = (request.url ?? '').split('?');
-    if (next !== undefined && !this.#deps.hasRoute(path)) next();
+    if (this.#isForApplication(request, next)) next?.();
     else respondUnavailable(response, this.#unavailable);
   };
 
@@ -73,6 +85,7 @@ export class MountedApi {
   /** Resolves when all in-flight responses have ended. */
   async stop(): Promise<void> {
     this.#unavailable = 'has stopped';
+    this.#guard.stop();
     this.#deps.onStop();
     const inFlight = Array.from(this.#inFlight);
     const ended = inFlight.map((response) => new Promise<void>((resolve) => response.once('close', () => resolve())));

@@ -1,10 +1,11 @@
 import { errorMessage, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
+import { joinHostPort } from '@steppe/values/internal';
 import { createServer as createHttpServer } from 'node:http';
 import type { IncomingMessage, Server as HttpServer, ServerOptions, ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Server as HttpsServer } from 'node:https';
-import { createServer as createTcpServer, isIPv6 } from 'node:net';
+import { createServer as createTcpServer } from 'node:net';
 import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket, createSecureContext } from 'node:tls';
@@ -13,9 +14,11 @@ import { HTTP_METRICS } from '../metrics.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
 import { declineUpgrade } from '../socket/decline-upgrade.js';
+import { ConnectionGuard, MAX_HEAD_BYTES } from './connection-guard.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { ConnectionMistakes } from './connection-mistakes.js';
 import { rawResponse } from './raw-reply.js';
+import { rawSocket } from './raw-socket.js';
 import type { TlsSettings } from './tls-settings.js';
 import { loadTlsOptions } from './tls-settings.js';
 
@@ -44,8 +47,7 @@ export interface HttpListenerDeps {
   readonly metrics: Metrics;
 }
 
-/** Go's default limit for request headers, bytes. */
-const MAX_HEADER_BYTES = 1024 * 1024;
+const MAX_HEADERS = 256;
 /** First byte of a TLS handshake record. */
 const TLS_HANDSHAKE = 0x16;
 /** Detects disconnected readers of idle streams. */
@@ -69,8 +71,7 @@ export class HttpListener implements Startable {
   readonly #mistakes: ConnectionMistakes;
   readonly #listeners: TcpServer[] = [];
   readonly #sockets = new Set<Socket>();
-  /** In-flight responses by connection. */
-  readonly #responses = new Map<Socket, Set<ServerResponse>>();
+  readonly #guard: ConnectionGuard;
   readonly #handshakes = new WeakMap<Socket, Timer>();
   #protocol: HttpServer | HttpsServer | undefined;
   #tls: TlsOptions | undefined;
@@ -79,6 +80,7 @@ export class HttpListener implements Startable {
     this.#options = options;
     this.#deps = deps;
     this.#limiter = new ConnectionLimiter({ limit: options.maxConnectionsPerClient }, deps);
+    this.#guard = new ConnectionGuard(deps);
     this.#mistakes = new ConnectionMistakes(deps);
   }
 
@@ -113,9 +115,11 @@ export class HttpListener implements Startable {
     this.#deps.onStop();
     const drain = this.#deps.clock.setTimer(DRAIN_MS, () => this.#destroySockets());
     // Idle connections are closed immediately.
-    for (const socket of this.#sockets) if ((this.#responses.get(socket)?.size ?? 0) === 0) socket.destroy();
+    const busy = new Set(this.#guard.busySockets().map(rawSocket));
+    for (const socket of this.#sockets) if (!busy.has(socket)) socket.destroy();
     await Promise.all(closed);
     drain.cancel();
+    this.#guard.stop();
   }
 
   #destroySockets(): void {
@@ -128,7 +132,7 @@ export class HttpListener implements Startable {
     listener.on('connection', (socket) => this.#accept(socket));
     return new Promise((resolve, reject) => {
       listener.once('error', (error: NodeJS.ErrnoException) => {
-        const address = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
+        const address = joinHostPort(host, port);
         const reason = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
         reject(new Error(`listen tcp ${address}: ${reason}`, { cause: error }));
       });
@@ -151,7 +155,6 @@ export class HttpListener implements Startable {
     socket.once('close', () => {
       this.#sockets.delete(socket);
       this.#countConnections();
-      this.#responses.delete(socket);
       this.#limiter.release(address);
     });
     if (this.#tls === undefined) this.#protocol?.emit('connection', socket);
@@ -188,6 +191,9 @@ export class HttpListener implements Startable {
       socket.destroy();
       return;
     }
+    // Rejected connections are not counted, so their peers must not be able to keep them open.
+    const timer = this.#deps.clock.setTimer(DRAIN_MS, () => socket.destroy());
+    socket.once('close', () => timer.cancel());
     const reply = rawResponse('429 Too Many Requests', 'text/plain', CONNECTIONS_REFUSED);
     if (this.#tls === undefined) {
       socket.end(reply);
@@ -195,8 +201,6 @@ export class HttpListener implements Startable {
       return;
     }
     const secure = new TLSSocket(socket, { isServer: true, secureContext: createSecureContext(this.#tls) });
-    const timer = this.#deps.clock.setTimer(DRAIN_MS, () => socket.destroy());
-    socket.once('close', () => timer.cancel());
     secure.on('error', () => socket.destroy());
     secure.once('secure', () => secure.end(reply));
     secure.resume();
@@ -204,9 +208,9 @@ export class HttpListener implements Startable {
 
   #createProtocolServer(tls: TlsOptions | undefined): HttpServer | HttpsServer {
     const options: ServerOptions = {
-      maxHeaderSize: MAX_HEADER_BYTES,
-      // Blocking queries and streams last as long as their reader stays connected; idle connections are limited per
-      // client.
+      maxHeaderSize: MAX_HEAD_BYTES,
+      // Node.js enforces no request timeouts for a server that does not listen: the guard and the pipeline do. Idle
+      // connections are limited per client.
       requestTimeout: 0,
       headersTimeout: 0,
       keepAliveTimeout: 0,
@@ -214,9 +218,13 @@ export class HttpListener implements Startable {
     const handler: RequestHandler = (request, response) => this.#serve(request, response);
     const server =
       tls === undefined ? createHttpServer(options, handler) : createHttpsServer({ ...options, ...tls }, handler);
-    server.maxHeadersCount = 0;
+    // Node.js silently drops further headers, so one more is kept to detect them.
+    server.maxHeadersCount = MAX_HEADERS + 1;
+    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => this.#guard.setExclusive(socket, true));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
+      if (hasTooManyHeaders(request)) return void socket.destroy();
+      this.#guard.setExclusive(socket as Socket, false);
       if (this.#deps.onUpgrade?.(request, socket, head) !== true) declineUpgrade(server, request, socket, head);
     });
     server.on('clientError', (error, socket) => this.#rejectMalformed(error, socket));
@@ -232,24 +240,19 @@ export class HttpListener implements Startable {
   }
 
   #serve(request: IncomingMessage, response: ServerResponse): void {
-    const socket = rawSocket(request.socket);
-    this.#handshakes.get(socket)?.cancel();
-    let responses = this.#responses.get(socket);
-    if (responses === undefined) {
-      responses = new Set();
-      this.#responses.set(socket, responses);
-    }
-    const running = responses.add(response);
-    // Faster than `once`, and there is only one such event.
-    response.on('close', () => running.delete(response));
-    this.#deps.handler(request, response);
+    this.#handshakes.get(rawSocket(request.socket))?.cancel();
+    this.#guard.serve(request, response, () => {
+      if (!hasTooManyHeaders(request)) return this.#deps.handler(request, response);
+      response.writeHead(431, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });
+      response.end(`too many request headers: the limit is ${MAX_HEADERS}`);
+    });
   }
 
   /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */
   #rejectMalformed(error: Error & { readonly rawPacket?: Buffer }, socket: Duplex): void {
     if (error.rawPacket) this.#mistakes.wrongProtocol((socket as Socket).remoteAddress ?? '', error.rawPacket, false);
-    const responses = this.#responses.get(rawSocket(socket as Socket)) ?? [];
-    if ([...responses].some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
+    const responses = this.#guard.openResponses(socket as Socket);
+    if (responses.some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
     else this.#deps.onParseError(error, socket);
   }
 }
@@ -264,7 +267,4 @@ export class UnsupportedMethod extends Error {
   }
 }
 
-/** The underlying TCP socket of a TLS socket. */
-function rawSocket(socket: Socket): Socket {
-  return (socket as Socket & { readonly _parent?: Socket })._parent ?? socket;
-}
+const hasTooManyHeaders = ({ rawHeaders }: IncomingMessage): boolean => rawHeaders.length > 2 * MAX_HEADERS;

@@ -1,6 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Reply } from '../reply/reply.js';
+import { MAX_HEAD_BYTES } from './connection-guard.js';
 import { UnsupportedMethod } from './http-listener.js';
 import { rawResponse } from './raw-reply.js';
 
@@ -37,7 +38,7 @@ export class ParseErrors {
 
   #bytes(error: ParserError): string {
     if (error instanceof UnsupportedMethod) return this.#wrongMethod(error.path);
-    if (error.code === 'HPE_HEADER_OVERFLOW') return badRequest(431);
+    if (error.code === 'HPE_HEADER_OVERFLOW') return badRequest(431, `: the limit is ${MAX_HEAD_BYTES / 1_024} KiB`);
     const line = error.code === 'HPE_INVALID_METHOD' ? requestLine(error.rawPacket) : undefined;
     return line === undefined ? badRequest(400) : this.#wrongMethod(line);
   }
@@ -58,5 +59,5 @@ function requestLine(packet: Buffer | undefined): string | undefined {
   return /^[!#$%&'*+.^_`|~0-9A-Za-z-]+ (\/[^\s]*) HTTP\/1\.[01]\r?\n/.exec(head)?.[1];
 }
 
-const badRequest = (status: 400 | 431): string =>
-  rawResponse(`${status} ${STATUS_CODES[status]}`, 'text/plain; charset=utf-8', `${status} ${STATUS_CODES[status]}`);
+const badRequest = (status: 400 | 431, detail = ''): string =>
+  rawResponse(`${status} ${STATUS_CODES[status]}`, 'text/plain; charset=utf-8', `${status} ${STATUS_CODES[status]}${detail}`);

@@ -1,7 +1,10 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { Logger } from '@steppe/runtime';
+import type { Clock, Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { BodyBudget } from '../request/body-budget.js';
+import type { BoundedCallDeps } from '../request/bounded-call.js';
+import { BoundedCall } from '../request/bounded-call.js';
 import type { Destination } from '../routing/destination.js';
 import type { TargetQuery, TargetResolver } from '../routing/target-resolver.js';
 import type { AclGate } from '../access/acl-gate.js';
@@ -24,7 +27,7 @@ import { isBlockingQuery, isRead } from './blocking-query.js';
 import type { HttpErrorMapper } from '../errors/error-mapper.js';
 import type { Reply } from '../reply/reply.js';
 import { plainText } from '../reply/reply.js';
-import type { ApiCall } from '../request/api-call.js';
+import type { ApiCall, ReceivedCall } from '../request/api-call.js';
 import { ApiRequest } from '../request/api-request.js';
 import { validateBody } from '../request/body-validation.js';
 import type { CommonParameters } from '../request/common-parameters.js';
@@ -34,6 +37,7 @@ import { RouteAccess } from '../access/route-access.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 import type { PathMatch, RouteTable } from '../routing/route-table.js';
 import { routeFor } from '../routing/route-table.js';
+import { assertChecked, whileAllowed } from './checked-reply.js';
 import { whenReady } from './when-ready.js';
 import type { AuditedRequest, RequestAdmission, RequestAuditor, RequestForwarder } from './ports.js';
 
@@ -55,6 +59,7 @@ export interface RequestPipelineDeps {
   readonly errors: HttpErrorMapper;
   readonly audit: RequestAuditor;
   readonly admission?: RequestAdmission | undefined;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -66,6 +71,12 @@ interface Exchange {
   readonly access: RouteAccess;
   /** Whether the next server is not the named agent, and must know that the route can be forwarded. */
   readonly needsPassOn?: boolean;
+}
+
+/** Where a request is attributed to its caller. */
+interface Accounts {
+  readonly audited?: AuditedRequest | undefined;
+  readonly bounded?: BoundedCall;
 }
 
 type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
@@ -83,31 +94,36 @@ const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Que
 export class RequestPipeline {
   readonly #options: RequestPipelineOptions;
   readonly #deps: RequestPipelineDeps;
+  readonly #bounds: BoundedCallDeps;
 
   constructor(options: RequestPipelineOptions, deps: RequestPipelineDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#bounds = { budget: new BodyBudget(), clock: deps.clock };
   }
 
   /** Returns the reply of a route; errors become replies as well. Never rejects. */
-  handle(call: ApiCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
-    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
-    const reply = this.#replyOrError(() => this.#process(call, match, query, audited), call);
-    return audited === undefined ? reply : whenReady(reply, (settled) => endAudit(audited, settled));
-  }
-
-  #replyOrError(run: () => Reply | Promise<Reply>, call: ApiCall): Reply | Promise<Reply> {
+  handle(received: ReceivedCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
+    const route = routeFor(match, received.method);
+    const call = new BoundedCall(received, route?.webSocket === true, this.#bounds);
+    const audited = this.#deps.audit.begin(call, { mutates: route?.mutates === true, path: match.entry.path });
+    const finish = (reply: Reply): Reply => {
+      call.release();
+      return audited === undefined ? reply : endAudit(audited, reply);
+    };
     try {
-      const reply = run();
-      return 'then' in reply ? reply.catch((error: unknown) => this.fail(error, call)) : reply;
+      call.checkUrl();
+      const reply = this.#process(call, match, query, { audited, bounded: call });
+      return 'then' in reply ? reply.then(finish, (error: unknown) => finish(this.fail(error, call))) : finish(reply);
     } catch (error) {
-      return this.fail(error, call);
+      return finish(this.fail(error, call));
     }
   }
 
   /** The reply to a request that is rejected before its caller is known. */
-  reject(call: ApiCall, match: PathMatch, error: StatusError): Reply {
-    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
+  reject(call: ReceivedCall, match: PathMatch, error: StatusError): Reply {
+    const mutates = routeFor(match, call.method)?.mutates === true;
+    const audited = this.#deps.audit.begin(call, { mutates, path: match.entry.path });
     this.#deps.gate.logDenial(call, '', error.message);
     const reply = this.fail(error);
     return audited === undefined ? reply : endAudit(audited, reply);
@@ -137,16 +153,16 @@ export class RequestPipeline {
   }
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
-  #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
+  #process(call: ApiCall, match: PathMatch, query: Query, accounts: Accounts): Reply | Promise<Reply> {
     const route = this.#supportedRoute(match, call, query);
     const { configurableParameter: name } = route;
     const fallback = name === undefined ? undefined : this.#options.parameterDefaults?.[name];
     if (name !== undefined && fallback !== undefined && query.get(name) === '') {
       const [path, search] = withParameter(call.url, name, fallback);
-      return this.#process(callTo(call, `${path}?${search}`), match, new Query(search), audited);
+      return this.#process(callTo(call, `${path}?${search}`), match, new Query(search), accounts);
     }
     const proceed = (): Reply | Promise<Reply> =>
-      whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
+      whenReady(this.#admit(route, call, { path: match.parameters, query }, accounts), (exchange) =>
         this.#route(exchange),
       );
     return this.#deps.admission?.admit(route)?.then(proceed) ?? proceed();
@@ -157,13 +173,14 @@ export class RequestPipeline {
     route: AnyHttpRoute,
     call: ApiCall,
     target: RequestTarget,
-    audited?: AuditedRequest,
+    { audited, bounded }: Accounts = {},
   ): Exchange | Promise<Exchange> {
     const { query } = target;
     const early = route.validateFirst === true ? route.parameters?.(query, target.path) : undefined;
     const common =
       route.commonParameters !== true || query === Query.EMPTY ? DEFAULT_COMMON : parseCommonParameters(query);
     return whenReady(this.#authorize(route, call, target, audited), (caller) => {
+      bounded?.chargeTo(caller);
       const parameters = route.validateFirst === true ? early : route.parameters?.(query, target.path);
       const { path } = target;
       const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
@@ -257,6 +274,8 @@ export class RequestPipeline {
   /** Handles the request here, or forwards it; if a server is unreachable, tries the next one. */
   #dispatch(exchange: Exchange, to: Destination): Reply | Promise<Reply> {
     const { route, call, request } = exchange;
+    // Tokens are left to the target agent, whose policies may be newer.
+    if (to.kind === 'here' || call.token === undefined) exchange.access.precheck();
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
       return blocks ? this.#runBlocking(exchange, to.agentId) : this.#runHandler(exchange, to.agentId);
@@ -302,7 +321,7 @@ export class RequestPipeline {
       validateBody(route, named)?.then(() => route.handle(named)) ?? route.handle(named);
     if (acl === undefined) return respond();
     const handle = (): Reply | Promise<Reply> =>
-      whenReady(respond(), (reply) => whileAllowed(assertChecked(reply, exchange), named, call));
+      whenReady(respond(), (reply) => whileAllowed(assertChecked(reply, route, exchange.access), named, call));
     const requires = acl.askedWhereAnswered;
     return requires === undefined
       ? handle()
@@ -373,24 +392,5 @@ const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
 function endAudit(audited: AuditedRequest, reply: Reply): Reply {
   audited.end('status' in reply ? reply.status : 200);
-  return reply;
-}
-
-/** @throws PERMISSION_UNCHECKED for a successful reply of a handler that skipped its ACL check */
-function assertChecked(reply: Reply, { route, access }: Exchange): Reply {
-  const isError = 'status' in reply && reply.status >= 400;
-  if (access.isCheckPending && !isError) throw apiError('PERMISSION_UNCHECKED', route.path);
-  return reply;
-}
-
-/** Ends a stream when its caller loses permission, and rejects a reply if that has already happened. */
-function whileAllowed(reply: Reply, request: ApiRequest<never>, call: ApiCall): Reply {
-  if (reply.kind === 'stream') {
-    return {
-      ...reply,
-      run: (sink, { signal }) => reply.run(sink, { signal: AbortSignal.any([signal, request.signal]) }),
-    };
-  }
-  if (request.isEnded && !call.signal.aborted) throw request.signal.reason as Error;
   return reply;
 }

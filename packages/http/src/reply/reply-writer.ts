@@ -169,6 +169,8 @@ function openBody(
   res.flushHeaders();
   const out = isShared ? new SharedCompressor(encoding) : createStreamCompressor(encoding);
   out.pipe(res);
+  // After a disconnect, the compressor's native memory would otherwise wait for a garbage collection.
+  res.once('close', () => out.destroy());
   // Write errors after a disconnect only end the stream, which the signal does as well.
   out.on('error', () => res.destroy());
   return out;

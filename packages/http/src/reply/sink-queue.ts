@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import { AbortScope } from '@steppe/runtime/internal';
 import type { ByteSink, StreamWriter } from './reply.js';
 
 /** Number of unread bytes at which backpressure starts. */
@@ -29,17 +30,17 @@ export class SinkQueue implements ByteSink {
    * error follows the last chunk as text.
    */
   read(run: StreamWriter, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const controller = new AbortController();
-    const ended = run(this, { signal: AbortSignal.any([signal, controller.signal]) })
+    const scope = new AbortScope({ signals: [signal] });
+    const ended = run(this, { signal: scope.signal })
       .catch((error: unknown) => void this.write(Buffer.from(errorMessage(error))))
       .finally(() => {
         this.#ended = true;
         this.#wake?.();
       });
-    return this.#chunksUntil(ended, controller);
+    return this.#chunksUntil(ended, scope);
   }
 
-  async *#chunksUntil(ended: Promise<void>, controller: AbortController): AsyncGenerator<Uint8Array> {
+  async *#chunksUntil(ended: Promise<void>, scope: AbortScope): AsyncGenerator<Uint8Array> {
     try {
       for (;;) {
         const chunks = this.#take();
@@ -53,7 +54,7 @@ export class SinkQueue implements ByteSink {
         this.#wake = undefined;
       }
     } finally {
-      controller.abort(new Error('the caller disconnected'));
+      scope.abort(new Error('the caller disconnected'));
       this.#take();
       await ended;
     }

@@ -2,8 +2,7 @@ import type { Secret } from '@steppe/domain';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { BodyLimits } from './body.js';
-import { readBody, streamBody } from './body.js';
-import { CallBody } from './call-body.js';
+import { streamBody } from './body.js';
 import { presentedToken } from './presented-token.js';
 
 /** Headers that are forwarded with a request to other agents. */
@@ -39,25 +38,32 @@ export interface ApiCall {
   /** Number of agents that have forwarded the request; 0 if it came directly from the caller. */
   readonly hops: number;
   /** Absent unless the request came directly by HTTP. */
-  readonly connection?: CallerConnection;
+  readonly connection?: CallerConnection | undefined;
   /** Of a forwarded write: the IP address of its caller, as the forwarding agent claims. */
   readonly forwardedFor?: string | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;
-  /** Reads the complete body; can be called more than once. The first call may lower the limit. @throws BODY_TOO_LARGE */
+  /** Reads the complete body; can be called more than once. The first call may set the limit. @throws BODY_TOO_LARGE */
   body(limits?: BodyLimits): Promise<Buffer>;
   /** Reads a large body in chunks, instead of {@link body}. @throws BODY_TOO_LARGE while it is read */
   bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array>;
 }
 
+/** A request as a transport passes it to the pipeline, which applies the limits. */
+export interface ReceivedCall extends Omit<ApiCall, 'body' | 'bodyStream'> {
+  /** The size that the sender has announced for the body. */
+  readonly declaredBytes?: number;
+  /** Opens the body; called at most once. */
+  chunks(): AsyncIterable<Uint8Array>;
+}
+
 /** A request received by HTTP. Its parts are parsed on first use, because most requests need few of them. */
-export class HttpCall implements ApiCall {
+export class HttpCall implements ReceivedCall {
   readonly hops = 0;
   readonly #incoming: IncomingMessage;
   readonly #signal: () => AbortSignal;
   #id: string | undefined;
   #token: Secret | undefined;
-  #body: CallBody | undefined;
 
   constructor(incoming: IncomingMessage, { signal }: { readonly signal: () => AbortSignal }) {
     this.#incoming = incoming;
@@ -95,20 +101,11 @@ export class HttpCall implements ApiCall {
     return this.#signal();
   }
 
-  body(limits?: BodyLimits): Promise<Buffer> {
-    return this.#ownBody().whole(limits);
+  get declaredBytes(): number {
+    return Number(this.#incoming.headers['content-length'] ?? 0);
   }
 
-  bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array> {
-    return this.#ownBody().stream(limits);
-  }
-
-  #ownBody(): CallBody {
-    const incoming = this.#incoming;
-    this.#body ??= new CallBody({
-      whole: () => readBody(incoming),
-      stream: (limits) => streamBody(incoming, limits),
-    });
-    return this.#body;
+  chunks(): AsyncIterable<Uint8Array> {
+    return streamBody(this.#incoming);
   }
 }

@@ -145,7 +145,7 @@ export class ApiRequest<Parameters = unknown> {
     return this.authorize(requirement);
   }
 
-  /** Reads the complete body. The first call may lower the limit of 1 MiB. @throws BODY_TOO_LARGE */
+  /** Reads the complete body. The first call may change the limit of 1 MiB. @throws BODY_TOO_LARGE, BODY_TOO_SLOW, BODIES_FULL */
   body(limits?: BodyLimits): Promise<Buffer> {
     return this.#call.body(limits);
   }

@@ -1,70 +1,31 @@
+import { isObject } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { decodeText, errorMessage } from '@steppe/domain';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
 import { apiError } from '../errors/api-error.js';
 import { preParsedBody } from './pre-parsed-body.js';
 
-/** Maximum size of a request body that is read completely, bytes. Differs from Nomad, which has no limit. */
-const MAX_BODY_BYTES = 1024 * 1024;
-
 export interface BodyLimits {
   /** Bytes. */
   readonly maxBytes: number;
 }
 
+/** The limit for routes that read the bodies of callers without any permission. */
+export const SMALL_BODY: BodyLimits = { maxBytes: 64 * 1_024 };
+
 /**
  * Reads a body in chunks, with backpressure. The handler may stop reading early and still reply: the rest is discarded.
- * @throws BODY_TOO_LARGE while it is read, BODY_READ_BEFORE
+ * @throws BODY_READ_BEFORE
  */
-export async function* streamBody(request: IncomingMessage, limits: BodyLimits): AsyncGenerator<Uint8Array> {
+export async function* streamBody(request: IncomingMessage): AsyncGenerator<Uint8Array> {
   const whole = preParsedBody(request);
-  if (whole !== undefined) {
-    yield* limitBody([whole], limits);
-    return;
-  }
   try {
+    if (whole !== undefined) yield whole;
     // Destroying the request would close the connection that the reply needs.
-    yield* limitBody(request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>, limits);
+    else yield* request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
   } finally {
     request.resume();
   }
-}
-
-/** Limits the size of a body. @throws BODY_TOO_LARGE while it is read */
-export async function* limitBody(
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  { maxBytes }: BodyLimits,
-): AsyncGenerator<Uint8Array> {
-  let size = 0;
-  for await (const chunk of chunks) {
-    size += chunk.length;
-    if (size > maxBytes) throw apiError('BODY_TOO_LARGE', maxBytes);
-    yield chunk;
-  }
-}
-
-/** Collects a forwarded body, with the same limit as {@link readBody}. @throws BODY_TOO_LARGE */
-export async function collectBody(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Buffer> {
-  const whole: Uint8Array[] = [];
-  for await (const chunk of limitBody(chunks, { maxBytes: MAX_BODY_BYTES })) whole.push(chunk);
-  return Buffer.concat(whole);
-}
-
-/** Reads the complete body. @throws BODY_TOO_LARGE, BODY_READ_BEFORE */
-export async function readBody(request: IncomingMessage): Promise<Buffer> {
-  const whole = preParsedBody(request);
-  if (whole !== undefined) return collectBody([whole]);
-  return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
-    let size = 0;
-    request.on('data', (chunk: Buffer) => {
-      size += chunk.length;
-      if (size > MAX_BODY_BYTES) reject(apiError('BODY_TOO_LARGE', MAX_BODY_BYTES));
-      else chunks.push(chunk);
-    });
-    request.once('end', () => resolve(Buffer.concat(chunks)));
-    request.once('error', reject);
-  });
 }
 
 /**
@@ -101,11 +62,11 @@ export function decodeJsonObject(body: Buffer): ReadonlyMap<string, unknown> {
 
 /** The fields of a decoded JSON object by lower-case name, without `null` values; `undefined` for other values. */
 export function fieldsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
+  if (!isObject(value)) return undefined;
   return new Map(
     Object.entries(value)
       .filter(([, field]) => field !== null)
-      .map(([key, field]) => [key.toLowerCase(), field as unknown]),
+      .map(([key, field]) => [key.toLowerCase(), field]),
   );
 }
 

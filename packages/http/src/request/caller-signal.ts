@@ -1,3 +1,5 @@
+import { AbortScope, onAbort } from '@steppe/runtime/internal';
+
 /** Cancels a watch. Idempotent. */
 type Stop = () => void;
 
@@ -7,19 +9,8 @@ type Stop = () => void;
  * @param watch - calls back when the caller loses permission
  */
 export function callerSignal(call: AbortSignal, watch: (onEnded: (reason: unknown) => void) => Stop): AbortSignal {
-  const controller = new AbortController();
-  if (call.aborted) {
-    controller.abort(call.reason);
-    return controller.signal;
-  }
-  const stop = watch((reason) => controller.abort(reason));
-  call.addEventListener(
-    'abort',
-    () => {
-      stop();
-      controller.abort(call.reason);
-    },
-    { once: true },
-  );
-  return controller.signal;
+  if (call.aborted) return call;
+  const scope = new AbortScope({ signals: [call] });
+  onAbort(scope.signal, watch((reason) => scope.abort(reason)));
+  return scope.signal;
 }

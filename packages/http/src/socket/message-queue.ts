@@ -1,11 +1,28 @@
+const MAX_MESSAGES = 1_024;
+const MAX_BYTES = 1_024 * 1_024;
+
 /** A queue of received messages, each terminated by a newline. */
 export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
   readonly #waiting: Uint8Array[] = [];
+  readonly #onChange: () => void;
+  #bytes = 0;
   #isEnded = false;
   #wake: (() => void) | undefined;
 
+  /** @param onChange - called when a message is added or taken */
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  get isFull(): boolean {
+    return !this.#isEnded && (this.#waiting.length >= MAX_MESSAGES || this.#bytes >= MAX_BYTES);
+  }
+
   push(message: Uint8Array): void {
+    if (this.#isEnded) return;
     this.#waiting.push(Buffer.concat([message, Buffer.from('\n')]));
+    this.#bytes += message.length + 1;
+    this.#onChange();
     this.#wake?.();
   }
 
@@ -18,7 +35,11 @@ export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
     for (;;) {
       const message = this.#waiting.shift();
-      if (message !== undefined) return { done: false, value: message };
+      if (message !== undefined) {
+this.#bytes -= message.length;
+this.#onChange();
+return { done: false, value: message };
+}
       if (this.#isEnded) return { done: true, value: undefined };
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }

@@ -1,19 +1,19 @@
 import { errorMessage, Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
-import type { RawData, WebSocket, WebSocketServer } from 'ws';
+import type { Duplex } from 'node:stream';
+import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
 import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
 import { encodeReply } from '../reply/encode-reply.js';
-import { limitBody } from '../request/body.js';
-import type { ApiCall } from '../request/api-call.js';
-import { CallBody } from '../request/call-body.js';
+import type { ReceivedCall } from '../request/api-call.js';
 import { presentedToken } from '../request/presented-token.js';
 import { Query } from '../request/query.js';
 import type { PathMatch, RouteTable } from '../routing/route-table.js';
 import { routeFor } from '../routing/route-table.js';
-import { MessageQueue } from './message-queue.js';
+import type { MessageQueue } from './message-queue.js';
 import type { UpgradeHandler } from './upgrade-handler.js';
+import { WebSocketInput } from './web-socket-input.js';
 import loadWs from './load-ws.cjs';
 
 export interface WebSocketCallsDeps {
@@ -59,7 +59,7 @@ export class WebSocketCalls {
       if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
       const upgrade = { url, method: 'GET', headers: request.headers, socket: request.socket };
       this.#server ??= createServer();
-      this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(upgrade, match, client));
+      this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(upgrade, match, client, socket));
       return true;
     };
   }
@@ -69,17 +69,14 @@ export class WebSocketCalls {
   }
 
   /** Never rejects. */
-  async #serve(upgrade: UpgradeRequest, match: PathMatch, client: WebSocket): Promise<void> {
+  async #serve(upgrade: UpgradeRequest, match: PathMatch, client: WebSocket, socket: Duplex): Promise<void> {
     const { headers, url } = upgrade;
     const { pipeline, origins } = this.#deps;
     const end = new AbortController();
     this.#open.add(end);
-    const messages = new MessageQueue();
-    client.on('message', (data) => messages.push(bytesOf(data)));
-    client.on('close', () => {
-      messages.end();
-      end.abort(new Error('the caller disconnected'));
-    });
+    const input = new WebSocketInput(client, socket, this.#deps.clock);
+    const { messages } = input;
+    client.on('close', () => end.abort(new Error('the caller disconnected')));
     // A close event follows.
     client.on('error', () => undefined);
     try {
@@ -91,7 +88,10 @@ export class WebSocketCalls {
       const reply =
         rejection === undefined ? await pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
       const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
-      if (status === 200) await sendLines(client, body);
+      if (status === 200) {
+input.accept();
+await sendLines(client, body);
+}
       close(
         client,
         status === 200 ? NORMAL_CLOSURE : status < 500 ? POLICY_VIOLATION : INTERNAL_ERROR,
@@ -100,6 +100,7 @@ export class WebSocketCalls {
     } catch (error) {
       close(client, error instanceof HandshakeError ? POLICY_VIOLATION : INTERNAL_ERROR, errorMessage(error));
     } finally {
+      input.end();
       this.#open.delete(end);
       end.abort(new Error('the request has ended'));
     }
@@ -132,19 +133,11 @@ const isSameOrigin = (origin: string | undefined, host: string | undefined): boo
 
 const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
 
-const bytesOf = (data: RawData): Uint8Array =>
-  Buffer.concat([Array.isArray(data) ? data : Buffer.from(data as Buffer)].flat());
-
 function callOf(
   url: string,
   given: { readonly token: Secret | undefined; readonly messages: MessageQueue; readonly signal: AbortSignal },
-): ApiCall {
+): ReceivedCall {
   const { messages, signal, token } = given;
-  const body = new CallBody({
-    // These routes read their messages one by one.
-    whole: () => Promise.resolve(Buffer.alloc(0)),
-    stream: (limits) => limitBody(messages, limits),
-  });
   return {
     id: randomUUID(),
     method: 'GET',
@@ -153,8 +146,7 @@ function callOf(
     header: (name) => (name === 'upgrade' ? 'websocket' : ''),
     hops: 0,
     signal,
-    body: () => body.whole(),
-    bodyStream: (limits) => body.stream(limits),
+    chunks: () => messages,
   };
 }
 
@@ -191,6 +183,7 @@ function createServer(): WebSocketServer {
     noServer: true,
     maxPayload: MAX_MESSAGE,
     perMessageDeflate: false,
+    autoPong: false,
     // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
     verifyClient: ({ origin, req }, decide) =>
       decide(isSameOrigin(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),

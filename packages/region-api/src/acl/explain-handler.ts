@@ -5,7 +5,7 @@ import { portableRules } from '@steppe/acl/internal';
 import type { ApiRequest, Reply, Requirement } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { json, Query, requirementOf } from '@steppe/http';
-import { checkArguments, decodeJsonObject } from '@steppe/http/internal';
+import { checkArguments, decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
@@ -44,8 +44,8 @@ export class ExplainHandler {
   }
 
   async handle(request: ApiRequest): Promise<Reply> {
-    const fields = decodeJsonObject(await request.body());
-    const { accessorId, token } = await request.caller();
+    const { accessorId, token, acl } = await request.caller();
+    const fields = decodeJsonObject(await request.body(acl.isManagement() ? undefined : SMALL_BODY));
     if (!isOwnToken(accessorId, fields)) await request.authorize('Mgmt');
     return this.#explain(fields, token);
   }

@@ -3,7 +3,7 @@ import { encodeAclToken, Secret } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { json } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
 import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
@@ -60,7 +60,7 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
 }
 
 async function bootstrap(service: AclBootstrap, request: ApiRequest): Promise<Reply> {
-  const { index, value } = await service.run(requestedSecret(await request.body()));
+  const { index, value } = await service.run(requestedSecret(await request.body(SMALL_BODY)));
   return json(encodeAclToken(value), writeHeaders(index));
 }
 

@@ -10,7 +10,7 @@ import {
 } from '@steppe/domain';
 import type { ApiRequest, ChoosingHandler, Reply, RouteHandlers } from '@steppe/http';
 import { apiError, empty, json, jsonBody } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
 import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { withRoleNames } from '@steppe/region';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
@@ -106,7 +106,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   }
 
   async exchangeOneTimeToken(request: ApiRequest): Promise<Reply> {
-    const secret = decodeJsonObject(await request.body()).get('onetimesecretid') ?? '';
+    const secret = decodeJsonObject(await request.body(SMALL_BODY)).get('onetimesecretid') ?? '';
     if (typeof secret !== 'string') throw aclError('ACL_BODY_INVALID', 'OneTimeSecretID must be a string');
     if (secret === '') throw aclError('ACL_ONE_TIME_SECRET_MISSING');
     const { index, value } = await this.#deps.oneTime.exchange(new Secret(secret));

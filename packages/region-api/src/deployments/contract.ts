@@ -1,5 +1,6 @@
 import type { RouteContract } from '@steppe/http';
 import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { inSomeNamespace } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
@@ -84,6 +85,6 @@ function writeContract(
     methods: ['PUT', 'POST'],
     summary,
     describes: { ...(body === undefined ? {} : { body }), reply: DEPLOYMENT_CHANGED },
-    acl: checkedByHandler(reverts ? `${check}, for a revert ${VOLUME_CHECKS}` : check),
+    acl: inSomeNamespace(capabilitiesFor(action), reverts ? `${check}, for a revert ${VOLUME_CHECKS}` : check),
   };
 }

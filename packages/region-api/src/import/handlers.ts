@@ -41,9 +41,7 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   }
 
   async write(request: ApiRequest): Promise<Reply> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of request.bodyStream({ maxBytes: MAX_BODY_BYTES })) chunks.push(chunk);
-    const body = jsonBody(Buffer.concat(chunks));
+        const body = jsonBody(await request.body({ maxBytes: MAX_BODY_BYTES }));
     const { kind: name, overwrite } = IMPORT_WIRE.decode(body, 'Request');
     const kind = requireKind(name);
     const objects = fieldsOf(body)?.get('objects');

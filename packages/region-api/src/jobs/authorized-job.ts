@@ -40,8 +40,4 @@ export async function authorizedJob(
 }
 
 /** Reads the body of a request that contains a job. @throws BODY_TOO_LARGE */
-export async function largeBody(request: ApiRequest): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of request.bodyStream({ maxBytes: MAX_JOB_BYTES })) chunks.push(chunk);
-  return Buffer.concat(chunks);
-}
+export const largeBody = (request: ApiRequest): Promise<Buffer> => request.body({ maxBytes: MAX_JOB_BYTES });

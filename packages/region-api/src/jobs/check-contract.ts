@@ -1,10 +1,13 @@
 import { JOB_WIRE } from '@steppe/domain';
-import { ANY_SERVER, checkedByHandler, defineContract, inNamespace } from '@steppe/http';
+import { ANY_SERVER, defineContract, inNamespace } from '@steppe/http';
+import { inSomeNamespace } from '@steppe/http/internal';
 import { accepted, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_PLAN, JOB_VALIDATION } from './plan-schemas.js';
 import { PARSE_REQUEST } from './request-schemas.js';
 import { PLAN_REQUEST, REGISTER_REQUEST } from './schemas.js';
+
+export const PLAN_CAPABILITIES = ['submit-job', 'plan-job'];
 
 /** Checks a job without registering it. */
 export const CHECK_ROUTES = {
@@ -14,7 +17,7 @@ export const CHECK_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Validate a job.',
     describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_VALIDATION },
-    acl: checkedByHandler('NsOpAnyOf(namespace of the job, read-job)'),
+    acl: inSomeNamespace(['read-job'], 'NsOpAnyOf(namespace of the job, read-job)'),
   }),
   parse: defineContract({
     path: '/v1/jobs/parse',
@@ -32,6 +35,6 @@ export const CHECK_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Plan the registration of a job.',
     describes: { query: NAMESPACE, body: PLAN_REQUEST, reply: JOB_PLAN },
-    acl: checkedByHandler('NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
+    acl: inSomeNamespace(PLAN_CAPABILITIES, 'NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
   }),
 };

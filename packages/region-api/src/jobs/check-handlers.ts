@@ -15,6 +15,7 @@ import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { withCausesFor } from '../evaluations/shown-causes.js';
 import { authorizedJob, largeBody } from './authorized-job.js';
 import type { CHECK_ROUTES } from './check-contract.js';
+import { PLAN_CAPABILITIES } from './check-contract.js';
 import { admissionCaller } from './job-author.js';
 import { decodeParse, requirePlannedId } from './job-requests.js';
 
@@ -27,7 +28,6 @@ interface CheckHandlersDeps {
   readonly clock: Clock;
 }
 
-const PLAN_CAPABILITIES = ['submit-job', 'plan-job'];
 const SIZE_ERRORS: ReadonlySet<string> = new Set(['JOB_TOO_LARGE', 'JOB_GROUPS_TOO_MANY', 'JOB_REQUEST_INVALID']);
 
 export const checkHandlers = ({

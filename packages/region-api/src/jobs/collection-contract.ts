@@ -1,11 +1,12 @@
-import { apiError, checkedByHandler, defineContract, inNamespace } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
+import { apiError, defineContract, inNamespace } from '@steppe/http';
+import { flagParameter, inSomeNamespace } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
 import { VOLUME_CHECKS } from './volume-checks.js';
 
-const REGISTER = checkedByHandler(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
+export const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
+const REGISTER = inSomeNamespace(REGISTER_CAPABILITIES, `NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
 
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {

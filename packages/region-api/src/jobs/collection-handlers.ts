@@ -11,6 +11,7 @@ import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
 import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
+import { REGISTER_CAPABILITIES } from './collection-contract.js';
 import { countHandler } from './count-handler.js';
 import type { HealthDeps } from './health-read.js';
 import { asAuthor } from './job-author.js';
@@ -23,7 +24,6 @@ interface CollectionHandlersDeps extends HealthDeps {
 }
 
 /** A caller needs one of these capabilities to register a job. */
-const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
 
 export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
   const { reads, jobs } = deps;

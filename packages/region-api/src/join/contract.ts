@@ -39,7 +39,7 @@ export const JOIN_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create a token with which servers or clients join the region.',
       // The body decides, so that a refusal names the permission that suffices.
-      acl: checkedByHandler('NodeWrite, for server tokens Mgmt'),
+      acl: { ...checkedByHandler('NodeWrite, for server tokens Mgmt'), precheck: () => 'NodeWrite' },
       describes: { body: JOIN_TOKEN_REQUEST, reply: NEW_JOIN_TOKEN },
       confidential: true,
     }),

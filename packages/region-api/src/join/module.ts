@@ -3,6 +3,7 @@ import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { JOIN_API } from './contract.js';
@@ -21,7 +22,7 @@ export const joinModule = new ContainerModule(({ bind }) => {
   provide(
     bind(Enrollment),
     { ...shared, state: StateStore, membership: Membership, introductions: IntroductionTokens, clock: Clock },
-    ({ reloader, ...deps }) => new Enrollment({ ...deps, config: () => reloader.config }),
+    ({ reloader, ...deps }) => new Enrollment({ ...deps, logger: rateLimitedLogger(deps.logger, deps.clock), config: () => reloader.config }),
   );
   provide(
     bind(JOIN_API.handlers),

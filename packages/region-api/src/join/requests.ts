@@ -37,9 +37,7 @@ const invalid = (problem: string): Error => apiError('BODY_INVALID', problem);
 
 /** @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE */
 export async function readFields(request: ApiRequest): Promise<Fields> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of request.bodyStream({ maxBytes: MAX_BODY_BYTES })) chunks.push(chunk);
-  return decodeJsonObject(Buffer.concat(chunks));
+    return decodeJsonObject(await request.body({ maxBytes: MAX_BODY_BYTES }));
 }
 
 export function decodeTokenRequest(fields: Fields): {

@@ -1,5 +1,6 @@
 import { Membership } from '@steppe/gossip/di';
-import { namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { ContainerModule } from 'inversify';
 import { ClusterView } from '../shared/tokens.js';
 import { MEMBERS_API } from './contract.js';
@@ -8,7 +9,7 @@ import { MemberHandlers } from './handlers.js';
 export const membersModule = new ContainerModule(({ bind }) => {
   provide(
     bind(MEMBERS_API.handlers),
-    { view: ClusterView, membership: Membership, logger: namedLogger('nomad') },
-    (deps) => new MemberHandlers(deps),
+    { view: ClusterView, membership: Membership, clock: Clock, logger: namedLogger('nomad') },
+    ({ clock, logger, ...deps }) => new MemberHandlers({ ...deps, logger: rateLimitedLogger(logger, clock) }),
   );
 });

@@ -3,8 +3,10 @@ import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json, jsonBody } from '@steppe/http';
 import type { Namespaces, StateReads } from '@steppe/region';
 import { namespacesOf, regionError } from '@steppe/region';
-import { compileFilter, NAMESPACES } from '@steppe/state';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { NAMESPACES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
+import { filterRows } from '../shared/filter-rows.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { NAMESPACES_API } from './contract.js';
@@ -25,11 +27,10 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, prefix: request.common.prefix }]);
     const acl = await request.permissions();
     const { prefix, filter } = request.common;
-    const matches = filter === '' ? undefined : compileFilter(filter);
-    const shown = namespacesOf(read.value)
+    const visible = namespacesOf(read.value)
       .filter(({ name }) => name.startsWith(prefix) && acl.allowNamespace(name))
-      .map((each) => NAMESPACE_WIRE.encode(each))
-      .filter((each) => matches?.matches(each) !== false);
+      .map((each) => NAMESPACE_WIRE.encode(each));
+    const shown = await REQUEST_SLICER.run(filterRows(visible, filter, (each) => each), request);
     return json(shown, readHeaders(read));
   }
 

@@ -36,7 +36,7 @@ export const NODE_POOLS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create or replace a node pool; requires permission for this pool.',
       describes: { body: NODE_POOL_INPUT },
-      acl: checkedByHandler('PoolOp(name, write)'),
+      acl: { ...checkedByHandler('PoolOp(name, write)'), precheck: () => 'PoolSearch' },
     }),
     read: defineContract({
       ...READ,

@@ -4,13 +4,15 @@ import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json, jsonBody, namespaceOf } from '@steppe/http';
 import type { NodePools, StateReads } from '@steppe/region';
 import { jobOfRow, nodePoolsOf, regionError } from '@steppe/region';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
-import { compileFilter, JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { JOBS, NODE_POOLS, NODES } from '@steppe/state';
 import { jobStub } from '../jobs/job-shapes.js';
 import { jobListTargets } from '../jobs/job-targets.js';
 import type { NodeStubOptions } from '../nodes/node-stub.js';
 import { nodeStub } from '../nodes/node-stub.js';
 import type { HandlersOf } from '../resource.js';
+import { filterRows } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -34,13 +36,12 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
     const read = await readRows(this.#deps.reads, request, [{ table: NODE_POOLS, prefix: request.common.prefix }]);
     const acl = await request.permissions();
     const { prefix, filter, nextToken, perPage, reverse } = request.common;
-    const matches = filter === '' ? undefined : compileFilter(filter);
     const all = reverse ? nodePoolsOf(read.value).toReversed() : nodePoolsOf(read.value);
-    const pools = all
+    const visible = all
       .filter(({ name }) => name.startsWith(prefix))
       .filter(({ name }) => (reverse && nextToken !== '' ? name <= nextToken : name >= nextToken))
-      .filter(({ name }) => acl.allowNodePoolOperation(name, 'read'))
-      .filter((pool) => matches?.matches(NODE_POOL_WIRE.encode(pool)) !== false);
+      .filter(({ name }) => acl.allowNodePoolOperation(name, 'read'));
+    const pools = await REQUEST_SLICER.run(filterRows(visible, filter, (pool) => NODE_POOL_WIRE.encode(pool)), request);
     const shown = perPage > 0 ? pools.slice(0, perPage) : pools;
     const next = pools[shown.length]?.name;
     return json(

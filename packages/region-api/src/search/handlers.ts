@@ -1,6 +1,7 @@
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, jsonBody } from '@steppe/http';
+import { SMALL_BODY } from '@steppe/http/internal';
 import type { Found, FuzzyMatch, FuzzySearchOptions, SearchContext, StateReads } from '@steppe/region';
 import { searchContexts, SearchScope } from '@steppe/region';
 import { fuzzySearchSteps, prefixSearchSteps } from '@steppe/region/internal';
@@ -36,14 +37,14 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
   }
 
   async prefix(request: ApiRequest): Promise<Reply> {
-    const { prefix, ...wanted } = PREFIX_WIRE.decode(jsonBody(await request.body()), 'Search');
+    const { prefix, ...wanted } = PREFIX_WIRE.decode(jsonBody(await request.body(SMALL_BODY)), 'Search');
     return this.#search(request, wanted, (snapshot, contexts, scope) =>
       prefixSearchSteps(snapshot, prefix, contexts, scope),
     );
   }
 
   async fuzzy(request: ApiRequest): Promise<Reply> {
-    const { text: term, ...wanted } = FUZZY_WIRE.decode(jsonBody(await request.body()), 'Search');
+    const { text: term, ...wanted } = FUZZY_WIRE.decode(jsonBody(await request.body(SMALL_BODY)), 'Search');
     const { fuzzyEnabled, minTermLength, ...limits } = this.#deps.options;
     if (!fuzzyEnabled) throw searchError('SEARCH_FUZZY_DISABLED');
     if (term.length < minTermLength) throw searchError('SEARCH_TERM_SHORT', minTermLength, term);

@@ -107,6 +107,7 @@ function newApi(): ApiDispatcher {
       relay: { forward: unused },
       errors: new TableErrorMapper(),
       audit: { begin: () => undefined },
+clock,
       logger: silentLogger,
     },
   );

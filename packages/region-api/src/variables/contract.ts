@@ -1,5 +1,5 @@
 import type { Query } from '@steppe/http';
-import { checkedByHandler, defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, defineRoute, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
@@ -55,7 +55,8 @@ export const VARIABLES_API = defineResource({
         reply: VARIABLE,
         otherReplies: CONFLICT,
       },
-      acl: checkedByHandler('Var(namespace of the variable, path, write)'),
+      acl: {
+...checkedByHandler('Var(namespace of the variable, path, write)'), precheck: (acl, { query, path }) => acl.allowVariableSearch('*') ? undefined : { check: 'Var', namespace: namespaceOf(query), path: path['path'] ?? '', operation: 'write', claim: undefined } },
       parameters: writeParameters,
     }),
     delete: defineContract({

@@ -1,6 +1,6 @@
 import type { RouteContract } from '@steppe/http';
 import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
+import { flagParameter, inSomeNamespace } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';
@@ -102,6 +102,6 @@ function writeContract(operation: 'create' | 'register', summary: string): Route
     methods: ['PUT', 'POST'],
     summary,
     describes: { query: NAMESPACE, body: VOLUME_REQUEST, reply: VOLUME_WRITTEN },
-    acl: checkedByHandler(`NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
+    acl: inSomeNamespace([`host-volume-${operation}`], `NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
   };
 }

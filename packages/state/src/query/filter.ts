@@ -1,5 +1,6 @@
 import { parseGoBool, patternOrProblem } from '@steppe/domain';
-import { stateError } from '../errors.js';
+import { isObject, patternSize } from '@steppe/values/internal';
+import { checkPatterns, FilterBudget, notApplicable } from './filter-budget.js';
 import { filterInvalid } from './filter-lexer.js';
 import type { FilterNode, FilterValue, Selector } from './filter-parser.js';
 import { parseFilter } from './filter-parser.js';
@@ -26,8 +27,8 @@ type Test = (scope: Scope) => boolean;
 /** Returns the value that a selector points to; `undefined` if the path does not exist within its field. */
 type Lookup = (scope: Scope) => unknown;
 
-/** Maximum number of items that `any` and `all` look at in one list, because nested ones multiply. */
-const MAX_ITEMS = 5_000_000;
+/** Strings are compared and searched natively, at about this many characters in the time of one step. */
+const CHARACTERS_PER_STEP = 16;
 const NO_ITEMS: ReadonlyMap<string, unknown> = new Map();
 
 /**
@@ -39,9 +40,26 @@ const NO_ITEMS: ReadonlyMap<string, unknown> = new Map();
  * @throws FILTER_INVALID naming line and column
  */
 export function compileFilter(expression: string): Filter {
+  return prepareFilter(expression)();
+}
+
+/**
+ * Checks the syntax and size of a filter, which is cheap.
+ * @returns a function that compiles it
+ * @throws FILTER_INVALID; that function does for an invalid regular expression
+ */
+export function prepareFilter(expression: string): () => Filter {
   const parsed = parseFilter(expression);
-  const test = compile(parsed, { expression, itemsLeft: MAX_ITEMS });
-  return { fields: new Set(fieldsIn(parsed)), matches: (row) => test({ row, items: NO_ITEMS }) };
+  checkPatterns(expression, parsed);
+  return () => {
+    const budget = new FilterBudget();
+    const test = compile(parsed, { expression, budget });
+    const matches = (row: object): boolean => {
+      budget.beginRow();
+      return test({ row, items: NO_ITEMS });
+    };
+    return { fields: new Set(fieldsIn(parsed)), matches };
+  };
 }
 
 function fieldsIn(node: FilterNode): readonly string[] {
@@ -61,10 +79,11 @@ function fieldsIn(node: FilterNode): readonly string[] {
 
 interface Compilation {
   readonly expression: string;
-  itemsLeft: number;
+  readonly budget: FilterBudget;
 }
 
 function compile(node: FilterNode, compilation: Compilation): Test {
+  const { budget } = compilation;
   switch (node.kind) {
     case 'and':
     case 'or': {
@@ -77,23 +96,23 @@ function compile(node: FilterNode, compilation: Compilation): Test {
       return (scope) => !inner(scope);
     }
     case 'empty': {
-      const lookup = lookupOf(node.selector);
+      const lookup = meteredLookup(node.selector, budget, countKeys);
       return (scope) => isEmpty(lookup(scope), node.selector);
     }
     case 'nil': {
-      const lookup = lookupOf(node.selector);
+      const lookup = meteredLookup(node.selector, budget, () => 0);
       // Only a missing value is nil; a scalar, such as a string, never is.
       return (scope) => lookup(scope) === undefined;
     }
     case 'equal': {
-      const lookup = lookupOf(node.selector);
+      const lookup = meteredLookup(node.selector, budget, () => textSteps(node.value.text));
       return (scope) => {
         const found = lookup(scope);
         return found !== undefined && equals(found, node.value, node.selector);
       };
     }
     case 'in': {
-      const lookup = lookupOf(node.selector);
+      const lookup = meteredLookup(node.selector, budget, (found) => Array.isArray(found) ? found.length * (1 + textSteps(node.value.text)) : textSteps(found));
       return (scope) => {
         const found = lookup(scope);
         return found !== undefined && contains(found, node.value, node.selector);
@@ -109,17 +128,19 @@ function compile(node: FilterNode, compilation: Compilation): Test {
 
 /** `any` is true as soon as the body is true for an item, and `all` is false as soon as it is false for one. */
 function compileItems(node: Extract<FilterNode, { kind: 'any' | 'all' }>, compilation: Compilation): Test {
+  const { budget } = compilation;
   const { kind, selector, names } = node;
-  const lookup = lookupOf(selector);
+  const lookup = meteredLookup(selector, budget, countKeys);
   const body = compile(node.body, compilation);
   const isAny = kind === 'any';
   return ({ row, items }) => {
     const found = lookup({ row, items });
     // A single name stands for the value of a list, but for the key of a map.
     const [keyName, valueName] = names.length === 2 || !Array.isArray(found) ? names : [undefined, ...names];
+    budget.spend(selector, items.size);
     const inside = new Map(items);
     for (const [key, value] of entriesOf(found, selector)) {
-      if ((compilation.itemsLeft -= 1) < 0) throw notApplicable(selector, 'has too many items');
+      budget.spendItem(selector);
       if (keyName !== undefined) inside.set(keyName, key);
       if (valueName !== undefined) inside.set(valueName, value);
       if (body({ row, items: inside }) === isAny) return isAny;
@@ -135,8 +156,9 @@ function entriesOf(found: unknown, selector: Selector): Iterable<readonly [strin
   throw notApplicable(selector, 'is not a list or a map');
 }
 
-function compileMatches(selector: Selector, value: FilterValue, { expression }: Compilation): Test {
-  const lookup = lookupOf(selector);
+function compileMatches(selector: Selector, value: FilterValue, { expression, budget }: Compilation): Test {
+  const size = Math.max(1, patternSize(value.text));
+  const lookup = meteredLookup(selector, budget, (found) => typeof found === 'string' ? size * (found.length + 1) : 0);
   const pattern = patternOrProblem(value.text);
   if (typeof pattern === 'string')
     throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
@@ -147,6 +169,19 @@ function compileMatches(selector: Selector, value: FilterValue, { expression }: 
     return pattern.test(found);
   };
 }
+
+/** @param steps - estimates the work that follows with the value, so that it is refused before it is done */
+function meteredLookup(selector: Selector, budget: FilterBudget, steps: (found: unknown) => number): Lookup {
+  const lookup = lookupOf(selector);
+  return (scope) => {
+    const found = lookup(scope);
+    budget.spend(selector, 1 + steps(found));
+    return found;
+  };
+}
+
+const countKeys = (found: unknown): number => (isObject(found) ? Object.keys(found).length : 0);
+const textSteps = (found: unknown): number => typeof found === 'string' ? Math.floor(found.length / CHARACTERS_PER_STEP) : 0;
 
 function lookupOf(selector: Selector): Lookup {
   const [first = '', ...rest] = selector;
@@ -195,12 +230,4 @@ function isEmpty(found: unknown, selector: Selector): boolean {
   if (typeof found === 'string' || Array.isArray(found)) return found.length === 0;
   if (typeof found === 'object' && found !== null) return Object.keys(found).length === 0;
   throw notApplicable(selector, 'is not a string, a list or a map');
-}
-
-function notApplicable(selector: Selector, reason: string) {
-  const name = selector.join('.');
-  return stateError(
-    { code: 'FILTER_NOT_APPLICABLE', selector: name },
-    `the filter cannot be applied: ${name} ${reason}`,
-  );
 }

@@ -5,7 +5,8 @@ import { runSync } from '../steps.js';
 import type { StateReader } from '../store/state-snapshot.js';
 import type { RowIndexes, Table } from '../table/table.js';
 import { orderedNumber } from '../table/table.js';
-import { compileFilter } from './filter.js';
+import type { Filter } from './filter.js';
+import { prepareFilter } from './filter.js';
 
 /** Parameters of a list request, named as in the API. */
 export interface ListQuery {
@@ -16,7 +17,7 @@ export interface ListQuery {
   /** `nextToken` of the previous page. */
   readonly nextToken?: string;
   readonly reverse?: boolean;
-  /** See {@link compileFilter}. */
+  /** See `compileFilter`. */
   readonly filter?: string;
 }
 
@@ -147,13 +148,17 @@ function* selectPage<Row extends RowIndexes>(
   { where, view }: ListOptions<Row>,
   tokenOf: (row: Row) => string,
 ): Steps<Pick<ListPage<Row>, 'rows' | 'nextToken'>> {
-  const compiled = filter === undefined || filter === '' ? undefined : compileFilter(filter);
+  const compile = filter === undefined || filter === '' ? undefined : prepareFilter(filter);
+  let compiled: Filter | undefined;
   const rows: Row[] = [];
   let count = 0;
   for (const row of from) {
     count += 1;
-    if (compiled !== undefined || count % STEP_ROWS === 0) yield;
-    if (where?.(row) === false || compiled?.matches(view(row, compiled.fields)) === false) continue;
+    if (compile !== undefined || count % STEP_ROWS === 0) yield;
+    if (where?.(row) === false) continue;
+    // Compiling is costly, so a caller that can see no row must not cause it.
+    compiled ??= compile?.();
+    if (compiled?.matches(view(row, compiled.fields)) === false) continue;
     if (perPage > 0 && rows.length === perPage) return { rows, nextToken: tokenOf(row) };
     rows.push(row);
   }

@@ -1,0 +1,152 @@
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { rawResponse } from './raw-reply.js';
+import { writeProgress } from './raw-socket.js';
+
+/** Maximum size of a request line with its headers, and of those of all requests that wait on one connection. */
+export const MAX_HEAD_BYTES = 128 * 1_024;
+const MAX_OPEN_REQUESTS = 16;
+const PIPELINE_FULL = `too many pipelined requests: the limit is ${MAX_OPEN_REQUESTS} open requests per connection, with ${MAX_HEAD_BYTES / 1_024} KiB of headers`;
+const SWEEP_MS = 10_000;
+/** Marks a response that has a guard, because it may pass both a listener and a mounted API. */
+const GUARDED = Symbol('guarded');
+
+/** What an agent can wait for from its peer. */
+const WAITS = {
+  head: { maxMs: 60_000, reason: 'the request headers were not complete within 60 seconds' },
+  body: { maxMs: 30_000, reason: 'the request body was not complete 30 seconds after the response' },
+  response: { maxMs: 60_000, reason: 'the client has read nothing of a response for 60 seconds' },
+  // Streams have backpressure and hold little, and their reader may be a pager.
+  stream: { maxMs: 3_600_000, reason: 'the client has read nothing of a stream for an hour' },
+} as const;
+type Wait = keyof typeof WAITS;
+
+interface Connection {
+  /** Oldest first. */
+  readonly open: Set<ServerResponse>;
+  /** Whether every request of the connection passes this guard, so that other bytes are unfinished headers. */
+  isExclusive: boolean;
+  /** `bytesRead` of the socket at the end of the last request. */
+  bytesHandled: number;
+  /** A request that was answered before the end of its body, which is being discarded. */
+  unfinished: IncomingMessage | undefined;
+  stall: { readonly state: string; readonly sinceMs: number } | undefined;
+}
+
+interface ConnectionGuardDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Bounds what the peer of an HTTP connection can make an agent hold. One sweep replaces a timer for each request. */
+export class ConnectionGuard {
+  readonly #deps: ConnectionGuardDeps;
+  readonly #connections = new Map<Socket, Connection>();
+  #sweeps: Timer | undefined;
+
+  constructor(deps: ConnectionGuardDeps) {
+    this.#deps = deps;
+  }
+
+  /** Declares whether all input of a connection consists of requests for {@link serve}. */
+  setExclusive(socket: Socket, isExclusive: boolean): void {
+    if (!socket.destroyed) this.#track(socket).isExclusive = isExclusive;
+  }
+
+  openResponses(socket: Socket): readonly ServerResponse[] {
+    return [...(this.#connections.get(socket)?.open ?? [])];
+  }
+
+  busySockets(): readonly Socket[] {
+    return [...this.#connections].filter(([, { open }]) => open.size > 0).map(([socket]) => socket);
+  }
+
+  /**
+   * Calls `handle` once the earlier responses of the connection have been sent. Node.js would run pipelined requests at
+   * once, buffer their responses, and not tell them of a disconnect.
+   */
+  serve(request: IncomingMessage, response: ServerResponse, handle: () => void): void {
+    const { socket } = request;
+    if (socket.destroyed) return;
+    if (GUARDED in response) return handle();
+    (response as { [GUARDED]?: true })[GUARDED] = true;
+    const connection = this.#track(socket);
+    const { open } = connection;
+    open.add(response);
+    // Faster than `once`, and there is only one such event.
+    response.on('close', () => {
+      open.delete(response);
+      if (request.complete) return markHandled(socket, connection);
+      connection.unfinished = request;
+      request.once('end', () => markHandled(socket, connection));
+    });
+    if (response.socket !== null) return handle();
+    const [first = response, ...waiting] = open;
+    if (open.size > MAX_OPEN_REQUESTS || waiting.reduce((sum, { req }) => sum + headBytes(req), 0) > MAX_HEAD_BYTES) {
+      // The client takes the refusal for the response to its oldest request, so that must not be a running write.
+      const canRefuse = first.socket !== null && !first.headersSent && first.req.method === 'GET';
+      return this.#close(socket, PIPELINE_FULL, canRefuse ? '429 Too Many Requests' : undefined);
+    }
+    response.once('socket', () => queueMicrotask(() => void (socket.destroyed || handle())));
+  }
+
+  /** Forgets all connections, and leaves them open. */
+  stop(): void {
+    this.#connections.clear();
+    this.#sweeps?.cancel();
+    this.#sweeps = undefined;
+  }
+
+  #track(socket: Socket): Connection {
+    let connection = this.#connections.get(socket);
+    if (connection !== undefined) return connection;
+    connection = { open: new Set(), isExclusive: false, bytesHandled: 0, unfinished: undefined, stall: undefined };
+    this.#connections.set(socket, connection);
+    this.#sweeps ??= this.#deps.clock.setTicker(SWEEP_MS, () => this.#sweep());
+    socket.once('close', () => {
+      this.#connections.delete(socket);
+      if (this.#connections.size === 0) this.stop();
+    });
+    return connection;
+  }
+
+  #sweep(): void {
+    const nowMs = this.#deps.clock.monotonic();
+    for (const [socket, connection] of this.#connections) {
+      const wait = socket.destroyed ? undefined : currentWait(socket, connection);
+      if (wait === undefined) {
+        connection.stall = undefined;
+        continue;
+      }
+      const state = `${wait} ${writeProgress(socket)}`;
+      if (connection.stall?.state !== state) connection.stall = { state, sinceMs: nowMs };
+      if (nowMs - connection.stall.sinceMs < WAITS[wait].maxMs) continue;
+      this.#close(socket, WAITS[wait].reason, wait === 'head' ? '408 Request Timeout' : undefined);
+    }
+  }
+
+  #close(socket: Socket, reason: string, status: string | undefined): void {
+    this.#deps.logger.warn('closed a connection', { address: socket.remoteAddress ?? '', reason });
+    if (status !== undefined && socket.writable) socket.write(rawResponse(status, 'text/plain; charset=utf-8', reason));
+    socket.destroy();
+  }
+}
+
+function markHandled(socket: Socket, connection: Connection): void {
+  connection.bytesHandled = socket.bytesRead;
+  if (connection.unfinished?.complete === true) connection.unfinished = undefined;
+}
+
+function currentWait(socket: Socket, { open, unfinished, isExclusive, bytesHandled }: Connection): Wait | undefined {
+  const [response] = open;
+  if (response !== undefined) {
+    if (socket.writableLength === 0) return undefined;
+    return response.writableEnded ? 'response' : 'stream';
+  }
+  if (unfinished?.complete === false) return 'body';
+  return isExclusive && socket.bytesRead > bytesHandled ? 'head' : undefined;
+}
+
+const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
+  rawHeaders.reduce((sum, text) => sum + text.length, url.length);
