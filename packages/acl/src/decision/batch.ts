@@ -1,4 +1,5 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
+import { LRUCache } from '@steppe/values/internal';
 import { checkInvalid } from '../errors.js';
 import { parsePolicy } from '../language/parse-policy.js';
 import type { Acl } from './acl.js';
@@ -27,7 +28,7 @@ const SPECIAL: Readonly<Record<string, Acl>> = {
  * on its line.
  */
 export class CheckBatch {
-  readonly #compiled = new Map<string, Acl>();
+  readonly #compiled = new LRUCache<string, Acl>({ max: MAX_KEPT });
 
   /** Never throws: the answer to an invalid line describes the problem. */
   answer(line: string): BatchAnswer {
@@ -54,7 +55,6 @@ export class CheckBatch {
     const kept = this.#compiled.get(key);
     if (kept !== undefined) return kept;
     const compiled = compileAcl(policies.map(parseNth));
-    if (this.#compiled.size >= MAX_KEPT) this.#compiled.clear();
     this.#compiled.set(key, compiled);
     return compiled;
   }

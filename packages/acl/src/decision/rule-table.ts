@@ -1,3 +1,4 @@
+import { LRUCache } from '@steppe/values/internal';
 import type { LabelledRule } from '../language/policy-rules.js';
 import { Glob } from './glob.js';
 import { GlobIndex } from './glob-index.js';
@@ -8,10 +9,7 @@ export interface TableEntry {
   readonly capabilities: ReadonlySet<string>;
 }
 
-/**
- * Maximum number of names whose deciding pattern is cached; the cache is cleared when full. Names come from requests: few
- * and short.
- */
+/** Maximum number of names whose deciding pattern is cached. */
 const MAX_REMEMBERED = 512;
 /** Longer names are not cached. */
 const MAX_REMEMBERED_LENGTH = 128;
@@ -20,7 +18,8 @@ const MAX_REMEMBERED_LENGTH = 128;
 export class RuleTable {
   readonly #exact: ReadonlyMap<string, TableEntry>;
   readonly #globs: GlobIndex<TableEntry>;
-  readonly #remembered = new Map<string, TableEntry | undefined>();
+  /** `false` for names without a pattern. Created on first use, because most tables are small. */
+  #remembered: LRUCache<string, TableEntry | false> | undefined;
   /** All rules, including patterns. */
   readonly entries: readonly TableEntry[];
 
@@ -42,13 +41,11 @@ export class RuleTable {
 
   selectGlob(name: string): TableEntry | undefined {
     if (this.#globs.isSmall) return this.#globs.find(name);
+    this.#remembered ??= new LRUCache({ max: MAX_REMEMBERED });
     const known = this.#remembered.get(name);
-    if (known !== undefined || this.#remembered.has(name)) return known;
+    if (known !== undefined) return known === false ? undefined : known;
     const found = this.#globs.find(name);
-    if (name.length <= MAX_REMEMBERED_LENGTH) {
-      if (this.#remembered.size >= MAX_REMEMBERED) this.#remembered.clear();
-      this.#remembered.set(name, found);
-    }
+    if (name.length <= MAX_REMEMBERED_LENGTH) this.#remembered.set(name, found ?? false);
     return found;
   }
 

@@ -1,9 +1,8 @@
 import type { AclPolicy, AclRole, AclToken, Secret } from '@steppe/domain';
 import { isSteppeError, isUuid, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';
-import type { Aged } from '../cache/aging-cache.js';
-import { AgingCache } from '../cache/aging-cache.js';
 import { MANAGEMENT_ACL } from '../decision/special-acls.js';
 import type { AclErrorDetail } from '../errors.js';
 import { tokenExpired, tokenNotFound } from '../errors.js';
@@ -71,7 +70,7 @@ type Found<V> = ReadonlyMap<string, V | undefined>;
 /** A cache of policies or roles. */
 interface Source<V> {
   readonly what: string;
-  readonly cache: AgingCache<string, V | undefined>;
+  readonly cache: LRUCache<string, Aged<V | undefined>>;
   readonly ttlMs: number;
 }
 
@@ -90,11 +89,11 @@ interface Request {
 export class ClientTokenResolver implements TokenResolver {
   readonly #options: ClientTokenResolverOptions;
   readonly #deps: ClientTokenResolverDeps;
-  readonly #tokens = new AgingCache<string, AclToken>(TOKENS);
+  readonly #tokens = new LRUCache<string, Aged<AclToken>>({ max: TOKENS });
   /** `undefined` marks a policy that does not exist. */
-  readonly #policies = new AgingCache<string, AclPolicy | undefined>(POLICIES);
-  readonly #roles = new AgingCache<string, AclRole | undefined>(ROLES);
-  readonly #refusals = new AgingCache<string, unknown>(REFUSALS);
+  readonly #policies = new LRUCache<string, Aged<AclPolicy | undefined>>({ max: POLICIES });
+  readonly #roles = new LRUCache<string, Aged<AclRole | undefined>>({ max: ROLES });
+  readonly #refusals = new LRUCache<string, Aged<unknown>>({ max: REFUSALS });
   readonly #compiler = new PolicySetCompiler(COMPILED_SETS);
   readonly #inFlight = new Map<string, Promise<ResolvedCaller>>();
 
@@ -169,7 +168,9 @@ export class ClientTokenResolver implements TokenResolver {
       if (isRefusal(error)) {
         // Differs from Nomad: there, a client honors a cached secret that the servers reject.
         this.#tokens.delete(request.digest);
-        this.#refusals.set(request.digest, error, this.#deps.clock.monotonic());
+        // Until its stack is formatted, an error retains the objects of the call that failed.
+        void (error as Error).stack;
+        this.#refusals.set(request.digest, { value: error, atMs: this.#deps.clock.monotonic() });
       }
       throw error;
     }
@@ -184,7 +185,7 @@ export class ClientTokenResolver implements TokenResolver {
     try {
       const token = await this.#deps.remote.whoAmI(secret);
       if (token === undefined) throw tokenNotFound();
-      this.#tokens.set(digest, token, askedAtMs);
+      this.#tokens.set(digest, { value: token, atMs: askedAtMs });
       return token;
     } catch (error) {
       const known = this.#tokens.get(digest)?.value;
@@ -220,7 +221,7 @@ export class ClientTokenResolver implements TokenResolver {
     { what, cache, ttlMs }: Source<V>,
     keys: readonly string[],
     request: Request,
-    fetch: (missing: readonly string[]) => Promise<Found<V>>,
+    load: (missing: readonly string[]) => Promise<Found<V>>,
   ): Promise<Found<V>> {
     const known = new Map(keys.map((key) => [key, cache.get(key)]));
     const isFresh = (key: string): boolean => this.#isFresh(known.get(key), ttlMs, request);
@@ -229,10 +230,10 @@ export class ClientTokenResolver implements TokenResolver {
     if (missing.length === 0) return values;
     const askedAtMs = this.#deps.clock.monotonic();
     try {
-      const found = await fetch(missing);
+      const found = await load(missing);
       for (const key of missing) {
         values.set(key, found.get(key));
-        cache.set(key, found.get(key), askedAtMs);
+        cache.set(key, { value: found.get(key), atMs: askedAtMs });
       }
     } catch (error) {
       if (!isOutage(error) || missing.some((key) => known.get(key) === undefined)) throw error;
@@ -252,14 +253,14 @@ export class ClientTokenResolver implements TokenResolver {
     throw tokenExpired();
   }
 
-  #fresh<V>(cache: AgingCache<string, V>, key: string, ttlMs: number, request: Request): V | undefined {
+  #fresh<V>(cache: LRUCache<string, Aged<V>>, key: string, ttlMs: number, request: Request): V | undefined {
     const entry = cache.get(key);
     return entry !== undefined && this.#isFresh(entry, ttlMs, request) ? entry.value : undefined;
   }
 
   /** `undefined` unless the cache has a fresh entry for every key. */
   #allFresh<V>(
-    cache: AgingCache<string, V | undefined>,
+    cache: LRUCache<string, Aged<V | undefined>>,
     keys: readonly string[],
     ttlMs: number,
     request: Request,
@@ -307,3 +308,9 @@ const REFUSED: ReadonlySet<string> = new Set<AclErrorDetail['code']>([
 
 /** Whether the servers rejected the secret. */
 const isRefusal = (error: unknown): boolean => isSteppeError(error) && REFUSED.has(error.code);
+
+/** A value and the monotonic time at which it was cached. Expired values stay, for when no server responds. */
+interface Aged<V> {
+  readonly value: V;
+  readonly atMs: number;
+}

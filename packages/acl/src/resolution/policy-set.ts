@@ -1,6 +1,6 @@
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import { compareBytes } from '@steppe/domain';
-import { TwoQueueCache } from '../cache/two-queue-cache.js';
+import { LRUCache } from '@steppe/values/internal';
 import type { Acl } from '../decision/acl.js';
 import { compileAcl } from '../decision/compile-acl.js';
 import { DENY_ALL_ACL } from '../decision/special-acls.js';
@@ -32,12 +32,12 @@ interface Compiled {
  * invalidation. The key is not even computed while the policy objects stay the same.
  */
 export class PolicySetCompiler {
-  readonly #cache: TwoQueueCache<string, Acl>;
+  readonly #cache: LRUCache<string, Acl>;
   readonly #last = new WeakMap<object, Compiled>();
 
   /** @param capacity - maximum number of cached compiled sets */
   constructor(capacity: number) {
-    this.#cache = new TwoQueueCache(capacity);
+    this.#cache = new LRUCache({ max: capacity });
   }
 
   /**

@@ -1,6 +1,5 @@
-import { checkOptions } from '@steppe/values/internal';
+import { checkOptions, LRUCache } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
-import { TwoQueueCache } from '../cache/two-queue-cache.js';
 import { policyInvalid } from '../errors.js';
 import type { AclResource } from '../language/resource.js';
 import { checkCapability, checkResource } from '../language/resource.js';
@@ -62,7 +61,7 @@ export function createAcl<const Resources extends ResourceDefinitions>(
   const { isStrict = true } = options;
   const resources = resourcesOf(definitions);
   const byName = new Map(resources.map((resource) => [resource.name, resource]));
-  const cache = new TwoQueueCache<string, CompiledPermissions>(COMPILED_SETS);
+  const cache = new LRUCache<string, CompiledPermissions>({ max: COMPILED_SETS });
 
   function compile(policies: unknown): CompiledPermissions {
     if (!Array.isArray(policies)) throw policyInvalid('expected a list of policies');

@@ -23,7 +23,8 @@ import {
 import type { TlsSettings } from '@steppe/http/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { noMetrics, SystemClock } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
+import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { request as httpRequest } from 'node:http';
@@ -231,6 +232,7 @@ const routes: readonly AnyHttpRoute[] = [
 ];
 
 interface FrameOptions {
+  readonly clock?: SimClock;
   readonly tls?: TlsSettings;
   readonly maxConnectionsPerClient?: number;
   readonly handshakeTimeoutMs?: number;
@@ -256,7 +258,7 @@ const noRpc: RpcClient = {
 };
 
 async function startFrame(options: FrameOptions = {}) {
-  const clock = new SystemClock();
+  const clock = options.clock ?? new SystemClock();
   const logger = new RecordingLogger('http');
   const responseHeaders = options.responseHeaders ?? { foo: 'bar' };
   const resolver = options.resolver ?? new StorelessTokenResolver({ aclEnabled: false });
@@ -277,7 +279,7 @@ async function startFrame(options: FrameOptions = {}) {
       relay: new ApiRelay({ rpc: noRpc, nodes: undefined, knownServers: () => [] }),
       errors: new TableErrorMapper(),
       audit: new AuditLog({ path: undefined }, { clock }),
-clock,
+      clock,
       logger,
     },
   );
@@ -864,10 +866,10 @@ describe('the listener', () => {
     });
   });
 
-  test('headers over one megabyte are a 431', async () => {
+  test('headers over 128 KiB are a 431', async () => {
     const { port } = await startFrame();
-    expect((await send(port, '/v1/value', { headers: { big: 'x'.repeat(1_000_000) } })).status).toBe(200);
-    const reply = await exchange(port, `GET / HTTP/1.1\r\nHost: x\r\nbig: ${'x'.repeat(1_100_000)}\r\n\r\n`).catch(
+    expect((await send(port, '/v1/value', { headers: { big: 'x'.repeat(130_000) } })).status).toBe(200);
+    const reply = await exchange(port, `GET / HTTP/1.1\r\nHost: x\r\nbig: ${'x'.repeat(132_000)}\r\n\r\n`).catch(
       String,
     );
     expect(reply).toMatch(/431|ECONNRESET|EPIPE/);
@@ -964,18 +966,19 @@ describe('TLS', () => {
   });
 
   test('closes idle connections after the handshake timeout, but not slow replies', async () => {
-    const { port } = await startFrame({ tls: tls('server-global'), handshakeTimeoutMs: 100 });
-    const idle = connect(port, '127.0.0.1');
-    const stream = sendTls(port, '/v1/stream', { signal: AbortSignal.timeout(10_000) });
-    const closed = await new Promise((resolve) => idle.once('close', () => resolve('closed')).resume());
-    expect(closed).toBe('closed');
-    const silent = connectTls({ port, host: '127.0.0.1', ca: pem('ca.pem'), servername: 'server.global.nomad' });
-    await new Promise((resolve) =>
-      silent
-        .once('close', resolve)
-        .on('error', () => undefined)
-        .resume(),
-    );
+    const clock = new SimClock();
+    const { port } = await startFrame({ tls: tls('server-global'), handshakeTimeoutMs: 100, clock });
+    const earlier = streamEnded.aborted;
+    const stream = sendTls(port, '/v1/stream');
+    await eventually(() => expect(streamEnded.aborted).not.toBe(earlier));
+    const silent = [
+      connect(port, '127.0.0.1'),
+      connectTls({ port, host: '127.0.0.1', ca: pem('ca.pem'), servername: 'server.global.nomad' }),
+    ];
+    for (const socket of silent) socket.on('error', () => undefined).resume();
+    await once(silent[1] as Socket, 'secureConnect');
+    await clock.advance(100);
+    await eventually(() => expect(silent.map(({ destroyed }) => destroyed)).toEqual([true, true]));
     // Both timeouts have expired, but the stream sent its request in time and still runs.
     const stillRunning = await Promise.race([stream.then(() => 'ended'), Promise.resolve('running')]);
     expect(stillRunning).toBe('running');

@@ -3,7 +3,8 @@ import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
 import { Secret } from '@steppe/domain';
 import type { ApiCall } from '@steppe/http/internal';
 import { SimClock } from '@steppe/testing';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AuditLog } from './audit-log.js';
@@ -41,6 +42,9 @@ const write = async (...statuses: readonly number[]): Promise<void> => {
   await log.stop();
 };
 const lines = (): readonly string[] => readFileSync(path, 'utf8').trimEnd().split('\n');
+const records = () => lines().map((line) => JSON.parse(line) as Record<string, unknown>);
+const expectIntact = async (count: number): Promise<void> =>
+  expect(await verifyAuditLog(path)).toEqual({ records: count, hash: expect.any(String) });
 
 describe('AuditLog', () => {
   test('records the caller, the request and the decision, without query and secret', async () => {
@@ -90,22 +94,81 @@ describe('AuditLog', () => {
 
   test('refuses to continue a file whose last line is not a record', async () => {
     await write(200);
-    writeFileSync(path, `${lines().join('\n')}\n{"torn":`);
+    writeFileSync(path, `${lines().join('\n')}\n{"torn":\n`);
     expect(() => new AuditLog({ path }, { clock: new SimClock() })).toThrow(/is invalid: not a record/);
+  });
+
+  test("leaves another program's file unchanged", async () => {
+    writeFileSync(path, 'precious');
+    await expect(write(200)).rejects.toThrow(/is invalid: not a record/);
+    expect(readFileSync(path, 'utf8')).toBe('precious');
+  });
+
+  test.each([
+    ['the first record', [], '{"Se'],
+    ['a later record', [200, 200], '{"Seq":3,"Ti'],
+    ['an oversized record', [200], `{"Seq":2,"Path":"${'a'.repeat(200_000)}`],
+    ['zeros', [200], '\0'.repeat(4_096)],
+  ])('replaces a half-written last line by a record of the gap: %s', async (_, statuses, tail) => {
+    await write(...statuses);
+    appendFileSync(path, tail);
+    await write(200);
+    expect(records().at(-2)).toMatchObject({ Decision: 'omitted', DiscardedBytes: tail.length });
+    await expectIntact(statuses.length + 2);
+  });
+
+  test.each(['\n', ''])('continues after an oversized record of 0.2.0 that ends with %j', async (ending) => {
+    await write(403);
+    const { Hash: _, ...short } = records()[0] ?? {};
+    const content = { ...short, Path: 'é'.repeat(1_000_000) };
+    const Hash = createHash('sha256').update(JSON.stringify(content)).digest('hex');
+    writeFileSync(path, JSON.stringify({ ...content, Hash }) + ending);
+    await write(200);
+    await expectIntact(2);
+  });
+
+  test('bounds and counts the records of a flood, and still records other callers', async () => {
+    const clock = new SimClock();
+    const log = new AuditLog({ path }, { clock });
+    const holder = { ...caller, accessorId: 'holder' };
+    const call = callOf('PUT', `/${'\u0001'.repeat(2_000)}`);
+    const send = (by: typeof caller, status: number, count = 1): void => {
+      for (let n = 0; n < count; n += 1) {
+        const audited = log.begin(call, { path: '/v1/jobs' });
+        audited?.by(by);
+        audited?.end(status);
+      }
+    };
+    send(caller, 403, 1_000);
+    send(caller, 200);
+    send(holder, 403);
+    send(holder, 200, 700);
+    await clock.advance(60_000);
+    send(caller, 403, 10);
+    await log.stop();
+    const all = records();
+    const kept = all.findIndex((record) => record['Status'] === 200);
+    expect(all[0]?.['Path']).toHaveLength(1_027);
+    expect(lines().slice(0, kept).join('').length).toBeLessThan(4 * 1_024 * 1_024);
+    expect(all.slice(kept + 702)).toMatchObject([
+      { Omitted: { anonymous: 1_000 - kept } },
+      { Omitted: { anonymous: 10 } },
+    ]);
+    await expectIntact(all.length);
   });
 });
 
 describe('verifyAuditLog', () => {
-  test.each<[string, (records: string[]) => string[], object]>([
-    ['no change', (records) => records, { records: 4 }],
+  test.each<[string, (all: string[]) => string[], object]>([
+    ['no change', (all) => all, { records: 4 }],
     [
       'a changed record',
-      (records) => records.with(1, records[1]?.replace('"Status":403', '"Status":200') ?? ''),
+      (all) => all.with(1, all[1]?.replace('"Status":403', '"Status":200') ?? ''),
       { records: 1, problem: { line: 2, reason: 'its content does not match its hash' } },
     ],
     [
       'a removed record',
-      (records) => records.toSpliced(1, 1),
+      (all) => all.toSpliced(1, 1),
       { records: 1, problem: { line: 2, reason: 'it does not link to the previous record' } },
     ],
     [
@@ -115,7 +178,7 @@ describe('verifyAuditLog', () => {
     ],
     [
       'a removed first record',
-      (records) => records.slice(1),
+      (all) => all.slice(1),
       { records: 0, problem: { line: 1, reason: 'it does not link to the previous record' } },
     ],
     ['a line that is not JSON', () => ['hello'], { records: 0, problem: { line: 1, reason: 'not a record' } }],

@@ -18,7 +18,15 @@ export interface AuditLogOptions {
 const READING: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** Interval of the records that count omitted ones. */
 const SUMMARY_MS = 60_000;
-const NO_REQUEST = { requestId: '', hops: 0, method: '', path: '', caller: '', decision: 'omitted', status: 0 } as const;
+const NO_REQUEST = {
+  requestId: '',
+  hops: 0,
+  method: '',
+  path: '',
+  caller: '',
+  decision: 'omitted',
+  status: 0,
+} as const;
 
 type AuditedCall = Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>;
 
@@ -62,7 +70,10 @@ export class AuditLog implements Startable {
    * Starts the record of a request; `undefined` for read-only requests, and if the log is disabled.
    * @param mutates - records the request regardless of its method
    */
-  begin(call: AuditedCall, { mutates = false, path: route = '' }: { readonly mutates?: boolean; readonly path?: string } = {}): AuditedRequest | undefined {
+  begin(
+    call: AuditedCall,
+    { mutates = false, path: route = '' }: { readonly mutates?: boolean; readonly path?: string } = {},
+  ): AuditedRequest | undefined {
     if (this.#file === undefined) return undefined;
     if (!mutates && READING.has(call.method)) return undefined;
     let caller = '';
@@ -71,13 +82,13 @@ export class AuditLog implements Startable {
     return {
       by: (resolved) => {
         caller = callerLabel(resolved);
-isAuthenticated = authenticatedLabel(resolved) !== undefined;
+        isAuthenticated = authenticatedLabel(resolved) !== undefined;
       },
       noteLogin: ({ authMethod, subject = '', accessorId }) => {
         login = { authMethod, subject };
         if (accessorId === undefined) return;
-caller = `token:${accessorId}`;
-isAuthenticated = true;
+        caller = `token:${accessorId}`;
+        isAuthenticated = true;
       },
       end: (status) => this.#write(call, { caller, status, ...(login && { login }) }, { isAuthenticated, route }),
     };
@@ -87,13 +98,13 @@ isAuthenticated = true;
     // Refused logins have various statuses.
     const isDenied = result.login === undefined ? [401, 403].includes(result.status) : result.status >= 400;
     const entry: AuditEntry = {
-        time: encodeTimestamp(this.#clock.now()),
-        requestId: call.id,
-        hops: call.hops,
-        method: call.method,
-        path: call.url.replace(/\?.*/s, ''),
-        decision: isDenied ? 'denied' : 'authorised',
-        ...result,
+      time: encodeTimestamp(this.#clock.now()),
+      requestId: call.id,
+      hops: call.hops,
+      method: call.method,
+      path: call.url.replace(/\?.*/s, ''),
+      decision: isDenied ? 'denied' : 'authorised',
+      ...result,
     };
     const record = chainRecord(entry, this.#end);
     if (this.#quota.admit(entry, origin, Buffer.byteLength(record.line))) this.#append(record);

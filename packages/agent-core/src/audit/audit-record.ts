@@ -80,6 +80,7 @@ export function verifyRecord(line: string, before?: ChainEnd): ChainEnd | string
   return { sequence: before.sequence + 1, hash };
 }
 
-const truncate = (text: string): string => (text.length > MAX_FIELD_LENGTH ? `${text.slice(0, MAX_FIELD_LENGTH)}...` : text);
+const truncate = (text: string): string =>
+  text.length > MAX_FIELD_LENGTH ? `${text.slice(0, MAX_FIELD_LENGTH)}...` : text;
 
 const hashOf = (content: object): string => createHash('sha256').update(JSON.stringify(content)).digest('hex');

@@ -2,7 +2,7 @@ import { createCertificateRequest } from '@steppe/certificates';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable, Reloader } from '../reload/reloader.js';
 import type { IssuedCertificate } from '../rpc/certificate-methods.js';
@@ -48,7 +48,7 @@ export class CertificateRenewal implements Startable, Reloadable {
   /** On the monotonic clock. */
   #notBeforeMs = 0;
   #loop: Promise<void> | undefined;
-  #renewing: Promise<unknown> = Promise.resolve();
+  readonly #renewals = new SerialQueue();
 
   constructor(deps: CertificateRenewalDeps) {
     this.#deps = deps;
@@ -79,7 +79,7 @@ export class CertificateRenewal implements Startable, Reloadable {
     this.#stopping.abort(new Error('the agent is stopping'));
     this.#sleep.wake();
     await this.#loop;
-    await this.#renewing;
+    await this.#renewals.drained();
   }
 
   /** The operator may have removed the cause of a failure, or installed another certificate. */
@@ -91,9 +91,7 @@ export class CertificateRenewal implements Startable, Reloadable {
 
   /** Renews the certificate now, after any renewal in progress. @returns when the new one expires */
   renew(): Promise<number> {
-    const next = this.#renewing.then(() => this.#attempt()).finally(() => this.#sleep.wake());
-    this.#renewing = next.catch(() => undefined);
-    return next;
+    return this.#renewals.run(() => this.#attempt().finally(() => this.#sleep.wake()));
   }
 
   async #run(): Promise<void> {

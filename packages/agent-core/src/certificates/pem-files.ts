@@ -1,7 +1,8 @@
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
+import { replaceFile } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { constants } from 'node:fs';
-import { access, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { constants, fchownSync } from 'node:fs';
+import { access, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** @param setting - such as `tls.ca_file` @throws TLS_FILE_UNREADABLE */
@@ -34,27 +35,18 @@ export async function replacePem(setting: string, given: string, text: string): 
   const { mode, uid, gid } = await stat(path);
   const temporary = join(dirname(path), `.${basename(path)}.${randomUUID()}`);
   try {
-    const file = await open(temporary, 'wx', 0o600);
-    try {
-      await file.writeFile(text);
-      // Only root can give a file away, but an expired certificate is worse than another owner.
-      await file.chown(uid, gid).catch(() => file.chown(-1, gid).catch(() => undefined));
-      await file.chmod(mode & 0o777);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(temporary, path);
+    await replaceFile(path, text, { mode: mode & 0o777, temporary, prepare: (file) => keepOwner(file, uid, gid) });
   } catch (error) {
-    await rm(temporary, { force: true });
     throw new Error(`${setting}: cannot replace ${given}: ${errorMessage(error)}`, { cause: error });
   }
-  // Windows cannot sync a directory.
-  if (process.platform === 'win32') return;
-  const directory = await open(dirname(path), 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
+}
+
+function keepOwner(file: number, uid: number, gid: number): void {
+  for (const owner of [uid, -1]) {
+    try {
+      return fchownSync(file, owner, gid);
+    } catch {
+      // Only root can give a file away, but an expired certificate is worse than another owner.
+    }
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@steppe/runtime/internal';
 import { X509Certificate } from 'node:crypto';
 
 /** Share of a lifetime over which agents that have joined together spread their renewals. */
@@ -25,5 +26,5 @@ export const pauseMs = ({ fromMs, toMs }: Validity): number => Math.max(MIN_PAUS
 /** The wait after consecutive failures. It stays short enough for several attempts before the certificate expires. */
 export function retryMs(validity: Validity, failures: number, jitter: number): number {
   const longestMs = Math.min(MAX_RETRY_MS, pauseMs(validity));
-  return Math.min(longestMs, MIN_PAUSE_MS * 2 ** (failures - 1)) * (0.5 + jitter / 2);
+  return backoffMs({ baseMs: MIN_PAUSE_MS, maxMs: longestMs }, failures, jitter);
 }

@@ -3,6 +3,7 @@ import type { ClientRuntime } from '@steppe/client';
 import type { AgentConfig } from '@steppe/config';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
+import type { Clock } from '@steppe/runtime';
 import type { IssuedCertificate, RenewalRequest } from '../rpc/certificate-methods.js';
 import { NodeRenewCertificate } from '../rpc/certificate-methods.js';
 import { hostOf } from './certificate-issuer.js';
@@ -16,6 +17,7 @@ interface ServerSourceDeps {
   readonly config: () => AgentConfig;
   readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'rememberedServers' | 'servers'>;
   readonly rpc: Pick<RpcClient, 'call'>;
+  readonly clock: Clock;
 }
 
 type Attempt = readonly [address: string, ask: () => Promise<IssuedCertificate>];
@@ -58,7 +60,13 @@ export class ServerSource implements CertificateSource {
   async #byHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
     const { client, region, ports, tls } = this.#deps.config();
     const { renewByHttps } = await import('./https-renewal.js');
-    const options = { ca: await readPem('tls.ca_file', tls.caFile), region, signal, timeoutMs: CALL_TIMEOUT_MS };
+    const options = {
+      ca: await readPem('tls.ca_file', tls.caFile),
+      region,
+      signal,
+      clock: this.#deps.clock,
+      timeoutMs: CALL_TIMEOUT_MS,
+    };
     const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
     const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin, ...remembered];
     const hosts = [...new Set(servers.map(hostOf).filter(isHost))];

@@ -1,5 +1,6 @@
 import type { AllocationIndexes, AllocationsQuery } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
+import { onAbort } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { NodeWatchAllocs } from '../rpc/cluster-methods.js';
 import { nextAllocationsQuery } from '../rpc/next-allocations-query.js';
@@ -38,15 +39,14 @@ export class AllocationStream {
     const request = this.#expected;
     if (request === undefined) return undefined;
     this.#expected = undefined;
-    const onAbort = (): void => this.#abort.abort(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
+    const unsubscribe = onAbort(signal, (reason) => this.#abort.abort(reason));
     try {
       const item = await this.#replies.next();
       if (item.done === true) return undefined;
       this.#expected = nextAllocationsQuery(request, item.value);
       return item.value;
     } finally {
-      signal.removeEventListener('abort', onAbort);
+      unsubscribe();
     }
   }
 

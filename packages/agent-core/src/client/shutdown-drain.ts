@@ -1,10 +1,12 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { DrainSettings } from '@steppe/config/internal';
 import type { DrainStatus } from '@steppe/domain';
-import { errorMessage, formatGoDuration, isSteppeError, msToNanoseconds } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
 import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { AbortScope } from '@steppe/runtime/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { NodeProof } from '../rpc/drain-methods.js';
 import { MAX_DRAIN_DEADLINE_MS, NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 
@@ -46,15 +48,14 @@ export class ShutdownDrain {
     const { clock, logger } = this.#deps;
     const { deadlineMs, force, ignoreSystemJobs } = this.#options;
     logger.info('draining the node before shutdown', {
-      deadline: deadlineMs === 0 ? 'none' : goDuration(deadlineMs),
+      deadline: deadlineMs === 0 ? 'none' : formatDurationMs(deadlineMs),
       force,
       ignore_system_jobs: ignoreSystemJobs,
     });
-    const limit = new AbortController();
-    const timer = clock.setTimer(this.timeoutMs, () =>
-      limit.abort(new Error(`not finished within ${goDuration(this.timeoutMs)}`)),
-    );
-    const signal = AbortSignal.any([canceled, limit.signal]);
+    const { timeoutMs } = this;
+    const expired = (): Error => new Error(`not finished within ${formatDurationMs(timeoutMs)}`);
+    const scope = new AbortScope({ clock, timeoutMs, signals: [canceled], reason: expired });
+    const { signal } = scope;
     try {
       await this.#drain(signal);
       logger.info('node drained; it stays ineligible until "node eligibility -enable"');
@@ -64,7 +65,7 @@ export class ShutdownDrain {
       logger.error('failed to drain the node before shutdown', { error: errorMessage(reason) });
       return false;
     } finally {
-      timer.cancel();
+      scope.release();
     }
   }
 
@@ -104,7 +105,7 @@ export class ShutdownDrain {
       }
       if (clock.monotonic() >= giveUpAtMs) {
         const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
-        throw new Error(`no server has responded for ${goDuration(UNREACHABLE_MS)}: ${cause}`);
+        throw new Error(`no server has responded for ${formatDurationMs(UNREACHABLE_MS)}: ${cause}`);
       }
       await sleep(clock, POLL_MS, { signal });
     }
@@ -113,5 +114,3 @@ export class ShutdownDrain {
 
 const isPermanent = (error: unknown): boolean =>
   isSteppeError(error, 'NODE_NOT_FOUND') || isSteppeError(error, 'NODE_SECRET_MISMATCH');
-
-const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

@@ -7,6 +7,7 @@ import type { MountedRoutes } from '@steppe/http/internal';
 import { isTokenError, presentedToken } from '@steppe/http/internal';
 import { PublishedKeys } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 
@@ -88,18 +89,13 @@ export class TaskApiCalls implements TaskApi {
     else if (!this.#deps.isLive(await this.#keys.verify(token))) throw signedTokenInvalid('allocation is terminal');
   }
 
-  async #fetchKeys(): Promise<string> {
-    const timeout = new AbortController();
-    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () =>
-      timeout.abort(new Error('no server responded in time')),
-    );
-    try {
-      const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal: timeout.signal });
+  #fetchKeys(): Promise<string> {
+    const reason = (): Error => new Error('no server responded in time');
+    return withDeadline({ clock: this.#deps.clock, timeoutMs: KEYS_TIMEOUT_MS, reason }, async (signal) => {
+      const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal });
       if (status !== 200) throw new Error(body);
       return body;
-    } finally {
-      timer.cancel();
-    }
+    });
   }
 }
 

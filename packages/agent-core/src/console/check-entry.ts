@@ -1,12 +1,12 @@
 import { parseCheck } from '@steppe/acl';
 import { errorMessage } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 import { inspect } from 'node:util';
 
 const NAME = /^[a-z\d][a-z\d-]*$/;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 const isText = (value: unknown): value is string => typeof value === 'string' && value.trim() !== '';
 
 /** Validates an entry of the console, which may come from untyped code. @throws an `Error` that names it and the cause */

@@ -38,7 +38,7 @@ export const certificatesModule = new ContainerModule(({ bind }) => {
       const source =
         reloader.config.server.enabled || client === undefined
           ? ownSource(reloader.config, issuer)
-          : new ServerSource({ config: () => reloader.config, client, rpc });
+          : new ServerSource({ config: () => reloader.config, client, rpc, clock: deps.clock });
       return new CertificateRenewal({ ...deps, source, certificate: () => String(certificates.current?.cert ?? '') });
     },
   );

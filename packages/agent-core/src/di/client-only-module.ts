@@ -4,6 +4,7 @@ import { ClientRuntime } from '@steppe/client/di';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { AgentConfig } from '@steppe/config/di';
 import { RpcClient } from '@steppe/rpc/di';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { ContainerModule } from 'inversify';
 import { RpcAclRemote } from '@steppe/region-client';
 import { ClientTargets } from '../client/client-targets.js';
@@ -34,7 +35,7 @@ export const clientOnlyModule = new ContainerModule(({ bind, rebind }) => {
         {
           remote: new RpcAclRemote({ rpc, servers: () => client.servers() }),
           clock,
-          logger,
+          logger: rateLimitedLogger(logger, clock),
         },
       ),
   );

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
-import type { Clock, Timer } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
 import { collectByKey } from '@steppe/runtime';
+import { abortable, AbortScope } from '@steppe/runtime/internal';
 import type { HealthCheck, HealthCheckOptions, HealthResult } from './health-check.js';
 import { HEALTHY } from './health-check.js';
 
@@ -80,24 +81,19 @@ function combine<T extends object>(
 /** The time limit of one report; the timer starts only if a check needs it. */
 class Deadline {
   readonly #clock: Clock;
-  #controller: AbortController | undefined;
-  #timer: Timer | undefined;
+  #scope: AbortScope | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   get signal(): AbortSignal {
-    if (this.#controller === undefined) {
-      const controller = new AbortController();
-      this.#controller = controller;
-      this.#timer = this.#clock.setTimer(HEALTH_DEADLINE_MS, () => controller.abort());
-    }
-    return this.#controller.signal;
+    this.#scope ??= new AbortScope({ clock: this.#clock, timeoutMs: HEALTH_DEADLINE_MS });
+    return this.#scope.signal;
   }
 
   cancel(): void {
-    this.#timer?.cancel();
+    this.#scope?.release();
   }
 }
 
@@ -111,15 +107,10 @@ function runCheck(check: HealthCheck, options: HealthCheckOptions): Pending<Heal
 }
 
 function withinDeadline(check: HealthCheck, result: Promise<HealthResult>, signal: AbortSignal): Promise<HealthResult> {
-  return new Promise((resolve) => {
-    const onTimeout = (): void =>
-      resolve({ ok: false, message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms` });
-    signal.addEventListener('abort', onTimeout, { once: true });
-    void result
-      .catch(unhealthy)
-      .then(resolve)
-      .finally(() => signal.removeEventListener('abort', onTimeout));
-  });
+  return abortable(result.catch(unhealthy), signal).catch(() => ({
+    ok: false,
+    message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms`,
+  }));
 }
 
 const unhealthy = (error: unknown): HealthResult => ({ ok: false, message: errorMessage(error) });

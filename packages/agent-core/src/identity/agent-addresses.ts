@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { joinHostPort } from '@steppe/values/internal';
 
 /** Addresses where other agents reach this one. */
 export class AgentAddresses {
@@ -46,8 +47,4 @@ export class AgentAddresses {
 function splitHostPort(text: string): { readonly host: string; readonly port: number } {
   const mark = text.lastIndexOf(':');
   return { host: text.slice(0, mark).replace(/^\[|\]$/g, ''), port: Number(text.slice(mark + 1)) };
-}
-
-function joinHostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

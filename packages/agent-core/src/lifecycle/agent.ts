@@ -4,6 +4,7 @@ import type { RequestHandler, UpgradeHandler } from '@steppe/http';
 import type { RouteTable } from '@steppe/http/internal';
 import type { LogHub } from '@steppe/log-stream';
 import type { Lifecycle, Logger } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
 import type { Express } from 'express';
 import type { HttpApi } from '../api/http-api.js';
 import type { ShutdownDrain } from '../client/shutdown-drain.js';
@@ -37,10 +38,10 @@ export interface AgentDeps {
   readonly logger: Logger;
 }
 
-const aborted = (signal: AbortSignal | undefined): Promise<false> =>
-  new Promise((resolve) => {
-    if (signal?.aborted) resolve(false);
-    signal?.addEventListener('abort', () => resolve(false), { once: true });
+const falseIfAborted = (work: Promise<boolean>, signal: AbortSignal | undefined): Promise<boolean> =>
+  abortable(work, signal).catch((error: unknown) => {
+    if (signal?.aborted !== true) throw error;
+    return false;
   });
 
 /** A composed agent that is ready to start. It can be started and stopped once. */
@@ -157,12 +158,15 @@ export class Agent {
    */
   async leave({ signal }: { readonly signal?: AbortSignal } = {}): Promise<boolean> {
     const { membership, logger } = this.#deps;
-    const isDrained = await Promise.race([this.drain(), aborted(signal)]);
+    const isDrained = await falseIfAborted(this.drain(), signal);
     logger.info('leaving the cluster');
     const left = membership?.leave().catch((error: unknown) => {
       logger.error('failed to leave the gossip pool', { error: errorMessage(error) });
     });
-    const isOnTime = await Promise.race([Promise.resolve(left).then(() => true), aborted(signal)]);
+    const isOnTime = await falseIfAborted(
+      Promise.resolve(left).then(() => true),
+      signal,
+    );
     await this.stop();
     return isDrained && isOnTime;
   }

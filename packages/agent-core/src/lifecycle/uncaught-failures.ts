@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { LRUCache } from '@steppe/values/internal';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 
 export interface UncaughtFailuresDeps {
@@ -19,7 +20,7 @@ const MAX_KNOWN = 100;
  */
 export class UncaughtFailures {
   readonly #deps: UncaughtFailuresDeps;
-  readonly #known = new Map<string, { loggedAtMs: number; suppressed: number }>();
+  readonly #known = new LRUCache<string, { loggedAtMs: number; suppressed: number }>({ max: MAX_KNOWN });
 
   constructor(deps: UncaughtFailuresDeps) {
     this.#deps = deps;
@@ -37,7 +38,6 @@ export class UncaughtFailures {
       known.suppressed += 1;
       return;
     }
-    if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(key, { loggedAtMs: clock.monotonic(), suppressed: 0 });
     logger.error('uncaught error, agent continues', {
       error: message,

@@ -1,5 +1,4 @@
 import { errorMessage } from '@steppe/domain';
-import { withDeadline } from '@steppe/extension/internal';
 import type {
   Clock,
   CumulativeMetrics,
@@ -10,6 +9,7 @@ import type {
   MetricsRegistryOptions,
 } from '@steppe/runtime';
 import { MetricsRegistry } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { GaugeFamily } from './gauge-set.js';
 import { GaugeSet } from './gauge-set.js';
 
@@ -61,7 +61,7 @@ export class MetricsCollector {
         },
       };
       try {
-        await withDeadline(() => source.collect(target), { clock, timeoutMs: SOURCE_TIMEOUT_MS, signal });
+        await raceDeadline({ clock, timeoutMs: SOURCE_TIMEOUT_MS, signals: [signal] }, () => source.collect(target));
       } catch (error) {
         if (signal.aborted) return;
         logger.warn('failed to collect metrics', { source: source.name, error: errorMessage(error) });

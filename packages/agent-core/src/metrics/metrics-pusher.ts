@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
-import { withDeadline } from '@steppe/extension/internal';
 import type { Clock, Logger, MetricPoint, MetricSink, MetricsRegistry, Phase, Startable } from '@steppe/runtime';
 import { sleep, TimeSlicer } from '@steppe/runtime';
+import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
 import type { MetricsCollection, MetricsCollector } from './metrics-collector.js';
 
 export interface MetricsPusherDeps {
@@ -28,7 +28,7 @@ export class MetricsPusher implements Startable {
   readonly #intervalMs: number;
   readonly #deps: MetricsPusherDeps;
   readonly #stopping = new AbortController();
-  readonly #abandoned = new AbortController();
+  readonly #abandoned = new AbortScope({ signals: [] });
   readonly #warnedAt = new Map<object, number>();
   #samples: MetricPoint[] = [];
   /** Totals of the counters at the last push. */
@@ -47,10 +47,10 @@ export class MetricsPusher implements Startable {
 
   async stop(): Promise<void> {
     if (this.#running === undefined) return;
-    const timer = this.#deps.clock.setTimer(LAST_PUSH_MS, () => this.#abandoned.abort());
+    this.#abandoned.setDeadline({ clock: this.#deps.clock, timeoutMs: LAST_PUSH_MS });
     this.#stopping.abort();
     await this.#running;
-    timer.cancel();
+    this.#abandoned.release();
     for (const sink of this.#deps.sinks) sink.close?.();
   }
 
@@ -113,8 +113,8 @@ export class MetricsPusher implements Startable {
   async #write(sink: MetricSink, batch: readonly MetricPoint[]): Promise<boolean> {
     const { signal } = this.#abandoned;
     try {
-      const options = { clock: this.#deps.clock, timeoutMs: WRITE_TIMEOUT_MS, signal };
-      await withDeadline((deadline) => sink.write(batch, { signal: deadline }), options);
+      const options = { clock: this.#deps.clock, timeoutMs: WRITE_TIMEOUT_MS, signals: [signal] };
+      await raceDeadline(options, (deadline) => sink.write(batch, { signal: deadline }));
       return true;
     } catch (error) {
       if (!signal.aborted) this.#warn(sink, 'failed to push metrics', { sink: sink.name, error: errorMessage(error) });

@@ -1,4 +1,5 @@
-import { mkdirSync, readFileSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
+import { processId, statOf } from '@steppe/runtime';
+import { mkdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
@@ -67,12 +68,11 @@ function ownerOf(link: string): string {
 /** Identifies a running process, as `PID-START TIME-BOOT`, because pids are reused. `undefined` if there is none. */
 function runningProcess(pid: string): string | undefined {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name in parentheses may contain anything.
-    const [state = '', ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    if (state === 'Z' || state === 'X') return undefined;
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').slice(0, 8);
-    return `${Number.parseInt(stat, 10)}-${fields[18]}-${boot}`;
+    // The link `self` has the pid under which /proc knows this process, which may differ in a pid namespace.
+    const id = Number(pid === 'self' ? readlinkSync('/proc/self') : pid);
+    const [state = 'X'] = statOf(id) ?? [];
+    const { start, boot } = processId(id);
+    return state === 'Z' || state === 'X' || boot === undefined ? undefined : `${id}-${start}-${boot.slice(0, 8)}`;
   } catch {
     return undefined;
   }

@@ -1,4 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
+import { shellQuote } from '@steppe/runtime/internal';
+import { bracketHost, joinHostPort } from '@steppe/values/internal';
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
@@ -32,7 +34,7 @@ export function firstSteps(agent: Agent, config: AgentConfig, certificate: Certi
 }
 
 export const urlOf = (tls: boolean, host: string, port: number): string =>
-  `${tls ? 'https' : 'http'}://${bracketed(host)}:${port}`;
+  `${tls ? 'https' : 'http'}://${joinHostPort(host, port)}`;
 
 /** Prefers an address that the certificate names. */
 function endpointOf({ httpAddresses, identity }: Agent, certificate: Certificate | undefined): Endpoint | undefined {
@@ -76,7 +78,7 @@ function curlCommand(endpoint: Endpoint, { tls, acl }: AgentConfig, path: string
     'curl',
     ...(tls.http && tls.caFile !== '' ? ['--cacert "$NOMAD_CACERT"'] : []),
     ...(tls.http && tls.verifyHttpsClient ? ['--cert "$NOMAD_CLIENT_CERT" --key "$NOMAD_CLIENT_KEY"'] : []),
-    ...(serverName === undefined ? [] : [`--connect-to ${quoted(`::${bracketed(host)}:`)}`]),
+    ...(serverName === undefined ? [] : [`--connect-to ${quoted(`::${bracketHost(host)}:`)}`]),
     ...(acl.enabled && needsToken ? ['-H "X-Nomad-Token: $NOMAD_TOKEN"'] : []),
     quoted(`${urlOf(tls.http, serverName ?? host, port)}/v1/agent/${path}`),
   ].join(' ');
@@ -85,8 +87,5 @@ function curlCommand(endpoint: Endpoint, { tls, acl }: AgentConfig, path: string
 const section = (title: string, lines: readonly string[]): string =>
   `==> ${title}\n\n${lines.map((line) => `    ${line}\n`).join('')}\n`;
 
-const bracketed = (host: string): string => (host.includes(':') ? `[${host}]` : host);
-
 /** Quotes a word for a POSIX shell, if it needs that. */
-const quoted = (word: string): string =>
-  /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : shellQuote(word));

@@ -1,5 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import type { Agent } from '../lifecycle/agent.js';
 import { startBanner } from './banner.js';
 
@@ -127,7 +129,9 @@ async function stop(
   // After the drain, which may leave tasks behind, and during which the shutdown may have begun.
   if (config.client.enabled && (await process.isShuttingDown?.()) === true) await stopTasks(agent, config, process);
   if (!graceful) return agent.stop().then(() => 1);
-  const isOnTime = await agent.leave({ signal: AbortSignal.timeout(LEAVE_TIMEOUT_MS) });
+  const isOnTime = await withDeadline({ clock: new SystemClock(), timeoutMs: LEAVE_TIMEOUT_MS }, (signal) =>
+    agent.leave({ signal }),
+  );
   return isOnTime ? 0 : 1;
 }
 

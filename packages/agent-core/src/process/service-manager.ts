@@ -1,3 +1,4 @@
+import { SerialQueue } from '@steppe/runtime/internal';
 import { execFile, spawn } from 'node:child_process';
 
 export type ServiceState = 'READY=1' | 'RELOADING=1' | 'STOPPING=1';
@@ -9,19 +10,19 @@ const QUERY_TIMEOUT_MS = 10_000;
  * the program `systemd-notify`. The unit needs `NotifyAccess=all`, because the message comes from a child process.
  */
 export class ServiceManager {
-  #last: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   /** Sends messages in the order of the calls. */
   notify(state: ServiceState): void {
     // Required by `Type=notify-reload`; other service types ignore the time.
     const time = `MONOTONIC_USEC=${process.hrtime.bigint() / 1_000n}`;
     const message = state === 'RELOADING=1' ? [state, time] : [state];
-    this.#last = this.#last.then(() => send(message));
+    void this.#queue.run(() => send(message));
   }
 
   /** Extends the time limit of the current start or stop to this many milliseconds from now. */
   extendTimeout(ms: number): void {
-    this.#last = this.#last.then(() => send([`EXTEND_TIMEOUT_USEC=${Math.ceil(ms) * 1_000}`]));
+    void this.#queue.run(() => send([`EXTEND_TIMEOUT_USEC=${Math.ceil(ms) * 1_000}`]));
   }
 }
 

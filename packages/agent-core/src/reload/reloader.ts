@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { diffConfig, reloadedConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
 
 /**
  * Contribution point: a service that can apply new settings while it runs. Called in bind order after the configuration
@@ -36,7 +37,7 @@ export class Reloader {
   #files: ReadonlyMap<string, string>;
   #services: readonly Reloadable[] = [];
   #current: AgentConfig;
-  #running: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(initial: AgentConfig, deps: ReloaderDeps) {
     this.#current = initial;
@@ -63,9 +64,7 @@ export class Reloader {
    * @throws the first error of a service
    */
   reload({ rejectsInvalid = false }: { readonly rejectsInvalid?: boolean } = {}): Promise<void> {
-    const next = this.#running.then(() => this.#reload(rejectsInvalid));
-    this.#running = next.catch(() => undefined);
-    return next;
+    return this.#queue.run(() => this.#reload(rejectsInvalid));
   }
 
   /**
@@ -74,9 +73,7 @@ export class Reloader {
    * @throws the first error of `replace` or of a service
    */
   replaceTlsFiles(replace: (config: AgentConfig) => Promise<void>): Promise<void> {
-    const next = this.#running.then(() => this.#replaceTlsFiles(replace));
-    this.#running = next.catch(() => undefined);
-    return next;
+    return this.#queue.run(() => this.#replaceTlsFiles(replace));
   }
 
   async #replaceTlsFiles(replace: (config: AgentConfig) => Promise<void>): Promise<void> {

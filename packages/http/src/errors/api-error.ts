@@ -37,13 +37,18 @@ export const HTTP_ERRORS = {
   },
   BODY_TOO_SLOW: {
     status: 408,
-    text: (seconds: number, kib: number) => `request body too slow: it is ${seconds} seconds behind the minimum rate of ${kib} KiB/s`,
+    text: (seconds: number, kib: number) =>
+      `request body too slow: it is ${seconds} seconds behind the minimum rate of ${kib} KiB/s`,
   },
   BODIES_FULL: {
     status: 429,
-    text: (who: string, limit: number) => `too many large requests at once: the limit for the bodies of ${who} is ${inMib(limit)}`,
+    text: (who: string, limit: number) =>
+      `too many large requests at once: the limit for the bodies of ${who} is ${inMib(limit)}`,
   },
-  URL_TOO_LONG: { status: 414, text: (part: string, limit: number) => `request ${part} too long: the limit is ${limit / 1_024} KiB` },
+  URL_TOO_LONG: {
+    status: 414,
+    text: (part: string, limit: number) => `request ${part} too long: the limit is ${limit / 1_024} KiB`,
+  },
   STALE_INVALID: { status: 400, text: 'Expect `true` or `false` for `stale` query string parameter' },
   PER_PAGE_INVALID: { status: 400, text: 'Expect a number for `per_page` query string parameter' },
   WAIT_INVALID: { status: 400, text: 'Invalid wait time' },

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
@@ -23,7 +23,13 @@ const answer: RequestHandler = (request, response, next) => {
 
 function mountedApi(onStop = (): void => undefined) {
   const clock = new SimClock();
-  const api = new MountedApi({ handler: answer, hasRoute: (path) => path.startsWith('/v1/'), onStop, clock });
+  const api = new MountedApi({
+    handler: answer,
+    hasRoute: (path) => path.startsWith('/v1/'),
+    onStop,
+    clock,
+    logger: silentLogger,
+  });
   return { api, clock };
 }
 

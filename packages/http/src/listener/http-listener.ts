@@ -220,7 +220,9 @@ export class HttpListener implements Startable {
       tls === undefined ? createHttpServer(options, handler) : createHttpsServer({ ...options, ...tls }, handler);
     // Node.js silently drops further headers, so one more is kept to detect them.
     server.maxHeadersCount = MAX_HEADERS + 1;
-    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => this.#guard.setExclusive(socket, true));
+    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
+      this.#guard.setExclusive(socket, true),
+    );
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
       if (hasTooManyHeaders(request)) return void socket.destroy();

@@ -60,4 +60,8 @@ function requestLine(packet: Buffer | undefined): string | undefined {
 }
 
 const badRequest = (status: 400 | 431, detail = ''): string =>
-  rawResponse(`${status} ${STATUS_CODES[status]}`, 'text/plain; charset=utf-8', `${status} ${STATUS_CODES[status]}${detail}`);
+  rawResponse(
+    `${status} ${STATUS_CODES[status]}`,
+    'text/plain; charset=utf-8',
+    `${status} ${STATUS_CODES[status]}${detail}`,
+  );

@@ -19,7 +19,8 @@ export function whileAllowed(reply: Reply, request: ApiRequest<never>, call: Api
     return {
       ...reply,
       // The scope needs no release, because the request's signal aborts when the request ends.
-      run: (sink, { signal }) => reply.run(sink, { signal: new AbortScope({ signals: [signal, request.signal] }).signal }),
+      run: (sink, { signal }) =>
+        reply.run(sink, { signal: new AbortScope({ signals: [signal, request.signal] }).signal }),
     };
   }
   if (request.isEnded && !call.signal.aborted) throw request.signal.reason as Error;

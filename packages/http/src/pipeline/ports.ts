@@ -15,7 +15,10 @@ export interface AuditedRequest {
 
 export interface RequestAuditor {
   /** @returns `undefined` if the request is not audited */
-  begin(call: Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>, route: { readonly mutates: boolean; readonly path: string }): AuditedRequest | undefined;
+  begin(
+    call: Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>,
+    route: { readonly mutates: boolean; readonly path: string },
+  ): AuditedRequest | undefined;
 }
 
 /** Forwards a request to another agent. */

@@ -11,6 +11,9 @@ type Stop = () => void;
 export function callerSignal(call: AbortSignal, watch: (onEnded: (reason: unknown) => void) => Stop): AbortSignal {
   if (call.aborted) return call;
   const scope = new AbortScope({ signals: [call] });
-  onAbort(scope.signal, watch((reason) => scope.abort(reason)));
+  onAbort(
+    scope.signal,
+    watch((reason) => scope.abort(reason)),
+  );
   return scope.signal;
 }

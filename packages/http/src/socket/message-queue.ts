@@ -36,10 +36,10 @@ export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
     for (;;) {
       const message = this.#waiting.shift();
       if (message !== undefined) {
-this.#bytes -= message.length;
-this.#onChange();
-return { done: false, value: message };
-}
+        this.#bytes -= message.length;
+        this.#onChange();
+        return { done: false, value: message };
+      }
       if (this.#isEnded) return { done: true, value: undefined };
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }

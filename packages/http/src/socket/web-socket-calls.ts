@@ -89,9 +89,9 @@ export class WebSocketCalls {
         rejection === undefined ? await pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
       const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
       if (status === 200) {
-input.accept();
-await sendLines(client, body);
-}
+        input.accept();
+        await sendLines(client, body);
+      }
       close(
         client,
         status === 200 ? NORMAL_CLOSURE : status < 500 ? POLICY_VIOLATION : INTERNAL_ERROR,

@@ -8,6 +8,7 @@ import { jobOfRow } from '@steppe/region';
 import type { ImportKind, JobAuthor, RegionImports } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
+import { mapLimit } from '@steppe/runtime/internal';
 import { JOBS } from '@steppe/state';
 import { asAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
@@ -41,7 +42,7 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   }
 
   async write(request: ApiRequest): Promise<Reply> {
-        const body = jsonBody(await request.body({ maxBytes: MAX_BODY_BYTES }));
+    const body = jsonBody(await request.body({ maxBytes: MAX_BODY_BYTES }));
     const { kind: name, overwrite } = IMPORT_WIRE.decode(body, 'Request');
     const kind = requireKind(name);
     const objects = fieldsOf(body)?.get('objects');
@@ -108,18 +109,13 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
       throw importError('IMPORT_REQUEST_INVALID', `a request has at most ${MAX_OBJECTS} objects, got ${items.length}`);
     }
     const slicer = new TimeSlicer(this.#deps.clock);
-    const results: object[] = [];
-    await asAuthor(request, async (author) => {
-      const queue = items.entries();
-      const worker = async (): Promise<void> => {
-        for (const [at, item] of queue) {
-          while (slicer.isOver) await slicer.next();
-          request.signal.throwIfAborted();
-          results[at] = await work(item, author);
-        }
-      };
-      await Promise.all(Array.from({ length: CONCURRENCY }, worker));
-    });
+    const results = await asAuthor(request, (author) =>
+      mapLimit(items, CONCURRENCY, async (item) => {
+        while (slicer.isOver) await slicer.next();
+        request.signal.throwIfAborted();
+        return work(item, author);
+      }),
+    );
     return json(results);
   }
 }

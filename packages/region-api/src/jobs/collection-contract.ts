@@ -6,7 +6,10 @@ import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js
 import { VOLUME_CHECKS } from './volume-checks.js';
 
 export const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
-const REGISTER = inSomeNamespace(REGISTER_CAPABILITIES, `NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
+const REGISTER = inSomeNamespace(
+  REGISTER_CAPABILITIES,
+  `NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`,
+);
 
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {

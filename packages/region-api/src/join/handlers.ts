@@ -3,7 +3,7 @@ import type { CertificateIssuer } from '@steppe/agent-core/internal';
 import type { AgentRole } from '@steppe/certificates/internal';
 import { formatJoinToken, JOIN_TOKEN_BYTES } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp, formatGoDuration, msToNanoseconds, Secret } from '@steppe/domain';
+import { encodeTimestamp, Secret } from '@steppe/domain';
 import type { ServerMember } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
@@ -12,6 +12,7 @@ import type { JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { JoinToken } from '@steppe/state/internal';
 import { JOIN_TOKENS } from '@steppe/state/internal';
+import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -102,7 +103,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
       ...(secrets && {
         CAKey: secrets.caKey.reveal(),
-        CertificateTTL: formatGoDuration(msToNanoseconds(tls.certificateTtlMs)),
+        CertificateTTL: formatDurationMs(tls.certificateTtlMs),
         GossipKeys: secrets.gossipKeys.map((key) => key.reveal()),
         IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',
         SingleServer: endpoints.isSingleServer,
@@ -142,7 +143,7 @@ function tlsCaller({ connection }: ApiRequest): string {
 }
 
 const encodeServer = ({ member: { name, address, port }, clientAddress }: ServerMember) => ({
-  GossipAddress: `${address.includes(':') ? `[${address}]` : address}:${port}`,
+  GossipAddress: joinHostPort(address, port),
   Name: name,
   RPCAddress: clientAddress,
 });

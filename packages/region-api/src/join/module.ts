@@ -22,7 +22,8 @@ export const joinModule = new ContainerModule(({ bind }) => {
   provide(
     bind(Enrollment),
     { ...shared, state: StateStore, membership: Membership, introductions: IntroductionTokens, clock: Clock },
-    ({ reloader, ...deps }) => new Enrollment({ ...deps, logger: rateLimitedLogger(deps.logger, deps.clock), config: () => reloader.config }),
+    ({ reloader, ...deps }) =>
+      new Enrollment({ ...deps, logger: rateLimitedLogger(deps.logger, deps.clock), config: () => reloader.config }),
   );
   provide(
     bind(JOIN_API.handlers),

@@ -37,7 +37,7 @@ const invalid = (problem: string): Error => apiError('BODY_INVALID', problem);
 
 /** @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE */
 export async function readFields(request: ApiRequest): Promise<Fields> {
-    return decodeJsonObject(await request.body({ maxBytes: MAX_BODY_BYTES }));
+  return decodeJsonObject(await request.body({ maxBytes: MAX_BODY_BYTES }));
 }
 
 export function decodeTokenRequest(fields: Fields): {

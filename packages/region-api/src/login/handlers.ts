@@ -1,6 +1,5 @@
 import type { ApiRequest, ChoosingHandler } from '@steppe/http';
 import type { Phase, Startable } from '@steppe/runtime';
-import { setMaxListeners } from 'node:events';
 import type { HandlersOf } from '../resource.js';
 import type { LOGIN_API } from './contract.js';
 import type { Logins, LoginsDeps } from './logins.js';
@@ -19,8 +18,6 @@ export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
 
   constructor(deps: LoginsDeps) {
     this.#deps = deps;
-    // Each fetch from a provider listens.
-    setMaxListeners(0, this.#stopped.signal);
   }
 
   async start(): Promise<void> {

@@ -30,7 +30,10 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const visible = namespacesOf(read.value)
       .filter(({ name }) => name.startsWith(prefix) && acl.allowNamespace(name))
       .map((each) => NAMESPACE_WIRE.encode(each));
-    const shown = await REQUEST_SLICER.run(filterRows(visible, filter, (each) => each), request);
+    const shown = await REQUEST_SLICER.run(
+      filterRows(visible, filter, (each) => each),
+      request,
+    );
     return json(shown, readHeaders(read));
   }
 

@@ -41,7 +41,10 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
       .filter(({ name }) => name.startsWith(prefix))
       .filter(({ name }) => (reverse && nextToken !== '' ? name <= nextToken : name >= nextToken))
       .filter(({ name }) => acl.allowNodePoolOperation(name, 'read'));
-    const pools = await REQUEST_SLICER.run(filterRows(visible, filter, (pool) => NODE_POOL_WIRE.encode(pool)), request);
+    const pools = await REQUEST_SLICER.run(
+      filterRows(visible, filter, (pool) => NODE_POOL_WIRE.encode(pool)),
+      request,
+    );
     const shown = perPage > 0 ? pools.slice(0, perPage) : pools;
     const next = pools[shown.length]?.name;
     return json(

@@ -5,6 +5,7 @@ import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
 import type { ListQuery, StateSnapshot } from '@steppe/state';
 import { NODES } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
+import { LRUCache } from '@steppe/values/internal';
 import type { NodePage } from '../shared/cluster-view.js';
 import { listKey } from '../shared/list-key.js';
 
@@ -15,13 +16,13 @@ const MAX_CACHED_NODES = 2_000;
 
 /** Reads pages of the node list. Returns the same object for the same query until a node changes. */
 export class NodePages {
-  readonly #pages = new Map<string, SharedSteps<NodePage>>();
+  readonly #pages = new LRUCache<string, SharedSteps<NodePage>>({ max: MAX_PAGES });
   #revision = 0;
 
   /** @throws FILTER_INVALID, FILTER_NOT_APPLICABLE */
   read(snapshot: StateSnapshot, query: ListQuery, options: SliceOptions): NodePage | Promise<NodePage> {
     const revision = snapshot.revision(NODES);
-    if (revision !== this.#revision || this.#pages.size >= MAX_PAGES) this.#pages.clear();
+    if (revision !== this.#revision) this.#pages.clear();
     this.#revision = revision;
     const { prefix, filter, nextToken, perPage, reverse } = query;
     const key = listKey([prefix, filter, nextToken, perPage, reverse]);

@@ -1,12 +1,6 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
 import type { AutopilotConfiguration } from '@steppe/domain';
-import {
-  AUTOPILOT_CONFIGURATION_WIRE,
-  encodeJson,
-  errorMessage,
-  formatGoDuration,
-  msToNanoseconds,
-} from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, encodeJson, errorMessage } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { bytes, empty, json, jsonBody } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
@@ -14,6 +8,7 @@ import type { AutopilotSettings, HealthWatch, RegionHealth, ServerHealth, StateR
 import { autopilotSettings } from '@steppe/region';
 import type { ServerClocks } from '@steppe/region/internal';
 import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -144,10 +139,10 @@ const encodeServer = (server: ServerHealth, clockOffsetMs: number | undefined): 
   Leader: server.isLeader,
   Voter: server.isVoter,
   Healthy: server.isHealthy,
-  LastContact: formatGoDuration(msToNanoseconds(server.report.ageMs)),
+  LastContact: formatDurationMs(server.report.ageMs),
   LastTerm: server.report.term,
   LastIndex: server.report.index,
   // Nomad: whole seconds.
   StableSince: `${new Date(server.stableSinceMs).toISOString().slice(0, 19)}Z`,
-  ...(clockOffsetMs !== undefined && { ClockOffset: formatGoDuration(msToNanoseconds(Math.round(clockOffsetMs))) }),
+  ...(clockOffsetMs !== undefined && { ClockOffset: formatDurationMs(Math.round(clockOffsetMs)) }),
 });

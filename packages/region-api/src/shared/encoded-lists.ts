@@ -1,5 +1,6 @@
 import type { SliceOptions, Steps } from '@steppe/runtime/internal';
 import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
+import { LRUCache } from '@steppe/values/internal';
 import type { EncodedList } from './list-body.js';
 import { encodeList } from './list-body.js';
 import type { KeyPart } from './list-key.js';
@@ -37,17 +38,16 @@ const ENTRY_BYTES = 1024;
  * in chunks is shared only among simultaneous requests, because it holds on to its snapshot.
  */
 export class EncodedLists {
-  readonly #maxBytes: number;
-  /** In order of use, the most recent last. */
-  readonly #entries = new Map<string, Entry>();
-  #newest: Entry | undefined;
+  readonly #entries: LRUCache<string, Entry>;
   readonly #pending = new Map<string, Pending>();
   readonly #ids = new WeakMap<object, number>();
   #lastId = 0;
-  #bytes = 0;
 
   constructor({ maxBytes = MAX_BYTES }: { readonly maxBytes?: number } = {}) {
-    this.#maxBytes = maxBytes;
+    this.#entries = new LRUCache({
+      maxSize: maxBytes,
+      sizeCalculation: ({ body }, key) => body.length + key.length + ENTRY_BYTES,
+    });
   }
 
   /**
@@ -82,7 +82,7 @@ export class EncodedLists {
       const { body, nextToken } = list;
       if (body instanceof Uint8Array && this.#pending.get(key) === pending) {
         this.#pending.delete(key);
-        this.#insert(key, { version: pending.version, body, nextToken });
+        this.#entries.set(key, { version: pending.version, body, nextToken });
       }
       return list;
     } finally {
@@ -99,28 +99,9 @@ export class EncodedLists {
 
   #lookUp(key: string, version: unknown): EncodedList | undefined {
     const entry = this.#entries.get(key);
-    if (entry === undefined) return undefined;
-    // Already the newest.
-    if (entry === this.#newest && entry.version === version) return entry;
-    this.#evict(key, entry);
-    return entry.version === version ? this.#insert(key, entry) : undefined;
-  }
-
-  #insert(key: string, list: Entry): Entry {
-    this.#entries.set(key, list);
-    this.#newest = list;
-    this.#bytes += sizeOf(key, list);
-    for (const [oldest, each] of this.#entries) {
-      if (this.#bytes <= this.#maxBytes) break;
-      this.#evict(oldest, each);
-    }
-    return list;
-  }
-
-  #evict(key: string, list: Entry): void {
+    if (entry === undefined || entry.version === version) return entry;
     this.#entries.delete(key);
-    if (list === this.#newest) this.#newest = undefined;
-    this.#bytes -= sizeOf(key, list);
+    return undefined;
   }
 
   #idOf(part: object): string {
@@ -132,5 +113,3 @@ export class EncodedLists {
     return `object ${id}`;
   }
 }
-
-const sizeOf = (key: string, { body }: Entry): number => body.length + key.length + ENTRY_BYTES;

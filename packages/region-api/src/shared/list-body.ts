@@ -1,5 +1,6 @@
 import type { Steps } from '@steppe/runtime/internal';
 import { SharedSteps } from '@steppe/runtime/internal';
+import { LRUCache } from '@steppe/values/internal';
 import { hasLongField, JsonWriter } from './json-steps.js';
 import type { Listing } from './listing.js';
 
@@ -28,7 +29,7 @@ export class ListChunks {
   readonly #listing: Listing;
   readonly #writer: JsonWriter;
   /** By the position of their first item. */
-  readonly #recent = new Map<number, SharedSteps<Chunk>>();
+  readonly #recent = new LRUCache<number, SharedSteps<Chunk>>({ max: MAX_CHUNKS });
 
   constructor(listing: Listing, options: { readonly pretty: boolean }) {
     this.#listing = listing;
@@ -43,8 +44,6 @@ export class ListChunks {
   chunkAt(start: number): Steps<Chunk> {
     const chunk = this.#recent.get(start) ?? new SharedSteps(this.#encode(start));
     this.#recent.set(start, chunk);
-    const [oldest = start] = this.#recent.keys();
-    if (this.#recent.size > MAX_CHUNKS) this.#recent.delete(oldest);
     return chunk.join();
   }
 

@@ -107,7 +107,7 @@ function newApi(): ApiDispatcher {
       relay: { forward: unused },
       errors: new TableErrorMapper(),
       audit: { begin: () => undefined },
-clock,
+      clock,
       logger: silentLogger,
     },
   );

@@ -56,7 +56,18 @@ export const VARIABLES_API = defineResource({
         otherReplies: CONFLICT,
       },
       acl: {
-...checkedByHandler('Var(namespace of the variable, path, write)'), precheck: (acl, { query, path }) => acl.allowVariableSearch('*') ? undefined : { check: 'Var', namespace: namespaceOf(query), path: path['path'] ?? '', operation: 'write', claim: undefined } },
+        ...checkedByHandler('Var(namespace of the variable, path, write)'),
+        precheck: (acl, { query, path }) =>
+          acl.allowVariableSearch('*')
+            ? undefined
+            : {
+                check: 'Var',
+                namespace: namespaceOf(query),
+                path: path['path'] ?? '',
+                operation: 'write',
+                claim: undefined,
+              },
+      },
       parameters: writeParameters,
     }),
     delete: defineContract({

@@ -16,10 +16,15 @@ const MAX_STEPS = 2_000_000_000;
 export function checkPatterns(expression: string, root: FilterNode): void {
   let steps = 0;
   for (const [index, { text, position }] of patternsIn(root).entries()) {
-    if (index === MAX_PATTERNS) throw filterInvalid(expression, position, `more than ${MAX_PATTERNS} regular expressions`);
+    if (index === MAX_PATTERNS)
+      throw filterInvalid(expression, position, `more than ${MAX_PATTERNS} regular expressions`);
     steps += patternSize(text);
     if (steps > MAX_PATTERN_STEPS) {
-      throw filterInvalid(expression, position, `regular expressions too large: the limit is ${MAX_PATTERN_STEPS} steps in total`);
+      throw filterInvalid(
+        expression,
+        position,
+        `regular expressions too large: the limit is ${MAX_PATTERN_STEPS} steps in total`,
+      );
     }
   }
 }
@@ -49,7 +54,8 @@ export class FilterBudget {
     if ((this.#stepsOfRow += steps) > MAX_STEPS_PER_ROW) {
       throw notApplicable(selector, `exceeds the limit of ${MAX_STEPS_PER_ROW} steps for one object`);
     }
-    if ((this.#steps += steps) > MAX_STEPS) throw notApplicable(selector, `exceeds the limit of ${MAX_STEPS} steps for one list`);
+    if ((this.#steps += steps) > MAX_STEPS)
+      throw notApplicable(selector, `exceeds the limit of ${MAX_STEPS} steps for one list`);
   }
 }
 

@@ -112,7 +112,9 @@ function compile(node: FilterNode, compilation: Compilation): Test {
       };
     }
     case 'in': {
-      const lookup = meteredLookup(node.selector, budget, (found) => Array.isArray(found) ? found.length * (1 + textSteps(node.value.text)) : textSteps(found));
+      const lookup = meteredLookup(node.selector, budget, (found) =>
+        Array.isArray(found) ? found.length * (1 + textSteps(node.value.text)) : textSteps(found),
+      );
       return (scope) => {
         const found = lookup(scope);
         return found !== undefined && contains(found, node.value, node.selector);
@@ -158,7 +160,9 @@ function entriesOf(found: unknown, selector: Selector): Iterable<readonly [strin
 
 function compileMatches(selector: Selector, value: FilterValue, { expression, budget }: Compilation): Test {
   const size = Math.max(1, patternSize(value.text));
-  const lookup = meteredLookup(selector, budget, (found) => typeof found === 'string' ? size * (found.length + 1) : 0);
+  const lookup = meteredLookup(selector, budget, (found) =>
+    typeof found === 'string' ? size * (found.length + 1) : 0,
+  );
   const pattern = patternOrProblem(value.text);
   if (typeof pattern === 'string')
     throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
@@ -181,7 +185,8 @@ function meteredLookup(selector: Selector, budget: FilterBudget, steps: (found: 
 }
 
 const countKeys = (found: unknown): number => (isObject(found) ? Object.keys(found).length : 0);
-const textSteps = (found: unknown): number => typeof found === 'string' ? Math.floor(found.length / CHARACTERS_PER_STEP) : 0;
+const textSteps = (found: unknown): number =>
+  typeof found === 'string' ? Math.floor(found.length / CHARACTERS_PER_STEP) : 0;
 
 function lookupOf(selector: Selector): Lookup {
   const [first = '', ...rest] = selector;

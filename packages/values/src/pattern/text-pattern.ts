@@ -1,4 +1,5 @@
 import type { Matcher, RE2JS } from 're2js' with { 'resolution-mode': 'require' };
+import { LRUCache } from '../cache/lru-cache.js';
 import { errorMessage } from '../errors/steppe-error.js';
 import loadRe2 from './load-re2.cjs';
 import { patternSize } from './pattern-size.js';
@@ -35,8 +36,8 @@ export interface PatternMatch {
   readonly end: number;
 }
 
-/** LRU cache of compiled patterns and error messages by expression, most recent last. */
-const kept = new Map<string, CompiledPattern | string>();
+/** Compiled patterns and error messages by expression. */
+const kept = new LRUCache<string, CompiledPattern | string>({ max: MAX_KEPT, memoMethod: compile });
 
 /**
  * Compiles a pattern from a query, a filter or a job. Supports the entire syntax of RE2, up to 4096 characters, unless
@@ -53,11 +54,7 @@ export function compilePattern(expression: string): CompiledPattern | undefined 
  */
 export function patternOrProblem(expression: string): CompiledPattern | string {
   if (expression.length > MAX_LENGTH) return `error parsing regexp: more than ${MAX_LENGTH} characters`;
-  const found = kept.get(expression) ?? compile(expression);
-  kept.delete(expression);
-  kept.set(expression, found);
-  if (kept.size > MAX_KEPT) kept.delete(kept.keys().next().value as string);
-  return found;
+  return kept.memo(expression);
 }
 
 function compile(expression: string): CompiledPattern | string {

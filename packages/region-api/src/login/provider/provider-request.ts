@@ -1,10 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { clientTls, proxyTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { clientTls, openHttpRequest, proxyTls, readBody } from '@steppe/runtime/http/internal';
+import { raceDeadline } from '@steppe/runtime/internal';
+import { isObject } from '@steppe/values/internal';
 import { HttpsProxyAgent } from 'https-proxy-agent';
-import type { Agent, IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import http from 'node:http';
-import https from 'node:https';
+import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { getProxyForUrl } from 'proxy-from-env';
 
 /** For the whole exchange, so that a trickling body ends too. */
@@ -77,55 +77,35 @@ export function linkedUrl(name: string, value: unknown, from: URL): URL {
 }
 
 async function inTime<T>(url: URL, link: ProviderLink, work: (link: ProviderLink) => Promise<T>): Promise<T> {
-  const ended = new AbortController();
-  const cancel = (): void => ended.abort(new Error('the request was cancelled'));
-  const timer = link.clock.setTimer(TIMEOUT_MS, () =>
-    ended.abort(new Error(`no complete response within ${TIMEOUT_MS / 1_000} s`)),
-  );
-  link.signal.addEventListener('abort', cancel);
-  if (link.signal.aborted) cancel();
+  const reason = (): Error => new Error(`no complete response within ${TIMEOUT_MS / 1_000} s`);
+  const deadline = { clock: link.clock, timeoutMs: TIMEOUT_MS, signals: [link.signal], reason };
   try {
-    return await work({ ...link, signal: ended.signal });
+    return await raceDeadline(deadline, (signal) => work({ ...link, signal }));
   } catch (error) {
-    const problem = describe(ended.signal.aborted ? ended.signal.reason : error);
+    const problem = link.signal.aborted ? 'the request was cancelled' : errorMessage(error);
     // The user and query of a URL may be secret.
     throw new Error(`${url.origin}${url.pathname}: ${problem}`, { cause: error });
-  } finally {
-    timer.cancel();
-    link.signal.removeEventListener('abort', cancel);
   }
 }
-
-/** A host with several addresses fails with one error for each, and no message. */
-const describe = (error: unknown): string =>
-  error instanceof AggregateError ? error.errors.map(errorMessage).join('; ') : errorMessage(error);
 
 async function exchange(
   url: URL,
   { method, headers, body }: ProviderRequest,
   { cas, signal }: ProviderLink,
 ): Promise<ProviderReply> {
-  signal.throwIfAborted();
-  const options = { method, headers: { ...headers, 'user-agent': 'steppe' }, signal };
-  const tls = { ca: cas.length === 0 ? undefined : cas };
-  const request =
+  const transport =
     url.protocol === 'https:'
-      ? https.request(url, { ...options, ...clientTls(tls), agent: proxyFor(url, signal) })
-      : http.request(url, { ...options, agent: false });
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    // A request that waits for its proxy reports no error when it is aborted.
-    signal.addEventListener('abort', () => reject(signal.reason as Error));
-    request.on('error', (error) => reject(withTrustProblems(error)));
-    request.once('response', resolve).end(body);
+      ? { tls: clientTls({ ca: cas.length === 0 ? undefined : cas }), agent: proxyFor(url, signal) }
+      : { agent: false };
+  const response = await openHttpRequest({
+    url,
+    method,
+    headers: { ...headers, 'user-agent': 'steppe' },
+    body,
+    signal,
+    ...transport,
   });
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_BYTES) throw new Error('the response is larger than 1 MiB');
-    chunks.push(chunk);
-  }
-  return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };
+  return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response, MAX_BYTES) };
 }
 
 /** From `HTTPS_PROXY` and `NO_PROXY`; `false` for a direct connection. */
@@ -137,7 +117,7 @@ function proxyFor(url: URL, signal: AbortSignal): Agent | false {
 function jsonFields(body: Buffer): ReadonlyMap<string, unknown> {
   try {
     const value: unknown = JSON.parse(new TextDecoder().decode(body));
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return new Map(Object.entries(value));
+    if (isObject(value)) return new Map(Object.entries(value));
   } catch {
     // The parser's message would quote the body.
   }
