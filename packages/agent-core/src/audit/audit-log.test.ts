@@ -152,7 +152,9 @@ describe('AuditLog', () => {
     expect(lines().slice(0, kept).join('').length).toBeLessThan(4 * 1_024 * 1_024);
     expect(all.slice(kept + 702)).toMatchObject([
       { Omitted: { anonymous: 1_000 - kept } },
-      { Omitted: { anonymous: 10 } },
+      // The refill of that minute completes the room for one record.
+      { Status: 403 },
+      { Omitted: { anonymous: 9 } },
     ]);
     await expectIntact(all.length);
   });
