@@ -53,5 +53,5 @@ export class UncaughtFailures {
 function runningAt(error: unknown): string {
   const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
   const own = frames.find((line) => !line.includes('node:') && !line.includes('node_modules')) ?? frames[0];
-  return own?.replace(/^\s+at (?:async )?/, '').replace(/ \(.*[/\\]/, ' (') ?? 'unknown';
+  return own?.replace(/^\s+at (?:async )?/, '').replace(/ \((?:.*[/\\])?/, ' (') ?? 'unknown';
 }

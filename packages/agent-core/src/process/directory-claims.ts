@@ -26,7 +26,7 @@ export function claimDirs(directories: readonly string[]): () => void {
   return release;
 }
 
-const claimOf = (directory: string): string => `${directory.replace(/\/+$/, '')}.claim`;
+const claimOf = (directory: string): string => `${directory.replace(/(?<!\/)\/+$/, '')}.claim`;
 
 /** @returns whether the directory could be claimed; on an I/O error, the startup will fail with a better message */
 function claim(directory: string, self: string): boolean {

@@ -57,7 +57,7 @@ export class MountedApi {
 
   /** For servers that leave the path of the API in the URL. @param path - such as `/cluster` */
   handlerAt(path: string): RequestHandler {
-    const prefix = path.replace(/\/+$/, '');
+    const prefix = path.replace(/(?<!\/)\/+$/, '');
     return (request, response, next) => {
       const { url = '' } = request;
       const rest = url.slice(prefix.length);

@@ -45,7 +45,7 @@ export class ParseErrors {
 
   #wrongMethod(target: string): string {
     const vary = 'Vary: Accept-Encoding\r\n';
-    const reply = this.#rejectMethod(target.replace(/\?.*$/s, ''));
+    const reply = this.#rejectMethod(target.replace(/\?.*/s, ''));
     if (reply?.kind !== 'bytes') return rawResponse('404 Not Found', '', '', vary);
     const status = `${reply.status} ${STATUS_CODES[reply.status]}`;
     const body = Buffer.from(reply.body).toString('utf8');

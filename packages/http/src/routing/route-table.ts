@@ -93,6 +93,7 @@ export class RouteTable {
 
   #index(entry: PathEntry): void {
     const subtree = /^(.*\/)\*$/.exec(entry.path);
+    // super-linear: the paths of routes are written in code; no request gets here.
     const segment = /^(.*?\/):(\w+)(\+?)(?:(\/.+\/):(\w+))?(\/.+)?$/.exec(entry.path);
     if (subtree?.[1] !== undefined) this.#subtrees.push({ prefix: subtree[1], entry });
     else if (segment !== null) {

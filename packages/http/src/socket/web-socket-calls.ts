@@ -49,7 +49,7 @@ export class WebSocketCalls {
 
   /** @param prefix - where the API is mounted; empty for the root */
   handlerAt(prefix: string): UpgradeHandler {
-    const mountedAt = prefix.replace(/\/+$/, '');
+    const mountedAt = prefix.replace(/(?<!\/)\/+$/, '');
     return (request, socket, head) => {
       const whole = request.url ?? '/';
       const url = whole.startsWith(`${mountedAt}/`) ? whole.slice(mountedAt.length) : undefined;

@@ -29,7 +29,7 @@ const POINTS: ReadonlyMap<ServiceIdentifier, Members> = new Map<ServiceIdentifie
 const ROUTE: Members = { optional: ['acl', 'answeredBy', 'confidential', 'describes', 'mutates'] };
 
 const TOKEN_NAMES: ReadonlySet<string> = new Set(
-  [...POINTS.keys(), HttpRouteContribution].map((token) => /(\w+)\)$/.exec(String(token))?.[1] ?? ''),
+  [...POINTS.keys(), HttpRouteContribution].map((token) => /\b(\w+)\)$/.exec(String(token))?.[1] ?? ''),
 );
 
 /** Finds a mistake that the type checker would have found, for extensions in JavaScript. */

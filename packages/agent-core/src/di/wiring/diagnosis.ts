@@ -62,7 +62,7 @@ export class Diagnosis {
     }
     const failed = classes.find(({ type }) => isThrownBy(error, type?.name ?? ''));
     if (failed !== undefined) return `${failed.origin}: failed to create ${failed.name}: ${problem}`;
-    const service = /@steppe\/[\w./-]+|Symbol\([^)]+\)/.exec(text)?.[0];
+    const service = /@steppe\/[\w./-]+|Symbol\([^()]+\)/.exec(text)?.[0];
     return service === undefined || problem.includes(service) ? problem : `${problem} (${service})`;
   }
 

@@ -9,4 +9,4 @@ export function serviceName(service: ServiceIdentifier): string {
 /** Whether two names may be those of one class. Bundlers rename a class `Name` to `_Name` or `Name2`. */
 export const isSameClassName = (a: string, b: string): boolean => a !== '' && unbundled(a) === unbundled(b);
 
-const unbundled = (name: string): string => name.replace(/^_|\d+$/g, '');
+const unbundled = (name: string): string => name.replace(/^_|(?<!\d)\d+$/g, '');
