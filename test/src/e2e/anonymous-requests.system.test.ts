@@ -91,7 +91,7 @@ const pathsWith = (statuses: ReadonlyMap<string, number>, ...wanted: readonly nu
     ),
   ].toSorted();
 
-/** The only routes that read the body of a caller without permissions. */
+/** The routes that answer callers without permissions by their body. With TLS, those of `/v1/join` do too. */
 const READS_SMALL_BODY = [
   '/v1/acl/bootstrap',
   '/v1/acl/explain',
@@ -99,8 +99,6 @@ const READS_SMALL_BODY = [
   '/v1/acl/oidc/auth-url',
   '/v1/acl/oidc/complete-auth',
   '/v1/acl/token/onetime/exchange',
-  '/v1/join/enroll',
-  '/v1/join/renew',
   '/v1/search',
   '/v1/search/fuzzy',
 ];
