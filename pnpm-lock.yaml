@@ -295,6 +295,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@steppe/test':
+        specifier: workspace:*
+        version: link:../test
       '@steppe/testing':
         specifier: workspace:*
         version: link:../packages/testing

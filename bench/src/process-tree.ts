@@ -44,7 +44,7 @@ const runningProcesses = (): readonly ProcessEntry[] =>
     });
 
 /** Empty if the process has ended. */
-function textOf(file: string): string {
+export function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

@@ -1,125 +1,135 @@
-// Resource use of an agent and its task supervisor during a long run with light, steady work.
-import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// Resource use of a server, a client agent and its helpers during a long run with the workload of the retention tests.
+import {
+  BOUNDED_BUFFERS,
+  ProbedRegion,
+  reconnects,
+  repeatAll,
+  startChecks,
+  startJobs,
+  startRenewals,
+  startRequests,
+} from '@steppe/test/retention';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { MAIN } from './agent-process.js';
-import { cpuMsOf, processTree } from './process-tree.js';
-import { SoakChurn } from './soak-churn.js';
-import { table } from './statistics.js';
+import { setTimeout as pause } from 'node:timers/promises';
+import { processTree, textOf } from './process-tree.js';
+import { budgetCell, table } from './statistics.js';
 
 const MINUTE_MS = 60_000;
-const SAMPLES = 60;
+const MB = 2 ** 20;
+const STEP_MS = 5_000;
 const SHOWN_SAMPLES = 6;
-const COLUMNS = [
-  'Agent RSS, MB',
-  'Agent live heap, MB',
-  'Supervisor RSS, MB',
-  'Agent descriptors',
-  'Supervisor descriptors',
-  'Processes',
-  'Files',
-];
+const BUDGET_MB_PER_MINUTE = 0.05;
+
+interface Measurement {
+  readonly name: string;
+  readonly value: number;
+  readonly hasBudget?: boolean;
+}
 
 interface Sample {
   readonly minute: number;
-  readonly tasks: number;
-  /** In the order of {@link COLUMNS}. */
-  readonly values: readonly number[];
+  readonly measurements: readonly Measurement[];
 }
 
 export async function run(): Promise<string> {
   const minutes = Number(process.env['STEPPE_BENCH_SOAK_MINUTES'] ?? 30);
-  if (!(minutes > 0 && Number.isFinite(minutes))) {
-    throw new Error('STEPPE_BENCH_SOAK_MINUTES must be a positive number');
+  if (!(Number.isInteger(minutes) && minutes >= 2)) {
+    throw new Error('STEPPE_BENCH_SOAK_MINUTES must be a whole number, at least 2');
   }
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-soak-'));
-  const host = ownLoopbackHost();
-  writeFileSync(join(directory, 'agent.hcl'), configuration(host, directory));
-  const agent = new Program(MAIN, ['agent', `-config=${join(directory, 'agent.hcl')}`]);
+  const region = new ProbedRegion();
   try {
-    await agent.waitFor('agent started!');
-    const churn = new SoakChurn(`http://${host}:4646`);
-    await eventually(MINUTE_MS, () => churn.ask('GET', '/v1/agent/health'));
-    await churn.prepare();
-    return await soak(churn, { pid: agent.pid, directory, minutes });
+    await region.start();
+    return await soak(region, minutes);
   } finally {
-    agent.kill('SIGTERM');
-    await agent.exit;
-    removeDirectory(directory);
+    await region.stop();
   }
 }
 
-interface Soak {
-  readonly pid: number;
-  readonly directory: string;
-  readonly minutes: number;
-}
-
-async function soak(churn: SoakChurn, { pid, directory, minutes }: Soak): Promise<string> {
-  const [begunMs, begunCpuMs] = [Date.now(), cpuMsOf(pid)];
-  const minute = (): number => (Date.now() - begunMs) / MINUTE_MS;
-  const sample = async (): Promise<Sample> => ({
-    minute: minute(),
-    tasks: churn.tasks,
-    values: await measure(churn, pid, directory),
-  });
-  const samples = [await sample()];
-  let cores = 0;
-  try {
-    for (let i = 1; i <= SAMPLES; i += 1) {
-      while (minute() < (i * minutes) / SAMPLES) await churn.step();
-      samples.push(await sample());
-    }
-    cores = (cpuMsOf(pid) - begunCpuMs) / (Date.now() - begunMs);
-  } finally {
-    // Tasks would outlive the agent.
-    await churn.finish();
+/** Each step waits for the effect of every activity, so a busy machine makes fewer steps, and missing load is an error. */
+async function soak(region: ProbedRegion, minutes: number): Promise<string> {
+  const activities = {
+    ...(await startChecks(region, 1)),
+    ...(await startRenewals(region, 1)),
+    ...(await startRequests(region)),
+    ...(await startJobs(region, 1)),
+  };
+  const totals = new Map<string, number>();
+  const step = async (work: typeof activities): Promise<void> => {
+    for (const [name, count] of await repeatAll(work, 1)) totals.set(name, (totals.get(name) ?? 0) + count);
+  };
+  const begunMs = performance.now();
+  const minute = (): number => (performance.now() - begunMs) / MINUTE_MS;
+  const samples: Sample[] = [];
+  for (let due = 0; due <= minutes; due += 1) {
+    await step(reconnects(region));
+    do await Promise.all([step(activities), pause(STEP_MS)]);
+    while (minute() < due);
+    const sample = { minute: minute(), measurements: await measure(region) };
+    samples.push(sample);
+    process.stderr.write(`minute ${due} of ${minutes}: ${sample.measurements.map(shown).join(' ')}\n`);
   }
-  const row = (name: string, { tasks, values }: Sample): string[] => [
-    name,
-    `${tasks}`,
-    ...values.map((value) => value.toFixed(0)),
-  ];
-  const secondHalf = samples.slice(SAMPLES / 2);
-  const rows = [
-    ...samples
-      .filter((_, i) => i % (SAMPLES / SHOWN_SAMPLES) === 0)
-      .map((each) => row(`minute ${each.minute.toFixed(1)}`, each)),
-    row('after all jobs', await sample()),
-    ['slope of the second half, per minute', '', ...COLUMNS.map((_, column) => slope(secondHalf, column).toFixed(2))],
-  ];
-  const cost = `The agent, its helpers and its tasks used ${(100 * cores).toFixed(1)} % of a core.`;
-  return `${table(['Time', 'Short tasks', ...COLUMNS], rows)}\n\n${cost}`;
-}
-
-async function measure(churn: SoakChurn, pid: number, directory: string): Promise<readonly number[]> {
-  const { Gauges } = await churn.ask<{ Gauges: { Name: string; Value: number }[] }>('GET', '/v1/metrics');
-  const liveBytes = Gauges.find(({ Name }) => Name.endsWith('runtime.heap_live_bytes'))?.Value ?? 0;
-  const processes = processTree(pid);
-  const supervisor = processes.find((each) => procText(each.pid, 'cmdline').includes('task-supervisor'))?.pid;
   return [
-    residentMb(pid),
-    liveBytes / 2 ** 20,
-    supervisor === undefined ? 0 : residentMb(supervisor),
-    descriptors(pid),
-    supervisor === undefined ? 0 : descriptors(supervisor),
-    processes.length,
-    countFiles(directory),
+    samplesTable(samples),
+    'Live heap is the size of a heap snapshot, taken each minute after forced collections. The snapshots inflate the RSS of the agents. ' +
+      'Code includes its source and what V8 compiles from it, and is bounded by the size of the program. The buffers are:',
+    [...BOUNDED_BUFFERS].map(([name, bound]) => `- \`${name}\`: ${bound}.`).join('\n'),
+    table(
+      ['work', 'verified repetitions'],
+      [...totals].map(([name, count]) => [name, `${count}`]),
+    ),
+  ].join('\n\n');
+}
+
+const shown = ({ value }: Measurement): string => value.toFixed(Number.isInteger(value) ? 0 : 2);
+
+function samplesTable(samples: readonly Sample[]): string {
+  const last = samples.length - 1;
+  const columns = samples.filter((_, i) => i % Math.ceil(last / SHOWN_SAMPLES) === 0 || i === last);
+  const rows = (samples[0]?.measurements ?? []).map(({ name, hasBudget }, row) => {
+    const growth = slope(samples.slice(Math.floor(last / 2)), row);
+    return [
+      name,
+      ...columns.flatMap(({ measurements }) => measurements.slice(row, row + 1).map(shown)),
+      growth.toFixed(3),
+      hasBudget === true ? budgetCell(`< ${BUDGET_MB_PER_MINUTE}`, growth < BUDGET_MB_PER_MINUTE) : '',
+    ];
+  });
+  return table(
+    ['minute', ...columns.map(({ minute }) => minute.toFixed(0)), 'slope of the second half, per minute', 'budget'],
+    rows,
+  );
+}
+
+async function measure({ agents, directory }: ProbedRegion): Promise<readonly Measurement[]> {
+  const processes = agents.flatMap(({ pid }) => processTree(pid));
+  const supervisor = processes.find(({ pid }) => textOf(`/proc/${pid}/cmdline`).includes('task-supervisor'));
+  if (supervisor === undefined) throw new Error('the client agent has no task supervisor');
+  const others = [
+    ...agents.flatMap(({ name, pid }) => usageOf(name, pid)),
+    ...usageOf('supervisor', supervisor.pid),
+    { name: 'processes', value: processes.length },
+    { name: 'files', value: countFiles(directory) },
+  ];
+  const heaps = agents.map(async (agent) => {
+    const { data, buffers, code } = (await agent.census()).bytes;
+    return [
+      { name: `${agent.name}: live heap, MB`, value: (data + buffers + code) / MB, hasBudget: true },
+      { name: '– code', value: code / MB },
+      { name: '– bounded buffers', value: buffers / MB },
+      { name: '– everything else', value: data / MB, hasBudget: true },
+    ];
+  });
+  return [...(await Promise.all(heaps)).flat(), ...others];
+}
+
+function usageOf(name: string, pid: number): readonly Measurement[] {
+  const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1]);
+  return [
+    { name: `${name}: RSS, MB`, value: Math.round(residentKib / 1_024) },
+    { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length },
   ];
 }
-
-/** Empty if the process has ended. */
-function procText(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'latin1');
-  } catch {
-    return '';
-  }
-}
-
-const residentMb = (pid: number): number => Number(/^VmRSS:\s+(\d+)/m.exec(procText(pid, 'status'))?.[1] ?? 0) / 1_024;
-const descriptors = (pid: number): number => readdirSync(`/proc/${pid}/fd`).length;
 
 function countFiles(directory: string): number {
   try {
@@ -133,46 +143,11 @@ function countFiles(directory: string): number {
   }
 }
 
-/** Slope of the least-squares line through a column, per minute. */
-function slope(samples: readonly Sample[], column: number): number {
+/** Slope of the least-squares line through a row, per minute. */
+function slope(samples: readonly Sample[], row: number): number {
   const mean = (of: (sample: Sample) => number): number =>
     samples.reduce((sum, each) => sum + of(each), 0) / samples.length;
   const middle = mean(({ minute }) => minute);
-  const covariance = mean(({ minute, values }) => (minute - middle) * (values[column] ?? 0));
+  const covariance = mean(({ minute, measurements }) => (minute - middle) * (measurements[row]?.value ?? 0));
   return covariance / mean(({ minute }) => (minute - middle) ** 2);
 }
-
-/** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, directory: string): string => `
-  bind_addr = "${host}"
-  advertise {
-    http = "${host}"
-    rpc = "${host}"
-    serf = "${host}"
-  }
-  data_dir = "${directory}/data"
-  acl { enabled = true }
-  server {
-    enabled = true
-    bootstrap_expect = 1
-  }
-  client {
-    enabled = true
-    network_interface = "lo"
-    gc_max_allocs = 20
-    gc_disk_usage_threshold = 99
-    options = {
-      "driver.allowlist" = "raw_exec"
-      "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce"
-    }
-  }
-  consul {
-    address = "unix://${directory}/no-consul.sock"
-    auto_advertise = false
-    client_auto_join = false
-    server_auto_join = false
-  }
-  plugin "raw_exec" {
-    config { enabled = true }
-  }
-`;

@@ -1,0 +1,68 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { FakeConsul, hasVault, skipUnless, VaultServer } from '@steppe/testing';
+import { SecretsProxy } from '../vault/secrets-proxy.js';
+import type { Activities } from './activity.js';
+import { repeatAll } from './activity.js';
+import { startChecks, startConsulChecks } from './checks.js';
+import { findLeaks } from './find-leaks.js';
+import { startJobs } from './jobs.js';
+import { ProbedRegion } from './probed-region.js';
+import { startRenewals, startVaultRenewals } from './renewals.js';
+import { reconnects, startRequests } from './requests.js';
+
+jest.setTimeout(900_000);
+
+/** The least number of times that each activity happens in a round. */
+const REPETITIONS = 12;
+/** Activities that take a second or more run this many times side by side. */
+const COPIES = 6;
+
+let region: ProbedRegion;
+beforeEach(() => {
+  region = new ProbedRegion();
+});
+afterEach(() => region.stop());
+
+const leaksOf = (activities: Activities, agents = region.agents): Promise<readonly string[]> =>
+  findLeaks(agents, REPETITIONS, (times) => repeatAll(activities, times));
+
+test('checks, heartbeats, renders and renewals retain nothing', async () => {
+  await region.start();
+  expect(
+    await leaksOf({ ...(await startRenewals(region, COPIES)), ...(await startChecks(region, COPIES / 2)) }),
+  ).toEqual([]);
+});
+
+test('queries, abandoned streams, task restarts and collected jobs retain nothing', async () => {
+  await region.start();
+  expect(await leaksOf({ ...(await startRequests(region)), ...(await startJobs(region, COPIES)) })).toEqual([]);
+});
+
+test('reconnects and reports to Consul retain nothing', async () => {
+  const consul = new FakeConsul();
+  region.onStop(() => consul.close());
+  await region.start(
+    `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
+  );
+  expect(await leaksOf({ ...(await startConsulChecks(region, COPIES / 2, consul)), ...reconnects(region) })).toEqual(
+    [],
+  );
+});
+
+skipUnless(
+  test,
+  hasVault,
+  'Vault is not installed',
+)('renewals of Vault tokens and leases retain nothing', async () => {
+  const vault = await VaultServer.start();
+  const proxy = new SecretsProxy();
+  region.onStop(() => proxy.close());
+  region.onStop(() => vault.stop());
+  const address = await proxy.listen(vault.address);
+  await region.start(
+    `vault { enabled = true address = "${address}" default_identity { aud = ["vault.io"] ttl = "1h" } }`,
+  );
+  const renewals = await startVaultRenewals(region, COPIES, { vault, proxy, address });
+  // Only the client connects to Vault.
+  expect(await leaksOf(renewals, region.agents.slice(1))).toEqual([]);
+});

@@ -1,0 +1,88 @@
+interface SnapshotFile {
+  readonly snapshot: {
+    readonly meta: {
+      readonly node_fields: readonly string[];
+      readonly node_types: readonly [readonly string[]];
+      readonly edge_types: readonly [readonly string[]];
+    };
+  };
+  readonly nodes: readonly number[];
+  readonly edges: readonly number[];
+  readonly strings: readonly string[];
+}
+
+export interface HeapEdge {
+  readonly type: string;
+  /** Empty for an index. */
+  readonly name: string;
+  readonly to: number;
+}
+
+/** Positions of a node's fields. Versions of V8 differ only in those that follow. */
+const NODE = { type: 0, name: 1, id: 2, bytes: 3, edges: 4 } as const;
+const EDGE_FIELDS = 3;
+const MINIFIED_LENGTH = 4;
+
+/** A heap snapshot of V8. Nodes are numbered from 0, which is the root. */
+export class HeapGraph {
+  readonly size: number;
+  readonly #file: SnapshotFile;
+  readonly #width: number;
+  readonly #firstEdges: Uint32Array;
+
+  constructor(json: string) {
+    this.#file = JSON.parse(json) as SnapshotFile;
+    this.#width = this.#file.snapshot.meta.node_fields.length;
+    this.size = this.#file.nodes.length / this.#width;
+    this.#firstEdges = new Uint32Array(this.size + 1);
+    for (let node = 0; node < this.size; node += 1) {
+      this.#firstEdges[node + 1] = (this.#firstEdges[node] ?? 0) + EDGE_FIELDS * this.#field(node, NODE.edges);
+    }
+  }
+
+  type(node: number): string {
+    return this.#file.snapshot.meta.node_types[0][this.#field(node, NODE.type)] ?? '';
+  }
+
+  /** The constructor of an object, `name()` for a function, and otherwise the type in parentheses. */
+  kind(node: number): string {
+    const type = this.type(node);
+    const name = this.#file.strings[this.#field(node, NODE.name)] ?? '';
+    if (type === 'closure') return `${name || 'anonymous'}()`;
+    if (type.endsWith('string')) return '(string)';
+    if (!['object', 'native', 'synthetic'].includes(type)) return `(${type})`;
+    // The library is minified, so its class is known by a field.
+    if (name.length <= MINIFIED_LENGTH && this.edges(node).some((edge) => edge.name === 'noDisposeOnSet'))
+      return 'LRUCache';
+    // The bundler puts an underscore before classes that refer to themselves.
+    return name.startsWith('system / Context') ? '(scope)' : name.replace(/^_/, '');
+  }
+
+  /** An object keeps its ID in later snapshots, and newer objects get higher ones. */
+  id(node: number): number {
+    return this.#field(node, NODE.id);
+  }
+
+  bytes(node: number): number {
+    return this.#field(node, NODE.bytes);
+  }
+
+  /** The references that keep other nodes alive. */
+  edges(node: number): readonly HeapEdge[] {
+    const { edges, strings, snapshot } = this.#file;
+    const found: HeapEdge[] = [];
+    for (let at = this.#firstEdges[node] ?? 0; at < (this.#firstEdges[node + 1] ?? 0); at += EDGE_FIELDS) {
+      const type = snapshot.meta.edge_types[0][edges[at] ?? 0] ?? '';
+      const name = type === 'element' || type === 'hidden' ? '' : (strings[edges[at + 1] ?? 0] ?? '');
+      // A value of a WeakMap has edges from its key and from the table, but lives only as long as the key.
+      const isWeakMapValue = type === 'internal' && name.includes('pair in WeakMap');
+      if (type === 'weak' || (isWeakMapValue && this.type(node) === 'array')) continue;
+      found.push({ type, name: isWeakMapValue ? '(WeakMap)' : name, to: (edges[at + 2] ?? 0) / this.#width });
+    }
+    return found;
+  }
+
+  #field(node: number, field: number): number {
+    return this.#file.nodes[node * this.#width + field] ?? 0;
+  }
+}

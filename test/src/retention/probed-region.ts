@@ -1,0 +1,109 @@
+import { eventually, ownLoopbackHost, removeDirectory, TcpProxy } from '@steppe/testing';
+import { equal } from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
+import { steppePath } from '../e2e/built-agent.js';
+import { killTasksIn } from '../e2e/kill-tasks.js';
+import { AgentApi } from './agent-api.js';
+import { ProbedProgram } from './probed-program.js';
+
+const ca = await newCa();
+
+/** A built server and a built client agent, with TLS, ACLs, DNS, metrics and audit logs. */
+export class ProbedRegion {
+  readonly directory = mkdtempSync(join(tmpdir(), 'steppe-retention-'));
+  readonly #token = randomUUID();
+  readonly server = new AgentApi(ownLoopbackHost(), ca.certificate, this.#token);
+  readonly client = new AgentApi(ownLoopbackHost(), ca.certificate, this.#token);
+  /** Carries all RPC between the two. */
+  readonly link = new TcpProxy({ host: this.server.host, port: 4_647 });
+  /** The server, and then the client. */
+  readonly agents: ProbedProgram[] = [];
+  readonly #cleanups: (() => unknown)[] = [];
+  readonly certificateFiles = { server: '', client: '' };
+  nodeId = '';
+
+  /** @param shared - further configuration of both agents */
+  async start(shared = ''): Promise<void> {
+    const { host, port } = await this.link.start({ host: this.server.host, port: 0 });
+    // The scheduler runs in the main thread, so that the probe sees its objects.
+    await this.#launch(
+      'server',
+      `${shared}
+      advertise { rpc = "${host}:${port}" }
+      server {
+        enabled = true bootstrap_expect = 1 scheduler_threads = false
+        min_heartbeat_ttl = "200ms" heartbeat_grace = "4m"
+      }`,
+    );
+    await eventually(() =>
+      this.server.withToken('').json('PUT', '/v1/acl/bootstrap', { BootstrapSecret: this.#token }),
+    );
+    await this.#launch(
+      'client',
+      `${shared}
+      advertise { rpc = "${this.client.host}" }
+      dns { token = "${this.#token}" }
+      plugin "raw_exec" { config { enabled = true } }
+      client {
+        enabled = true servers = ["${host}:${port}"] network_interface = "lo" cpu_total_compute = 4000
+        gc_disk_usage_threshold = 100 gc_inode_usage_threshold = 100
+        options {
+          "driver.allowlist" = "raw_exec"
+          "alloc_dir.mounts" = "false"
+          "fingerprint.denylist" = "env_aws,env_azure,env_digitalocean,env_gce"
+        }
+      }`,
+    );
+    this.nodeId = await eventually(async () => {
+      const [node] = await this.server.json<{ ID: string; Status: string }[]>('GET', '/v1/nodes');
+      equal(node?.Status, 'ready');
+      return node.ID;
+    });
+  }
+
+  /** Registers a function that runs after the agents have ended. */
+  onStop(cleanup: () => unknown): void {
+    this.#cleanups.push(cleanup);
+  }
+
+  async stop(): Promise<void> {
+    for (const agent of this.agents) agent.kill('SIGKILL');
+    await Promise.all(this.agents.map(({ exit }) => exit));
+    killTasksIn(this.directory);
+    await this.link.stop();
+    for (const cleanup of this.#cleanups) await cleanup();
+    removeDirectory(this.directory);
+  }
+
+  async #launch(role: 'server' | 'client', settings: string): Promise<void> {
+    const { host } = this[role];
+    const stem = join(this.directory, role);
+    const file = await writeTlsFiles(this.directory, ca, { role, hosts: [], ageHours: 0 });
+    this.certificateFiles[role] = file('cert');
+    writeFileSync(
+      `${stem}.hcl`,
+      `name = "${role}" data_dir = "${stem}" bind_addr = "${host}"
+      advertise { http = "${host}" serf = "${host}" }
+      tls {
+        http = true rpc = true verify_server_hostname = true auto_renew = true
+        ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
+        ${role === 'server' ? `ca_key_file = "${file('ca-key')}"` : ''}
+      }
+      acl { enabled = true }
+      limits { https_handshake_timeout = "3m" rpc_handshake_timeout = "3m" }
+      audit_log { enabled = true path = "${stem}-audit.log" }
+      dns { enabled = true address = "${host}" serve_tasks = false }
+      telemetry { prometheus_metrics = true publish_node_metrics = true publish_allocation_metrics = true }
+      ${settings}`,
+    );
+    const agent = new ProbedProgram(stem, steppePath, ['agent', `-config=${stem}.hcl`], {
+      environment: { CONSUL_HTTP_ADDR: undefined },
+    });
+    this.agents.push(agent);
+    await agent.waitFor('==> Steppe agent started!');
+  }
+}
