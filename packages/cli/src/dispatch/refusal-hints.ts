@@ -5,7 +5,7 @@ const HINTS: readonly (readonly [refusal: RegExp, hint: string])[] = [
     'Enable Vault on the servers and clients: `steppe setup vault` prepares Vault and prints their configuration.',
   ],
   [
-    /Vault ".*" not enabled but used in the job/,
+    /Vault "[^"]*" not enabled but used in the job/,
     'There is only the Vault cluster "default": remove `cluster` from the vault block.',
   ],
   [

@@ -20,6 +20,7 @@ export function commandEntry(contributed: CliCommand, errorPrefix: string): Comm
     takes,
     help: contributed.help ?? synopsis,
     run: (given) => {
+      // super-linear: the usage line is written in an extension's code.
       const missing = takes.replace(/\[.*\]/, '').match(/<[^>]*>/g)?.[given.args.length];
       if (missing !== undefined) throw new UsageError(`Missing argument ${missing}. This command takes ${takes}`);
       return withErrorPrefix(errorPrefix, () => run(contributed, given));

@@ -10,7 +10,7 @@ const COLOURS: Readonly<Record<string, string>> = {
 };
 const RESET = '\u001b[0m';
 /** Matches the level of a log line, after the time and the optional origin. */
-const LEVEL = /^((?:\[[^\]\n]*\] )?\d{4}-\S+ )\[(TRACE|DEBUG|INFO|WARN|ERROR)\]/gm;
+const LEVEL = /^((?:\[[^\]\n\r\u2028\u2029]*\] )?\d{4}-\S+ )\[(TRACE|DEBUG|INFO|WARN|ERROR)\]/gm;
 
 interface ColourFlags {
   readonly 'no-color'?: boolean | undefined;

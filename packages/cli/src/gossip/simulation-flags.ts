@@ -103,7 +103,7 @@ function share(flag: string, text: string | undefined): number {
   if (text === undefined) return 0;
   const value = /^\d+(\.\d*)?%$/.test(text)
     ? Number.parseFloat(text) / 100
-    : /^\d*\.?\d+$/.test(text)
+    : /^(?:\d*\.)?\d+$/.test(text)
       ? Number(text)
       : NaN;
   if (!(value >= 0 && value <= 1)) throw bad(flag, text, 'must be a fraction such as 5% or 0.05');

@@ -13,7 +13,7 @@ export function countsLine({ source, counts }: KindReport): string {
 }
 
 /** Errors with several causes have several lines. */
-export const inOneLine = (text: string): string => oneLine(text.trim().replaceAll(/\s*\n\s*/g, ' '));
+export const inOneLine = (text: string): string => oneLine(text.trim().replaceAll(/(?<!\s)[^\S\n]*\n\s*/g, ' '));
 
 /** One line for each object, or part of one, that was not copied. */
 export const missingLines = (reports: readonly KindReport[]): readonly string[] =>

@@ -36,6 +36,6 @@ export function curlCommand({ method, path, headers, connection, token }: CurlRe
     ...(httpAuth === '' ? [] : ['--user "${NOMAD_HTTP_AUTH}"']),
     ...headers.map((header) => `-H ${shellWord(header.join(': '))}`),
     ...(connection.token === '' || hasToken ? [] : [ofToken]),
-    shellWord(`${socket === undefined ? address.replace(/\/+$/, '') : 'http://localhost'}${path}`),
+    shellWord(`${socket === undefined ? address.replace(/(?<!\/)\/+$/, '') : 'http://localhost'}${path}`),
   ].join(' \\\n  ');
 }

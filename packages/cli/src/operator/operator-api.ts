@@ -100,7 +100,7 @@ function requestOf(
 
 /** @throws UsageError if the header has no colon */
 function parseHeader(text: string): readonly [string, string] {
-  const [, name, value = ''] = /^([^\s:]+):\s*(.*)$/.exec(text) ?? [];
+  const [, name, value = ''] = /^([^\s:]+):\s*(\S.*)?$/.exec(text) ?? [];
   if (name === undefined)
     throw new UsageError(`Headers must be in the form 'Key: Value' but found: ${JSON.stringify(text)}`);
   return [name, value];

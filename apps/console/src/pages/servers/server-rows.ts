@@ -126,5 +126,5 @@ export const shortDuration = (text: string): string =>
     ? '< 1 ms'
     : text
         .replace(/\.\d+/, '')
-        .replaceAll(/(\d+)(ms|h|m|s)/g, '$1 $2 ')
+        .replaceAll(/(\d)(ms|h|m|s)/g, '$1 $2 ')
         .trim();

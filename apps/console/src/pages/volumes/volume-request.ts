@@ -52,7 +52,7 @@ export function volumeOf({
 function constraintsIn(text: string): readonly ConstraintInput[] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line) => {
-    const [, LTarget, Operand, RTarget = ''] = /^\s*(\S+)\s+(\S+)(?:\s+(.*?))?\s*$/.exec(line) ?? [];
+    const [, LTarget, Operand, RTarget = ''] = /^(\S+)\s+(\S+)(?:\s+(\S.*))?$/.exec(line.trim()) ?? [];
     if (LTarget === undefined || Operand === undefined) {
       throw new Error(`"${line.trim()}" is not a valid constraint. Example: \${attr.cpu.arch} = arm64`);
     }

@@ -11,7 +11,7 @@ const VERBS: readonly (readonly [button: string, objects: Source])[] = [
 
 /** Finds actions on other pages, such as `stop web`. A verb alone offers the first objects. */
 export const actions: Source = async (query) => {
-  const [, verb = '', name = ''] = /^(\S+)\s*(.*)$/.exec(query.text) ?? [];
+  const [, verb = '', name = ''] = /^(\S+)\s*(.*)/.exec(query.text) ?? [];
   const [button, objects] = VERBS.find(([each]) => each.toLowerCase() === verb.toLowerCase()) ?? [];
   if (button === undefined || objects === undefined) return [];
   const found = await objects({ ...query, text: name });

@@ -61,7 +61,7 @@ export function causeOf(alloc: ListedAlloc, nowMs: number): AllocationCause | un
 }
 
 /** IDs, addresses and ports, by which the texts of one cause differ between allocations. */
-const PARTICULARS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{12,}|\d+(?:\.\d+){3}|:\d+\b/g;
+const PARTICULARS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{12,}|\d{1,3}(?:\.\d{1,3}){3}|:\d+\b/g;
 
 /** Groups allocations by their cause, the most frequent first. */
 export function failuresOf(allocs: readonly ListedAlloc[], nowMs: number): readonly Failure[] {

@@ -5,13 +5,14 @@ import type { AllocationCause } from '@steppe/domain/internal';
 const REQUEST = /(?:^Missing:|,) ([a-z.]+)\(([^()]*)\)/g;
 const DENIED = /permission denied|\b403\b/i;
 /** The reason that follows the requests if they have failed. */
-const READ_FAILURE = /(?:\)|more) \(.*$/;
+const READ_FAILURE = /(?:\)|more) \(.*/s;
 
-const VAULT_DENIAL = /vault\.(?:read|list|write|pki)\(.*(?:permission denied|\b403\b)/s;
+const FROM_VAULT_REQUEST = /vault\.(?:read|list|write|pki)\(.*/s;
 
 /** The remedies for a cause, a line for each step. @param namespace - of the job */
 export function remedies({ kind, reason }: AllocationCause, namespace: string): readonly string[] {
-  if (VAULT_DENIAL.test(reason)) return ['Grant the path in a policy of the Vault role that the task logs in with.'];
+  if (DENIED.test(FROM_VAULT_REQUEST.exec(reason)?.[0] ?? ''))
+    return ['Grant the path in a policy of the Vault role that the task logs in with.'];
   if (kind === 'oom') return ['Raise memory or memory_max in the resources of the task.'];
   if (kind === 'template') {
     const key = /no entry for key "([\w.-]+)"/.exec(reason)?.[1];
@@ -35,7 +36,7 @@ export function remedies({ kind, reason }: AllocationCause, namespace: string): 
 
 function vaultRemedy(reason: string): readonly string[] {
   if (reason.includes('Vault is sealed')) return ['Unseal Vault with: vault operator unseal'];
-  return /role .*could not be found|missing role/.test(reason)
+  return /role (?:"[^"]*" |\S+ )?could not be found|missing role/.test(reason)
     ? ['Create the role in Vault, or name another one as role in the vault block of the job.']
     : [];
 }
