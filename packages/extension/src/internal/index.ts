@@ -2,7 +2,6 @@ export type { ExtensionSource } from '../definition/extension.js';
 export { extensionError } from '../loading/extension-error.js';
 export { ForwardingLogger } from '../loading/forwarding-logger.js';
 export { loadExtensions } from '../loading/load-extensions.js';
-export { withDeadline } from '../calls/with-deadline.js';
 export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
 export { isolatedPlacementRules } from '../di/isolated-placement-rules.js';
 export { resolveModule } from '../loading/resolve-module.js';

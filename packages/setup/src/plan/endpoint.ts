@@ -1,5 +1,5 @@
 import { isHost } from '@steppe/certificates/internal';
-import { joinHostPort } from '@steppe/values/internal';
+import { bracketHost, joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 
 export interface Endpoint {
@@ -16,7 +16,7 @@ export const formatEndpoint = ({ host, port }: Endpoint): string => joinHostPort
 
 /** Parses `HOST`, `HOST:PORT`, an IPv6 address with or without brackets, or an `https` URL without a path. */
 export function parseEndpoint(text: string, defaultPort?: number): Endpoint | undefined {
-  const authority = isIPv6(text) ? `[${text}]` : text.replace(/^https:\/\/([^/]*)\/?$/i, '$1');
+  const authority = isIPv6(text) ? bracketHost(text) : text.replace(/^https:\/\/([^/]*)\/?$/i, '$1');
   const [, bracketed, plain, digits] = /^(?:\[(.+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(authority) ?? [];
   const host = bracketed ?? plain ?? '';
   const port = Number(digits ?? defaultPort);
