@@ -44,7 +44,7 @@ const runningProcesses = (): readonly ProcessEntry[] =>
     });
 
 /** Empty if the process has ended. */
-export function textOf(file: string): string {
+function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

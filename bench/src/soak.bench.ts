@@ -1,6 +1,7 @@
 // Resource use of a server, a client agent and its helpers during a long run with the workload of the retention tests.
 import {
   BOUNDED_BUFFERS,
+  descriptorsOf,
   ProbedRegion,
   reconnects,
   repeatAll,
@@ -8,11 +9,12 @@ import {
   startJobs,
   startRenewals,
   startRequests,
+  takeCensus,
 } from '@steppe/test/retention';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { processTree, textOf } from './process-tree.js';
+import { processTree } from './process-tree.js';
 import { budgetCell, table } from './statistics.js';
 
 const MINUTE_MS = 60_000;
@@ -71,7 +73,7 @@ async function soak(region: ProbedRegion, minutes: number): Promise<string> {
   }
   return [
     samplesTable(samples),
-    'Live heap is the size of a heap snapshot, taken each minute after forced collections. The snapshots inflate the RSS of the agents. ' +
+    'Live heap is the size of a heap snapshot, taken each minute after forced collections. The snapshots inflate the RSS. ' +
       'Code includes its source and what V8 compiles from it, and is bounded by the size of the program. The buffers are:',
     [...BOUNDED_BUFFERS].map(([name, bound]) => `- \`${name}\`: ${bound}.`).join('\n'),
     table(
@@ -101,34 +103,25 @@ function samplesTable(samples: readonly Sample[]): string {
   );
 }
 
-async function measure({ agents, directory }: ProbedRegion): Promise<readonly Measurement[]> {
-  const processes = agents.flatMap(({ pid }) => processTree(pid));
-  const supervisor = processes.find(({ pid }) => textOf(`/proc/${pid}/cmdline`).includes('task-supervisor'));
-  if (supervisor === undefined) throw new Error('the client agent has no task supervisor');
-  const others = [
-    ...agents.flatMap(({ name, pid }) => usageOf(name, pid)),
-    ...usageOf('supervisor', supervisor.pid),
-    { name: 'processes', value: processes.length },
-    { name: 'files', value: countFiles(directory) },
+async function measure(region: ProbedRegion): Promise<readonly Measurement[]> {
+  const totals = [
+    { name: 'processes', value: region.agents.flatMap(({ pid }) => processTree(pid)).length },
+    { name: 'files', value: countFiles(region.directory) },
   ];
-  const heaps = agents.map(async (agent) => {
-    const { data, buffers, code } = (await agent.census()).bytes;
+  const usages = region.processes().map(async (each) => {
+    const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${each.pid}/status`, 'latin1'))?.[1]);
+    const descriptors = descriptorsOf(each);
+    const { data, buffers, code } = (await takeCensus(each)).bytes;
     return [
-      { name: `${agent.name}: live heap, MB`, value: (data + buffers + code) / MB, hasBudget: true },
+      { name: `${each.name}: live heap, MB`, value: (data + buffers + code) / MB, hasBudget: true },
       { name: '– code', value: code / MB },
       { name: '– bounded buffers', value: buffers / MB },
       { name: '– everything else', value: data / MB, hasBudget: true },
+      { name: `${each.name}: RSS, MB`, value: Math.round(residentKib / 1_024) },
+      { name: `${each.name}: descriptors`, value: descriptors },
     ];
   });
-  return [...(await Promise.all(heaps)).flat(), ...others];
-}
-
-function usageOf(name: string, pid: number): readonly Measurement[] {
-  const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1]);
-  return [
-    { name: `${name}: RSS, MB`, value: Math.round(residentKib / 1_024) },
-    { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length },
-  ];
+  return [...(await Promise.all(usages)).flat(), ...totals];
 }
 
 function countFiles(directory: string): number {

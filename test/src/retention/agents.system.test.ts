@@ -23,8 +23,8 @@ beforeEach(() => {
 });
 afterEach(() => region.stop());
 
-const leaksOf = (activities: Activities, agents = region.agents): Promise<readonly string[]> =>
-  findLeaks(agents, REPETITIONS, (times) => repeatAll(activities, times));
+const leaksOf = (activities: Activities, processes = region.processes()): Promise<readonly string[]> =>
+  findLeaks(processes, REPETITIONS, (times) => repeatAll(activities, times));
 
 test('checks, heartbeats, renders and renewals retain nothing', async () => {
   await region.start();

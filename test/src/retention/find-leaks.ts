@@ -1,4 +1,5 @@
-import type { ProbedProgram } from './probed-program.js';
+import type { ProbedProcess } from './probed-program.js';
+import { descriptorsOf, takeCensus } from './probed-program.js';
 
 /** A leak retains at least one object per repetition. Half of that leaves room for noise. */
 const MIN_GROWTH = 0.5;
@@ -12,7 +13,7 @@ const MAX_ROUNDS = 12;
  * @returns a line for each growing kind, with its retainer path
  */
 export async function findLeaks(
-  programs: readonly ProbedProgram[],
+  programs: readonly ProbedProcess[],
   repetitions: number,
   repeat: (times: number) => Promise<unknown>,
 ): Promise<readonly string[]> {
@@ -30,13 +31,13 @@ export async function findLeaks(
  * program up, and the second gives the baseline.
  */
 class GrowthWatch {
-  readonly #program: ProbedProgram;
+  readonly #program: ProbedProcess;
   readonly #repetitions: number;
   readonly #newestIds: number[] = [];
   readonly #counts: ReadonlyMap<string, number>[] = [];
   #retainerOf: ((kind: string) => string) | undefined;
 
-  constructor(program: ProbedProgram, repetitions: number) {
+  constructor(program: ProbedProcess, repetitions: number) {
     this.#program = program;
     this.#repetitions = repetitions;
   }
@@ -46,8 +47,8 @@ class GrowthWatch {
   }
 
   async measure(): Promise<void> {
-    const descriptors = this.#program.descriptors();
-    const census = await this.#program.census();
+    const descriptors = descriptorsOf(this.#program);
+    const census = await takeCensus(this.#program);
     const [warmId = 0] = this.#newestIds;
     const previousId = this.#newestIds.at(-1);
     this.#newestIds.push(census.newestId);

@@ -11,6 +11,7 @@ export const BOUNDED_BUFFERS: ReadonlyMap<string, string> = new Map([
   ['LRUCache', 'other caches, such as that for the events of 64 writes; each has a fixed capacity'],
   ['ClientTokenResolver', '128 ACL tokens and 128 refusals'],
   ['UsageRing', 'resource usage of the last hour; 240 points'],
+  ['PartSharing', 'strings that rows share; 65,536 for each table'],
   ['MetricsRegistry', '10,000 series of each type, with their values of the last minute'],
 ]);
 

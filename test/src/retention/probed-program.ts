@@ -1,6 +1,6 @@
 import type { ProgramOptions } from '@steppe/testing';
 import { Program } from '@steppe/testing';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { basename } from 'node:path';
@@ -11,35 +11,57 @@ import { HeapGraph } from './heap-graph.js';
 /** Writes a snapshot for each connection. Finalizers run between the first collection and that of the snapshot. */
 const PROBE = `
 if (require('node:worker_threads').isMainThread) {
-  // Child processes must not load the probe.
-  process.execArgv = [];
+  const path = __filename + '.' + process.pid;
   require('node:net').createServer((socket) => {
     gc();
-    setTimeout(() => socket.end(require('node:v8').writeHeapSnapshot(__filename + '.heapsnapshot')), 10);
-  }).listen(__filename + '.sock').unref();
+    setTimeout(() => socket.end(require('node:v8').writeHeapSnapshot(path + '.heapsnapshot')), 10);
+  }).listen(path).unref();
+
+  // Of all child processes, only the task supervisor gets the probe. It inherits neither flags nor variables.
+  const flags = process.execArgv.splice(0);
+  const processes = require('node:child_process');
+  const { spawn } = processes;
+  processes.spawn = (command, args, options) => {
+    if (command !== process.execPath || !String(args).includes('supervisor')) return spawn(command, args, options);
+    const child = spawn(command, [...flags, ...args], options);
+    require('node:fs').writeFileSync(__filename + '.supervisor', String(child.pid));
+    return child;
+  };
 }`;
 
-/** A Node.js program whose heap can be examined from outside, so that the test's own objects do not count. */
-export class ProbedProgram extends Program {
+/** A Node.js process that is examined from outside, so that the test's own objects do not count. */
+export interface ProbedProcess {
   readonly name: string;
-  readonly #socket: string;
+  readonly pid: number;
+  /** Path of the module that it has preloaded. */
+  readonly probe: string;
+}
 
-  /** @param stem - path of the probe's files without their extensions; its last part names the program */
+/** Collects garbage, and examines the heap of the main thread, which stops for seconds. */
+export async function takeCensus({ probe, pid }: ProbedProcess): Promise<HeapCensus> {
+  const file = await text(connect(`${probe}.${pid}`));
+  return new HeapCensus(new HeapGraph(await readFile(file, 'utf8')));
+}
+
+/** Needs Linux. */
+export const descriptorsOf = ({ pid }: ProbedProcess): number => readdirSync(`/proc/${pid}/fd`).length;
+
+/** Starts a program with the probe. */
+export class ProbedProgram extends Program implements ProbedProcess {
+  readonly name: string;
+  readonly probe: string;
+
+  /** @param stem - path of the probe without its extension; its last part names the program */
   constructor(stem: string, file: string, args: readonly string[], options: ProgramOptions = {}) {
-    writeFileSync(`${stem}.cjs`, PROBE);
-    super(file, args, { ...options, runner: [process.execPath, '--expose-gc', `--require=${stem}.cjs`] });
+    const probe = `${stem}.cjs`;
+    writeFileSync(probe, PROBE);
+    super(file, args, { ...options, runner: [process.execPath, '--expose-gc', `--require=${probe}`] });
     this.name = basename(stem);
-    this.#socket = `${stem}.cjs.sock`;
+    this.probe = probe;
   }
 
-  /** Collects garbage, and examines the heap of the main thread, which stops for seconds. */
-  async census(): Promise<HeapCensus> {
-    const file = await text(connect(this.#socket));
-    return new HeapCensus(new HeapGraph(await readFile(file, 'utf8')));
-  }
-
-  /** Needs Linux. */
-  descriptors(): number {
-    return readdirSync(`/proc/${this.pid}/fd`).length;
+  /** @throws an `Error` if the program has started no task supervisor */
+  supervisor(): ProbedProcess {
+    return { name: 'supervisor', pid: Number(readFileSync(`${this.probe}.supervisor`, 'utf8')), probe: this.probe };
   }
 }

@@ -8,6 +8,7 @@ import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
 import { steppePath } from '../e2e/built-agent.js';
 import { killTasksIn } from '../e2e/kill-tasks.js';
 import { AgentApi } from './agent-api.js';
+import type { ProbedProcess } from './probed-program.js';
 import { ProbedProgram } from './probed-program.js';
 
 const ca = await newCa();
@@ -63,6 +64,11 @@ export class ProbedRegion {
       equal(node?.Status, 'ready');
       return node.ID;
     });
+  }
+
+  /** The agents and the client's task supervisor, which starts with the first task. */
+  processes(): readonly ProbedProcess[] {
+    return [...this.agents, ...this.agents.slice(1).map((client) => client.supervisor())];
   }
 
   /** Registers a function that runs after the agents have ended. */
