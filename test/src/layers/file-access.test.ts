@@ -15,6 +15,8 @@ interface FileAccess {
 const rules = JSON.parse(readFileSync(join(root, 'tooling', 'file-access.json'), 'utf8')) as FileAccess;
 
 const USES_FILE_SYSTEM = /^import (?!type )[^;]*'(?:node:)?fs(?:\/promises)?'|(?:import|require)\('(?:node:)?fs\b/m;
+const USES_SHARED_WRITER =
+  /^import [^;]*\b(?:replaceFile|createFile|renameDurably|syncDirectory)[^;]*'@steppe\/runtime\/internal'/m;
 
 test('only alloc-fs touches the directories of allocations: any other user of node:fs says what it touches', () => {
   const sources = rules.packages.flatMap((name) =>
@@ -23,6 +25,9 @@ test('only alloc-fs touches the directories of allocations: any other user of no
   const users = sources
     .filter((file) => file.endsWith('.ts') && !/\.(test|prop|sim)\.ts$|\/testing\//.test(file))
     .filter((file) => !file.startsWith(rules.module))
-    .filter((file) => USES_FILE_SYSTEM.test(readFileSync(join(root, 'packages', file), 'utf8')));
+    .filter((file) => {
+      const source = readFileSync(join(root, 'packages', file), 'utf8');
+      return USES_FILE_SYSTEM.test(source) || USES_SHARED_WRITER.test(source);
+    });
   expect(users.toSorted()).toEqual(Object.values(rules.others).flat().toSorted());
 });

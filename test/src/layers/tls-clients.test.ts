@@ -5,9 +5,7 @@ import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
 
 /** Files that can open TLS connections without `clientTls`, and why they may. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
-  'packages/acl/src/resolution/client-token-resolver.ts': '`fetch` is a parameter',
   'packages/api/src/fetch-transport.ts': 'for browsers, which choose their CAs',
-  'packages/api/src/node/node-transport.ts': 'its options come from tls-files.ts',
   'packages/api/src/node/node-web-socket.ts': 'its options come from tls-files.ts',
   'packages/etcd-members/src/supervisor/tunnel-tls.ts': "mutual TLS with only the cluster's CA",
   'packages/http/src/listener/http-listener.ts': 'a server',
