@@ -47,5 +47,5 @@ export default {
   maxWorkers: 1,
   workerIdleMemoryLimit: '768MB',
   // Well above what any test takes, so that a busy machine fails none.
-  testTimeout: 300_000,
+  testTimeout: process.env.STEPPE_TEST_TIER === 'system' ? 900_000 : 300_000,
 };

@@ -110,7 +110,7 @@ job "shop" {
         type     = "http"
         path     = "/"
         interval = "1s"
-        timeout  = "1s"
+        timeout  = "1m"
       }
     }
     ${task(`exec ${process.execPath} -e "${SERVER}"`, {

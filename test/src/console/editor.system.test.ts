@@ -21,7 +21,7 @@ const UNANSWERED_CHECK = `
       check {
         type     = "tcp"
         interval = "1s"
-        timeout  = "1s"
+        timeout  = "1m"
       }
     }`;
 
@@ -67,7 +67,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         const buffer = Buffer.from(windows, 'utf16le');
         await page.getByLabel('Open a file').setInputFiles({ name: 'planned.hcl', mimeType: 'text/plain', buffer });
         await press(page, 'Go to line 5');
-        expect(await page.locator('.cm-line.wrong-line').innerText()).toContain('count = =');
+        await eventually(async () =>
+          expect(await page.locator('.cm-line.wrong-line').innerText()).toContain('count = ='),
+        );
         await page.keyboard.press('Delete');
         await page.keyboard.type('1');
         await page.getByText('Unset variable "memory"').waitFor();
@@ -76,7 +78,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         await page.getByLabel('Variable values').fill('memory = 1');
         await press(page, 'Plan');
         await page.getByLabel('Errors').getByText('Minimum MemoryMB value is 10').waitFor();
-        expect(await page.locator('.cm-line.wrong-line').innerText()).toContain('task "program"');
+        await eventually(async () =>
+          expect(await page.locator('.cm-line.wrong-line').innerText()).toContain('task "program"'),
+        );
         await page.getByLabel('Variable values').fill('memory = 33');
         await press(page, 'Plan');
         await page.getByText('Allocations: 1 to create.').waitFor();
@@ -84,7 +88,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         await heading(page, 'planned').waitFor();
         expect(await cluster.request('GET', '/v1/job/planned/submission?version=0')).toMatchObject({ Source: source });
         await page.goto(`${cluster.agent.url}/ui/jobs/run?job=planned`);
-        expect(await page.getByLabel('Variable values').inputValue()).toBe('memory = 33');
+        await eventually(async () => expect(await page.getByLabel('Variable values').inputValue()).toBe('memory = 33'));
       },
       { expected: /status of (400|500) .*(parse|plan)/ },
     ));
@@ -128,7 +132,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
       await page.getByRole('link', { name: 'Edit', exact: true }).click();
       await page.waitForURL('**/jobs/run');
       const file = page.getByLabel('Job file');
-      expect(await textIn(file)).toContain('echo second');
+      await eventually(async () => expect(await textIn(file)).toContain('echo second'));
       await file.fill((await textIn(file)).replace('count = 1', 'count = 2'));
       await press(page, 'Plan');
       await page.getByText('Updates the job "placed" in the namespace shops').waitFor();

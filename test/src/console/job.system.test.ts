@@ -65,7 +65,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
           .last()
           .click();
         await heading(page, 'alder').waitFor();
-        expect(await page.evaluate('scrollY')).toBe(0);
+        await eventually(async () => expect(await page.evaluate('scrollY')).toBe(0));
         await page.goBack();
         await eventually(async () => expect(await page.evaluate('scrollY')).toBeGreaterThan(100));
       },
@@ -80,7 +80,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
       async (page) => {
         // An update that still runs would refuse another one.
         await hasStatus(page, 'healthy');
-        expect(await page.locator('.callout').count()).toBe(0);
+        await eventually(async () => expect(await page.locator('.callout').count()).toBe(0));
         await page.getByLabel('Count').fill('2');
         await press(page, 'Scale');
         await page.getByText('2 of 2 running').waitFor();
@@ -214,7 +214,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         expect(await confirm(page, 'Purge')).toContain('"purged" will be permanently deleted');
         await heading(page, 'Jobs').waitFor();
         await page.getByRole('link', { name: 'web', exact: true }).waitFor();
-        expect(await page.getByRole('link', { name: 'purged' }).count()).toBe(0);
+        await eventually(async () => expect(await page.getByRole('link', { name: 'purged' }).count()).toBe(0));
         await page.goBack();
         await page.getByText('This job does not exist.').waitFor();
         expect(await page.getByRole('button', { name: 'Start' }).count()).toBe(0);

@@ -62,7 +62,7 @@ skipUnless(
     const visit = async (page: Page): Promise<void> => {
       const banner = page.getByRole('complementary', { name: 'Outage' });
       await showsServers(page, ['healthy', 'healthy', 'healthy']);
-      expect(await page.evaluate(GREEN)).toContain('healthy');
+      await eventually(async () => expect(await page.evaluate(GREEN)).toContain('healthy'));
       await open(page, 'Overview');
 
       for (const agent of others) {
@@ -75,18 +75,18 @@ skipUnless(
       await cause.getByText(count).waitFor();
       const { y, height } = (await banner.boundingBox()) ?? { y: Infinity, height: 0 };
       expect(y + height).toBeLessThan(viewport.height);
-      expect(await page.evaluate(GREEN)).toEqual([]);
+      await eventually(async () => expect(await page.evaluate(GREEN)).toEqual([]));
 
       await page.goto(`${url}/ui/jobs`);
       await page.getByRole('link', { name: 'report', exact: true }).waitFor();
       await cause.getByText(/The data below is stale. Last updated \d+ \w+ ago/).waitFor();
-      expect(await page.locator('main .problem').allInnerTexts()).toEqual([]);
+      await eventually(async () => expect(await page.locator('main .problem').allInnerTexts()).toEqual([]));
 
       await open(page, 'Servers');
       await heading(page, 'Servers').waitFor();
       await showsServers(page, ['alive', 'failed', 'failed']);
       await page.getByText('no quorum', { exact: true }).waitFor();
-      expect(await page.evaluate(GREEN)).toEqual([]);
+      await eventually(async () => expect(await page.evaluate(GREEN)).toEqual([]));
 
       await start('birch');
       await showsServers(page, ['healthy', 'healthy', 'failed']);

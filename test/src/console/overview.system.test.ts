@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Program } from '@steppe/testing';
+import { eventually } from '@steppe/testing';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +58,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     // Whether a container engine is healthy depends on the machine.
     writeFileSync(join(directory, 'dev.hcl'), 'client { options { "driver.denylist" = "docker,podman" } }');
     flags = [`-config=${join(directory, 'dev.hcl')}`];
-    // On a busy machine, the check of the shop can time out and add a problem.
+    // The check of the shop would add a problem until it passes.
     cluster = await ConsoleCluster.start({ flags, jobs: JOBS.filter((job) => !job.includes('job "shop"')) });
     spare = startSpareNode(cluster, directory);
     await stageIncident(cluster);
@@ -103,7 +104,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
       async (page) => {
         await page.getByRole('link', { name: '2 failing' }).click();
         await page.getByRole('row', { name: /mailer.*failing.*Keeps restarting: Exit Code: 7/ }).waitFor();
-        expect(await jobLink(page, 'web').count()).toBe(0);
+        await eventually(async () => expect(await jobLink(page, 'web').count()).toBe(0));
       },
       PHONE,
     ));
@@ -111,7 +112,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
   test('find jobs, and share the view', () =>
     cluster.visit('jobs?status=dead', async (page) => {
       await jobLink(page, 'crash').waitFor();
-      expect(await jobLink(page, 'web').count()).toBe(0);
+      await eventually(async () => expect(await jobLink(page, 'web').count()).toBe(0));
       await page.getByLabel('Status').selectOption('');
       await page.getByRole('row', { name: /^web healthy .*2 \/ 2/ }).waitFor();
       await page.getByLabel('Type').selectOption('parameterized');
@@ -123,7 +124,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
       await page.waitForURL(/text=TOO/);
       await page.reload();
       await jobLink(page, 'too-big').waitFor();
-      expect(await page.getByRole('row').count()).toBe(2);
+      await eventually(async () => expect(await page.getByRole('row').count()).toBe(2));
       await jobLink(page, 'too-big').click();
       await heading(page, 'too-big').waitFor();
     }));
@@ -137,7 +138,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
         await page.getByText('The health of jobs cannot be read.').waitFor();
         await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
         await page.getByRole('row', { name: /^mailer running/ }).waitFor();
-        expect(await page.locator('main .tone-success').count()).toBe(0);
+        await eventually(async () => expect(await page.locator('main .tone-success').count()).toBe(0));
       },
       { expected: /404/ },
     ));

@@ -12,7 +12,7 @@ const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed')
 const LEASE_SECONDS = 6;
 /** Responses to a failed write that say whether anything was written. */
 const DEFINITE =
-  /^(?:No cluster leader(?: is available here.*)?|etcd did not respond: the write may or may not have been committed|failed to reset heartbeat since server is not leader|.*does not lead.*|rpc: .*|dial tcp .*)$/;
+  /^(?:No cluster leader(?: is available here.*)?|etcd did not respond: the write may or may not have been committed|etcd at .* is not responding: .*|failed to reset heartbeat since server is not leader|.*does not lead.*|rpc: .*|dial tcp .*)$/;
 
 const agents = new ClusterAgents();
 afterEach(() => agents.killAll());

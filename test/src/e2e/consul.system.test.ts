@@ -1,4 +1,4 @@
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { ConsulServer, eventually, hasConsul, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
 import { once } from 'node:events';
@@ -10,8 +10,6 @@ import { join } from 'node:path';
 import { workerPath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
-
-jest.setTimeout(400_000);
 
 const agents = new ClusterAgents();
 const consuls: ConsulServer[] = [];

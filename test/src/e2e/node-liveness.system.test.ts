@@ -1,11 +1,9 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson } from './cluster-agents.js';
-
-jest.setTimeout(400_000);
 
 const testWithEtcd = skipUnless(test, HAS_ETCD, 'etcd is not installed');
 const agents = new ClusterAgents();

@@ -19,7 +19,7 @@ suite('a transfer of leadership', () => {
     const prefix = `/transfer/${(regions += 1)}`;
     servers = [];
     for (const id of ids) {
-      const server = new NoteServer(id, { prefix, addresses: cluster.addresses, leaseSeconds: 60 });
+      const server = new NoteServer(id, { prefix, addresses: cluster.addresses, leaseSeconds: 20 });
       servers.push(await server.start());
       await until(() => leaderOf(servers) !== undefined);
     }
