@@ -126,6 +126,7 @@ export class HttpApi implements Startable, Reloadable {
         port: config.ports.http,
         tls: tlsSettings(config),
         maxConnectionsPerClient: config.limits.httpMaxConnsPerClient,
+        maxConnections: totalConnections(config.limits.httpMaxConnsPerClient),
         handshakeTimeoutMs: config.limits.httpsHandshakeTimeoutMs,
       },
       {
@@ -190,6 +191,10 @@ function validHeaders(headers: ReplyHeaders): ReplyHeaders {
     throw new Error(`http_api_response_headers: ${errorMessage(error)}`, { cause: error });
   }
 }
+
+/** One peer can have any number of addresses. Operators who raise or lift the limit for one address do so for the total too. */
+const totalConnections = (perAddress: number): number | undefined =>
+  perAddress === 0 ? undefined : Math.max(10_000, 10 * perAddress);
 
 function tlsSettings({ tls }: AgentConfig): TlsSettings | undefined {
   if (!tls.http) return undefined;

@@ -108,6 +108,7 @@ describe('AuditLog', () => {
     ['the first record', [], '{"Se'],
     ['a later record', [200, 200], '{"Seq":3,"Ti'],
     ['an oversized record', [200], `{"Seq":2,"Path":"${'a'.repeat(200_000)}`],
+    ['a complete line with a hole', [200], `{"Seq":2${'\0'.repeat(4_096)}"}\n`],
     ['zeros', [200], '\0'.repeat(4_096)],
   ])('replaces a half-written last line by a record of the gap: %s', async (_, statuses, tail) => {
     await write(...statuses);
@@ -125,6 +126,21 @@ describe('AuditLog', () => {
     writeFileSync(path, JSON.stringify({ ...content, Hash }) + ending);
     await write(200);
     await expectIntact(2);
+  });
+
+  test.each([
+    [403, 'denied'],
+    [404, 'no effect'],
+    [500, 'failed'],
+  ])('a token has a quota for the status %i', async (status, quota) => {
+    const log = new AuditLog({ path }, { clock: new SimClock() });
+    for (let n = 0; n < 700; n += 1) {
+      const audited = log.begin(callOf('PUT', '\u0001'.repeat(1_024)));
+      audited?.by({ ...caller, accessorId: 'holder' });
+      audited?.end(status);
+    }
+    await log.stop();
+    expect(records().at(-1)).toMatchObject({ Omitted: { [quota]: 701 - lines().length } });
   });
 
   test('bounds and counts the records of a flood, and still records other callers', async () => {

@@ -47,5 +47,6 @@ export class AuditQuota {
 function quotaName({ status, decision }: AuditEntry, { isAuthenticated, route }: RequestOrigin): string | undefined {
   if (!isAuthenticated) return status >= 400 ? 'anonymous' : `anonymous ${route}`;
   if (decision === 'denied') return 'denied';
-  return (status >= 400 && status < 500) || OPEN_QUERIES.has(route) ? 'no effect' : undefined;
+  if (status >= 500) return 'failed';
+  return status >= 400 || OPEN_QUERIES.has(route) ? 'no effect' : undefined;
 }

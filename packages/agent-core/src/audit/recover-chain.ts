@@ -31,11 +31,17 @@ export function recoverChain(path: string): RecoveredChain {
       return { end: unterminated, discardedBytes: 0 };
     }
     let last = { start: tail.start, text: '' };
-    while (last.text === '' && last.start > 0) last = readLineBefore(file, last.start - 1);
-    const end = last.text === '' && beginsLikeRecord(tail.text) ? CHAIN_START : verifyRecord(last.text);
+    let torn = tail;
+    while (last.text === '' && last.start > 0) {
+      last = readLineBefore(file, last.start - 1);
+      if (!last.text.includes('\0')) continue;
+      torn = last;
+      last = { start: torn.start, text: '' };
+    }
+    const end = last.text === '' && beginsLikeRecord(torn.text) ? CHAIN_START : verifyRecord(last.text);
     if (typeof end === 'string') throw invalid(path, end);
-    if (tail.start < stats.size) truncateSync(path, tail.start);
-    return { end, discardedBytes: stats.size - tail.start };
+    if (torn.start < stats.size) truncateSync(path, torn.start);
+    return { end, discardedBytes: stats.size - torn.start };
   } finally {
     closeSync(file);
   }
@@ -43,7 +49,7 @@ export function recoverChain(path: string): RecoveredChain {
 
 /** Tells a half-written first record from another program's file. A power cut can leave zeros in place of data. */
 const beginsLikeRecord = (text: string): boolean =>
-  RECORD_START.startsWith(text.replaceAll('\0', '').slice(0, RECORD_START.length));
+  RECORD_START.startsWith(text.slice(0, RECORD_START.length).split('\0', 1)[0] ?? '');
 
 /** Reads from the previous newline up to the offset `end`. */
 function readLineBefore(file: number, end: number): { readonly start: number; readonly text: string } {

@@ -34,6 +34,7 @@ async function setUp(host: string) {
       port: 0,
       tls: undefined,
       maxConnectionsPerClient: 0,
+      maxConnections: 3,
       handshakeTimeoutMs: 0,
     };
     const listener = new HttpListener(options, {
@@ -61,7 +62,7 @@ async function setUp(host: string) {
       await clock.advance(70_000);
       expect(JSON.stringify(logger.lines)).toContain(reason);
     });
-  return { clock, handled, socket, expectText, expectTimeout };
+  return { port, clock, handled, socket, expectText, expectTimeout };
 }
 
 describe.each(['listener', 'mounted API'])('a connection to a %s', (host) => {
@@ -123,6 +124,18 @@ test('unfinished headers time out', async () => {
   await expectTimeout('headers were not complete');
   await expectText('408 Request Timeout');
   expect(handled).toEqual([]);
+});
+
+test('at the total of connections, the address with the most loses one', async () => {
+  const { port, socket, expectText } = await setUp('listener');
+  const flood = Array.from({ length: 5 }, () =>
+    connect({ port, host: '127.0.0.1', localAddress: '127.0.0.2' })
+      .on('error', () => undefined)
+      .resume(),
+  );
+  await eventually(() => expect(flood.filter(({ destroyed }) => destroyed)).toHaveLength(3));
+  socket.write(get('/kept'));
+  await expectText('/kept');
 });
 
 test('too many headers are refused', async () => {

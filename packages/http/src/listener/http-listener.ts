@@ -1,5 +1,6 @@
 import { errorMessage, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
+import { FairQuota } from '@steppe/runtime/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { createServer as createHttpServer } from 'node:http';
 import type { IncomingMessage, Server as HttpServer, ServerOptions, ServerResponse } from 'node:http';
@@ -30,6 +31,8 @@ export interface HttpListenerOptions {
   readonly tls: TlsSettings | undefined;
   /** `limits.http_max_conns_per_client`; 0 is unlimited. */
   readonly maxConnectionsPerClient: number;
+  /** Of all addresses together; unlimited by default. */
+  readonly maxConnections?: number | undefined;
   /** `limits.https_handshake_timeout`, milliseconds: covers the handshake and the first request; 0 disables it. */
   readonly handshakeTimeoutMs: number;
 }
@@ -68,6 +71,7 @@ export class HttpListener implements Startable {
   readonly #options: HttpListenerOptions;
   readonly #deps: HttpListenerDeps;
   readonly #limiter: ConnectionLimiter;
+  readonly #total: FairQuota;
   readonly #mistakes: ConnectionMistakes;
   readonly #listeners: TcpServer[] = [];
   readonly #sockets = new Set<Socket>();
@@ -80,6 +84,7 @@ export class HttpListener implements Startable {
     this.#options = options;
     this.#deps = deps;
     this.#limiter = new ConnectionLimiter({ limit: options.maxConnectionsPerClient }, deps);
+    this.#total = new FairQuota({ total: options.maxConnections ?? Number.POSITIVE_INFINITY });
     this.#guard = new ConnectionGuard(deps);
     this.#mistakes = new ConnectionMistakes(deps);
   }
@@ -150,12 +155,18 @@ export class HttpListener implements Startable {
       this.#reject(socket, admission === 'refused');
       return;
     }
+    const share = this.#total.open(address, (limit) => {
+      this.#deps.logger.warn('closed a connection', { address, reason: `the limit is ${limit} connections in total` });
+      socket.destroy();
+    });
+    share.resize(1);
     this.#sockets.add(socket);
     this.#countConnections();
     socket.once('close', () => {
       this.#sockets.delete(socket);
       this.#countConnections();
       this.#limiter.release(address);
+      share.release();
     });
     if (this.#tls === undefined) this.#protocol?.emit('connection', socket);
     else this.#acceptTls(socket);

@@ -23,8 +23,6 @@ interface CollectionHandlersDeps extends HealthDeps {
   readonly jobs: JobRegistry;
 }
 
-/** A caller needs one of these capabilities to register a job. */
-
 export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
   const { reads, jobs } = deps;
   const listed = new TableList(

@@ -39,7 +39,6 @@ export const JOIN_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create a token with which servers or clients join the region.',
       // The body decides, so that a refusal names the permission that suffices.
-      // There is no precheck, because the refusal names the permission for the role in the body, which is small.
       acl: checkedByHandler('NodeWrite, for server tokens Mgmt'),
       describes: { body: JOIN_TOKEN_REQUEST, reply: NEW_JOIN_TOKEN },
       confidential: true,
