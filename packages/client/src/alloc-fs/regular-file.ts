@@ -1,3 +1,4 @@
+import { replaceFile as replacePath } from '@steppe/runtime/internal';
 import { randomBytes } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readSync } from 'node:fs';
@@ -62,18 +63,20 @@ export async function replaceFile(
 ): Promise<void> {
   // Unpredictable, so that a task cannot take the name first.
   const draft = `.${randomBytes(8).toString('hex')}.new`;
+  const prepare = (descriptor: number): void => {
+    // Throws if the directory was closed during the write, when its pinned path may lead to another one.
+    directory.pathOf(name);
+    if (uid !== -1 || gid !== -1) fchownSync(descriptor, uid, gid);
+  };
   try {
-    const file = await open(directory.pathOf(draft), O_WRONLY | O_CREAT | O_EXCL, 0o600);
-    try {
-      for await (const chunk of ArrayBuffer.isView(content) ? [content] : content) await file.writeFile(chunk);
-      if (uid !== -1 || gid !== -1) await file.chown(uid, gid);
-      await file.chmod(mode & PERMISSION_BITS);
-    } finally {
-      await file.close();
-    }
-    directory.rename(draft, directory, name);
+    // Not flushed, like the files that tasks write themselves.
+    await replacePath(directory.pathOf(name), content, {
+      temporary: directory.pathOf(draft),
+      mode: mode & PERMISSION_BITS,
+      flush: 'none',
+      prepare,
+    });
   } catch (error) {
-    await directory.unlink(draft).catch(() => undefined);
     if ((error as NodeJS.ErrnoException).syscall === 'fchown' && hasCode(error, 'EPERM')) {
       throw systemError(
         'EPERM',

@@ -26,7 +26,7 @@ export class RememberedServers {
   readonly #logger: Logger;
   #saved: SavedList | undefined;
   #isWriteFailing = false;
-  #reading: Promise<void> | undefined;
+  #isReadQueued = false;
   readonly #accesses = new SerialQueue();
 
   constructor(options: RememberedServersOptions, { logger }: { readonly logger: Logger }) {
@@ -36,7 +36,8 @@ export class RememberedServers {
 
   /** Resolves when the file has been read, and all changes so far have been written. Never rejects. */
   settled(): Promise<void> {
-    this.#reading ??= this.#accesses.run(() => this.#read());
+    if (!this.#isReadQueued) void this.#accesses.run(() => this.#read());
+    this.#isReadQueued = true;
     return this.#accesses.drained();
   }
 

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Deferred } from '@steppe/runtime';
+import { eventually } from '@steppe/testing';
 import { ExampleApi } from '../testing/example-api.js';
 import { TemplatedTask } from '../testing/templated-task.js';
 
@@ -316,8 +317,10 @@ describe('when the agent restarts, the templates of a running task', () => {
     task.restartAgent();
     await task.resume();
     expect(task.events).toEqual([]);
-    await task.clock.advance(600_000);
-    await task.until(() => expect(task.events).toEqual([RESTARTED]));
+    await eventually(async () => {
+      await task.clock.advance(600_000);
+      expect(task.events).toEqual([RESTARTED]);
+    });
     task.restartAgent();
     await task.resume();
     await task.clock.advance(600_000);

@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SecretProviders } from '../secrets/secret-providers.js';
 import { AgentFunctions } from '../templates/agent-functions.js';
 import type { RenderReply, RenderRequest } from '../templates/render/render-messages.js';
@@ -133,11 +134,13 @@ export class TemplatedTask {
   }
 
   /** Waits until the disk has done its part and `check` passes, while the time of the task stands still. */
-  until(check: () => void): Promise<void> {
-    return eventually(async () => {
+  async until(check: () => void): Promise<void> {
+    await eventually(async () => {
       await this.clock.advance(0);
       check();
     });
+    // The notification of a change follows one turn of the event loop after its file.
+    await nextTurn();
   }
 
   remove(): void {
