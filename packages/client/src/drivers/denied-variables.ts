@@ -1,10 +1,10 @@
+import { wildcardMatcher } from '@steppe/values/internal';
+
 /** Returns an environment without the denied variables. `*` in a name is a wildcard. */
 export function withoutVariables(
   env: Readonly<Record<string, string>>,
   denied: readonly string[],
 ): Readonly<Record<string, string>> {
-  const patterns = denied.map((name) => new RegExp(`^${name.split('*').map(escaped).join('.*')}$`, 's'));
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !patterns.some((pattern) => pattern.test(name))));
+  const matchers = denied.map((pattern) => wildcardMatcher(pattern));
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !matchers.some((matches) => matches(name))));
 }
-
-const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');

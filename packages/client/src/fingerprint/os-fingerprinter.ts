@@ -59,8 +59,8 @@ export class OsFingerprinter implements Fingerprinter {
 
 /** Parses the assignments of an os-release file, which uses shell syntax without expansion. */
 export function parseOsRelease(text: string): Readonly<Record<string, string>> {
-  const assignments = text.matchAll(/^\s*([A-Za-z_]\w*)=(.*?)\s*$/gm);
-  return Object.fromEntries([...assignments].map(([, key = '', value = '']) => [key, unquote(value)]));
+  const assignments = text.matchAll(/^[ \t]*([A-Za-z_]\w*)=(.*)/gm);
+  return Object.fromEntries([...assignments].map(([, key = '', value = '']) => [key, unquote(value.trimEnd())]));
 }
 
 function unquote(value: string): string {

@@ -24,7 +24,7 @@ import { RepairLog } from './repair-log.js';
 const NAMESPACES = '/run/netns';
 const OWNER = 'steppe';
 /** The error of `ip` for a file in that directory that is no longer a mount point. */
-const DEAD_NAMESPACE = /setting the network namespace .* failed: Invalid argument/;
+const DEAD_NAMESPACE = /setting the network namespace \S+ failed: Invalid argument/;
 
 interface ConnectedGroup extends ForwardedGroup {
   readonly allocId: string;

@@ -4,6 +4,7 @@ import type { EntryChanges, PortEntry } from './port-entries.js';
 import type { RepairLog } from './repair-log.js';
 
 /** A flow in the output of `conntrack -L`: the original destination, and the source of replies. */
+// super-linear: a match stays within one line, and conntrack prints short lines of addresses and numbers.
 const FLOW = /dst=(\S+) sport=\d+ dport=\d+ .*?src=(\S+)/g;
 
 /**

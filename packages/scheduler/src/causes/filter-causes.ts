@@ -115,7 +115,7 @@ function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly N
     const modes = offeredBy(nodes, ({ resources: { interfaces = [] } }) => interfaces.map((each) => each.mode));
     return lackOf('network', nodes.length, `Network mode ${quoted(mode)} is not available on ${where}`, mode, modes);
   }
-  const [, name, port] = /^missing host network "(.*)" for port "(.*)"$/.exec(reason) ?? [];
+  const [, name, port] = /^missing host network "((?:(?!" for port ").)*)" for port "(.*)"$/.exec(reason) ?? [];
   if (name === undefined || port === undefined) return undefined;
   const names = offeredBy(nodes, ({ resources: { interfaces = [] } }) =>
     interfaces.flatMap(({ addresses }) => addresses.map(({ alias }) => alias)),

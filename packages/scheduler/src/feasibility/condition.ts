@@ -86,7 +86,7 @@ function order(left: string, right: string): number {
 }
 
 const isInteger = (text: string): boolean => /^[+-]?\d{1,30}$/.test(text);
-const isNumber = (text: string): boolean => /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text);
+const isNumber = (text: string): boolean => /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(text);
 
 function isInRange(left: string, right: string, strict: boolean, cache: ConditionCache): boolean {
   const version = parseVersion(left, { strict });

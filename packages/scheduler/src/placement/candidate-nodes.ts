@@ -1,4 +1,5 @@
 import type { AllocMetric, Job, Node } from '@steppe/domain';
+import { wildcardMatcher } from '@steppe/values/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 /** Nodes that a job may use, with counts for the placement metrics. */
@@ -61,7 +62,7 @@ function patternsOf({ datacenters }: Job): Patterns {
   let patterns = parsed.get(datacenters);
   if (patterns === undefined) {
     const names = new Set(datacenters);
-    patterns = { names, wildcards: [...names].filter((name) => name.includes('*')).map(wildcard) };
+    patterns = { names, wildcards: [...names].filter((name) => name.includes('*')).map(wildcardMatcher) };
     parsed.set(datacenters, patterns);
   }
   return patterns;
@@ -89,20 +90,3 @@ export function matchingCost(nodes: readonly Node[], job: Job): number {
 
 export const isInPool = (node: Node, { nodePool }: Job): boolean =>
   nodePool === 'all' || nodePool === '' || node.nodePool === nodePool;
-
-/** Returns a matcher for a pattern with at least one `*`, which matches any string. */
-function wildcard(pattern: string): (text: string) => boolean {
-  if (pattern === '*') return () => true;
-  const [first = '', ...rest] = pattern.split(/\*+/);
-  const last = rest.pop() ?? '';
-  return (text) => {
-    if (text.length < first.length + last.length || !text.startsWith(first) || !text.endsWith(last)) return false;
-    let at = first.length;
-    for (const piece of rest) {
-      const found = text.indexOf(piece, at);
-      if (found === -1) return false;
-      at = found + piece.length;
-    }
-    return at <= text.length - last.length;
-  };
-}

@@ -187,12 +187,18 @@ function scalarsIn(value: unknown): readonly string[] {
  * An error quotes the failed call, and with it the literal values of a write. A malformed call never becomes a request,
  * so they are found by their place.
  */
-const withoutWrittenValues = (message: string): string =>
-  message.replace(/(at <.*?\b(?:secret|pkiCert) (?:"[^"]*"|\S+) )["`($.].*?(>: )/s, '$1[redacted]$2');
+function withoutWrittenValues(message: string): string {
+  const start = message.indexOf('at <');
+  const call = start === -1 ? null : /\b(?:secret|pkiCert) (?:"[^"]*"|\S+) (?=["`($.])/.exec(message.slice(start));
+  if (call === null) return message;
+  const from = start + call.index + call[0].length;
+  const to = message.indexOf('>: ', from);
+  return to === -1 ? message : `${message.slice(0, from)}[redacted]${message.slice(to)}`;
+}
 
 /** A function that fails may quote a part of a secret, or a decoded one, which no search would find. */
 const withoutQuotedInput = (message: string): string =>
-  message.replace(/(error calling \w+: [^"']*)["'].*["']/s, '$1"[redacted]"');
+  message.replace(/error calling \w+: .*/s, (failure) => failure.replace(/["'].*["']/s, '"[redacted]"'));
 
 /** Redacts secrets that an error message may quote. */
 function withoutSecrets(message: string, secrets: readonly string[]): string {
