@@ -40,3 +40,8 @@ test('redacts passwords with any characters', () => {
     }),
   );
 });
+
+test('redacts in linear time, and after a scheme of any length', () => {
+  const long = 'a.'.repeat(1_000_000);
+  expect(redactUrlCredentials(`${long} ${long}a://user:pw@host`).slice(-19)).toBe('a://<redacted>@host');
+});

@@ -44,11 +44,14 @@ export class BlockReader {
       const detail = `The argument ${JSON.stringify(name)} is required, but no definition was found.`;
       this.#evaluator.report(place, 'Missing required argument', detail);
     }
+    let given: ReadonlySet<string> | undefined;
     for (const attribute of body.attributes) {
       const { name, value } = attribute;
       const expected = Object.hasOwn(shape.attributes, name) ? shape.attributes[name] : undefined;
-      if (expected === undefined) this.#reportUnknownArgument(attribute, body, shape);
-      else {
+      if (expected === undefined) {
+        given ??= new Set(body.attributes.map((each) => each.name));
+        this.#reportUnknownArgument(attribute, given, shape);
+      } else {
         const read = expected.isExpression === true ? value : this.#value(value, expected, scope);
         if (read !== undefined)
           values.set(name, { value: read, span: attribute, valueSpan: value, place: placeOf(value) });
@@ -164,9 +167,8 @@ export class BlockReader {
     }
   }
 
-  #reportUnknownArgument(attribute: Attribute, body: Body, shape: BlockShape): void {
+  #reportUnknownArgument(attribute: Attribute, given: ReadonlySet<string>, shape: BlockShape): void {
     const { name } = attribute;
-    const given = new Set(body.attributes.map((each) => each.name));
     const similar = similarName(
       name,
       Object.keys(shape.attributes).filter((each) => !given.has(each)),

@@ -86,9 +86,26 @@ export interface SourceRange {
 /** Created on first use, because it takes 2 MB of memory. */
 let segmenter: Intl.Segmenter | undefined;
 
-function segmentsOf(text: string): Intl.Segments {
+/** Each step of the segmenter takes time in proportion to its whole input, so it gets short pieces. */
+const PIECE_LENGTH = 256;
+
+function* segmentsOf(text: string): Generator<string> {
   segmenter ??= new Intl.Segmenter('en', { granularity: 'grapheme' });
-  return segmenter.segment(text);
+  let length = PIECE_LENGTH;
+  for (let at = 0; at < text.length; ) {
+    const start = at;
+    const splitsPair = (text.codePointAt(start + length - 1) ?? 0) > 0xffff;
+    const end = start + length + (splitsPair ? 1 : 0);
+    for (const { segment } of segmenter.segment(text.slice(start, end))) {
+      // The last cluster of a piece may continue in the next one.
+      if (at + segment.length === end && end < text.length) break;
+      yield segment;
+      at += segment.length;
+      if (length > PIECE_LENGTH) break;
+    }
+    // A piece grows only until it holds one whole cluster.
+    length = at === start ? length * 2 : PIECE_LENGTH;
+  }
 }
 
 // oxlint-disable-next-line no-control-regex -- all of ASCII but the carriage return, which joins the newline after it
@@ -105,5 +122,5 @@ export function countCharacters(text: string): number {
 /** The visible characters (grapheme clusters) of a text. */
 export function characters(text: string): readonly string[] {
   if (ONE_UNIT_EACH.test(text)) return text.split('');
-  return Array.from(segmentsOf(text), ({ segment }) => segment);
+  return [...segmentsOf(text)];
 }

@@ -128,7 +128,7 @@ class BodyParser {
           depth -= 1;
           break;
         case 'quote':
-          this.#noteTokenProblem();
+          if (this.#reader.atUnclosedQuote()) this.#noteTokenProblem();
           scanner.jump(endOfQuoted(scanner.text, scanner.end));
           break;
         case 'invalid':

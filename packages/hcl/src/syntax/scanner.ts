@@ -81,6 +81,7 @@ export class Scanner {
   end = 0;
   /** Whether newlines count as whitespace, as they do within brackets and parentheses. */
   skipsNewlines = false;
+  #lastCommentEnd: number | undefined;
 
   constructor(text: string) {
     this.text = text;
@@ -94,7 +95,7 @@ export class Scanner {
       const code = text.charCodeAt(at);
       if (code === SPACE || code === TAB) at += 1;
       else if (code === HASH || (code === SLASH && text.charCodeAt(at + 1) === SLASH)) at = this.#endOfLine(at);
-      else if (code === SLASH && text.charCodeAt(at + 1) === STAR && text.includes('*/', at + 2)) {
+      else if (code === SLASH && text.charCodeAt(at + 1) === STAR && this.#closesComment(at + 2)) {
         at = text.indexOf('*/', at + 2) + 2;
       } else if (code === NEWLINE || (code === RETURN && text.charCodeAt(at + 1) === NEWLINE)) {
         const end = code === NEWLINE ? at + 1 : at + 2;
@@ -162,6 +163,12 @@ export class Scanner {
       if (code < 128 ? CLASS_OF[code] !== 0 || code === DASH : false) at += 1;
       else return code >= 128 ? endOfMatch(WORD_REST, text, at) : at;
     }
+  }
+
+  /** Searches the text only once, however many comments are left open. */
+  #closesComment(from: number): boolean {
+    this.#lastCommentEnd ??= this.text.lastIndexOf('*/');
+    return this.#lastCommentEnd >= from;
   }
 
   #endOfLine(from: number): number {

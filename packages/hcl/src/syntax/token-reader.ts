@@ -10,7 +10,7 @@ import { Scanner } from './scanner.js';
 const MAX_NESTING = 100;
 
 /** The rest of a line after an opening quote, if it contains the closing one. */
-const CLOSED = /^(?:[^"\\]|\\.)*"/;
+const CLOSED = /(?:[^"\\\n]|\\.)*"/y;
 
 function endOfLine(text: string, from: number): number {
   const end = /\r?\n|$/g;
@@ -153,15 +153,19 @@ export class TokenReader {
   /** Creates the error for an unexpected token. Characters that are always invalid have their own error. */
   unexpected(summary: string, detail: string, span: Span = this.span): SyntaxProblem {
     const { scanner } = this;
-    if (
-      scanner.kind === 'quote' &&
-      !CLOSED.test(scanner.text.slice(scanner.end, endOfLine(scanner.text, scanner.end)))
-    ) {
+    if (this.atUnclosedQuote()) {
       return this.openText(endOfLine(scanner.text, scanner.end));
     }
     if (scanner.kind !== 'invalid') return new SyntaxProblem(this.problem(span, summary, detail));
     const [invalid, why] = invalidCharacter(scanner.text, scanner.start);
     return new TokenProblem(this.problem(this.span, invalid, why));
+  }
+
+  /** Whether the current token opens a string that does not end on its line. */
+  atUnclosedQuote(): boolean {
+    const { kind, text, end } = this.scanner;
+    CLOSED.lastIndex = end;
+    return kind === 'quote' && !CLOSED.test(text);
   }
 }
 

@@ -9,9 +9,9 @@ import { goVariadic } from '../values/go-function.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject, integerOf, missingValue, typeName } from '../values/go-value.js';
 import { sortedEntries } from '../values/map-order.js';
+import { Scope } from '../values/scope.js';
 import { isTrue } from '../values/truth.js';
 import { checkedArgument, constantArgument, constantValue, passedArgument, takesNil } from './arguments.js';
-import { Scope } from './scope.js';
 
 /**
  * What a missing map key yields: an error, the zero value of the element type, or no value. `api` is for HTTP API

@@ -1,3 +1,4 @@
+import { wildcardMatcher } from '@steppe/values/internal';
 import type { TemplateData } from '../data/data-request.js';
 import { jsonText } from '../formats/json-text.js';
 import type { GoFunction, GoFunctions } from '../values/go-function.js';
@@ -86,14 +87,8 @@ function deniedNames(patterns: readonly string[], functions: GoFunctions): reado
 
 /** Matches names against patterns, in which `*` is a wildcard. */
 function matcher(patterns: readonly string[]): (name: string) => boolean {
-  const expressions = patterns.map((pattern) =>
-    pattern
-      .split('*')
-      .map((part) => part.replace(/[^\w]/g, '\\$&'))
-      .join('.*'),
-  );
-  const expression = new RegExp(`^(?:${expressions.join('|')})$`);
-  return (name) => patterns.length > 0 && expression.test(name);
+  const matchers = patterns.map((pattern) => wildcardMatcher(pattern));
+  return (name) => matchers.some((matches) => matches(name));
 }
 
 let names: ReadonlySet<string> | undefined;

@@ -60,6 +60,8 @@ export function parseNumber(text: string): NumberLiteral {
   if (match !== null && !/__|_$/.test(text)) {
     const [, sign, digits = ''] = match;
     const plain = digits.replaceAll('_', '').replace(/^0(?=[0-7])/, '0o');
+    // `BigInt` takes more than linear time for many digits.
+    if (Number(plain) > 2 ** 63) throw new Error(`integer overflow: "${text}"`);
     const value = sign === '-' ? -BigInt(plain) : BigInt(plain);
     if (value > MAX_INT || value < -MAX_INT - 1n) throw new Error(`integer overflow: "${text}"`);
     return { integer: value, float: Number(value) };

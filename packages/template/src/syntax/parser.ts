@@ -1,4 +1,5 @@
 import { errorMessage, goQuote } from '@steppe/values';
+import { Scope } from '../values/scope.js';
 import { parseNumber, unquoteGo } from './go-literals.js';
 import type { Command, Operand, Pipeline, TemplateNode } from './nodes.js';
 import type { Delimiters, Token } from './scanner.js';
@@ -30,7 +31,7 @@ class Parser {
   readonly #hasFunction: ParseOptions['hasFunction'];
   readonly #templates = new Map<string, readonly TemplateNode[]>();
   #next = 0;
-  #variables: string[] = ['$'];
+  #variables = new Scope(null);
   #ranges = 0;
   #depth = 0;
 
@@ -161,7 +162,7 @@ class Parser {
   /** Reads the body of a named template, which sees no variables from outside. */
   #body(name: string): void {
     const [variables, ranges] = [this.#variables, this.#ranges];
-    this.#variables = ['$'];
+    this.#variables = new Scope(null);
     this.#ranges = 0;
     const { nodes, end } = this.#within(() => this.#list());
     if (end !== 'end') throw this.#error(`unexpected {{${end}}} in define clause`);
@@ -214,7 +215,7 @@ class Parser {
       if (isSign && (sign.text === ':=' || sign.text === '=')) {
         this.#take();
         names.push(token.text);
-        this.#variables.push(...names);
+        for (const name of names) this.#variables.declare(name, null);
         return { variables: names, isAssignment: sign.text === '=' };
       }
       if (!isSign || sign.text !== ',') break;
@@ -284,7 +285,7 @@ class Parser {
         return { kind: 'dot', at };
       case 'variable':
         this.#take();
-        if (!this.#variables.includes(text)) throw this.#error(`undefined variable ${goQuote(text)}`);
+        if (!this.#variables.has(text)) throw this.#error(`undefined variable ${goQuote(text)}`);
         return { kind: 'variable', at, name: text, names: [] };
       case 'field':
         this.#take();
@@ -350,12 +351,12 @@ class Parser {
 
   /** Enters a nested scope: limits the depth, and drops the variables declared inside afterwards. */
   #within<T>(read: () => T): T {
-    const count = this.#variables.length;
+    const count = this.#variables.size;
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH) throw tooLarge(`template has more than ${MAX_DEPTH} levels of nested blocks`);
     const result = read();
     this.#depth -= 1;
-    this.#variables.length = count;
+    this.#variables.truncate(count);
     return result;
   }
 

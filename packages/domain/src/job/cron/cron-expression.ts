@@ -138,16 +138,17 @@ function daysOfMonthOf(parts: readonly string[]): DaysOfMonth {
 
 function daysOfWeekOf(parts: readonly string[]): DaysOfWeek {
   const plain: string[] = [];
-  const last: number[] = [];
-  const nth: [number, number][] = [];
+  const last = new Set<number>();
+  // Many spellings name the same day, which must be tried only once.
+  const nth = new Map<string, readonly [number, number]>();
   for (const part of parts) {
     const [, name = '', suffix] = /^([a-z]+|\d+)(l|#[1-5])$/i.exec(part) ?? [];
     const day = valueOf(name, DAY_OF_WEEK);
     if (suffix === undefined || day === undefined) plain.push(part);
-    else if (suffix.startsWith('#')) nth.push([day, Number(suffix.slice(1))]);
-    else last.push(day);
+    else if (suffix.startsWith('#')) nth.set(`${day}${suffix}`, [day, Number(suffix.slice(1))]);
+    else last.add(day);
   }
-  return { isAny: parts.some(isAny), days: valuesOf(plain, DAY_OF_WEEK), last, nth };
+  return { isAny: parts.some(isAny), days: valuesOf(plain, DAY_OF_WEEK), last: [...last], nth: [...nth.values()] };
 }
 
 const isAny = (part: string): boolean => part === '*' || part === '?';

@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000;
 
 /**
  * Returns a time zone by its name in the IANA database. An empty name stands for UTC, and `Local` for the time zone of
- * this machine.
+ * this machine. The result remembers its offsets, so keep it for one calculation only.
  * @returns `undefined` for an unknown name
  */
 export function timeZone(name: string): TimeZone | undefined {
@@ -16,7 +16,16 @@ export function timeZone(name: string): TimeZone | undefined {
   // A sign starts an offset, not the name of a time zone.
   if (/^[+-]/.test(name)) return undefined;
   const format = formatOf(name === 'Local' ? undefined : name);
-  return format && { offsetAt: (ms) => offsetIn(format.format(ms)) };
+  if (format === undefined) return undefined;
+  // Formatting is slow, and every expression of a job searches for the same DST transitions.
+  const offsets = new Map<number, number>();
+  return {
+    offsetAt: (ms) => {
+      const offset = offsets.get(ms) ?? offsetIn(format.format(ms));
+      offsets.set(ms, offset);
+      return offset;
+    },
+  };
 }
 
 function formatOf(name: string | undefined): Intl.DateTimeFormat | undefined {

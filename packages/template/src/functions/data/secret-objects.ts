@@ -1,3 +1,4 @@
+import { isObject } from '@steppe/values/internal';
 import { goFunction } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList, GoMap, GoObject, textList, textMap } from '../../values/go-value.js';
@@ -73,8 +74,7 @@ function struct(type: string, fields: Readonly<Record<string, GoValue>>, nilIfEm
 const isEmpty = (value: GoValue): boolean =>
   (value instanceof GoList && value.items.length === 0) || (value instanceof GoMap && value.entries.size === 0);
 
-const fieldsOf = (value: unknown): Fields | undefined =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : undefined;
+const fieldsOf = (value: unknown): Fields | undefined => (isObject(value) ? { ...value } : undefined);
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 

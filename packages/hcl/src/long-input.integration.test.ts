@@ -1,0 +1,27 @@
+// Quadratic code would need many minutes for the long inputs.
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { characters, countCharacters, SourceText } from './source/source-text.js';
+import { parseBody } from './syntax/body-parser.js';
+
+test.each([
+  ['strings', '""', 'Missing newline after argument'],
+  ['unclosed comments', '/* ', 'Invalid expression'],
+])('skips a line of a million %s', (_, unit, summary) => {
+  const { diagnostics } = parseBody(new SourceText('', `x = ${unit.repeat(1_000_000)}\n`));
+  expect(diagnostics.map((each) => each.summary)).toEqual([summary]);
+});
+
+test('counts many characters after a very long one', () => {
+  expect(countCharacters(`e${'\u0301'.repeat(600_000)}${'é'.repeat(300_000)}`)).toBe(300_001);
+});
+
+test('finds the same characters in pieces as in the whole text', () => {
+  const point = fc.constantFrom('a', '\r', '\n', '\u0301', '\u200d', '\u{1f469}', '\u{1f3fd}', '\u{1f1e9}', '\u1100');
+  const segmenter = new Intl.Segmenter('en', { granularity: 'grapheme' });
+  fc.assert(
+    fc.property(fc.string({ unit: point, minLength: 400 }), (text) => {
+      expect(characters(text)).toEqual(Array.from(segmenter.segment(text), ({ segment }) => segment));
+    }),
+  );
+});
