@@ -1,5 +1,6 @@
 import type { Interfaces } from '@steppe/values';
 import { privateAddress } from '@steppe/values';
+import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
@@ -51,7 +52,7 @@ const isLoopback = (host: string): boolean => host === 'localhost' || host === '
 
 /** Appends the port unless the host has one, and adds brackets to IPv6 addresses. */
 function withPort(host: string, port: number): string {
-  if (isIPv6(host)) return `[${host}]:${port}`;
+  if (isIPv6(host)) return joinHostPort(host, port);
   return /^(\[.*\]|[^:]+):\d+$/.test(host) ? host : `${host}:${port}`;
 }
 

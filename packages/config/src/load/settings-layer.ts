@@ -1,5 +1,6 @@
 import { Secret } from '@steppe/domain';
 import { similarWord } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { Block, Field, NamedBlocksField } from '../schema/field.js';
 import { fieldName } from '../schema/field.js';
@@ -8,7 +9,6 @@ import {
   checkNamed,
   checkValue,
   invalidSetting,
-  isObject,
   OUTSIDE_SCHEMA,
   refuseUnknownKeys,
   unknownSetting,

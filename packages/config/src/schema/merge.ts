@@ -1,4 +1,5 @@
 import { Secret } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 import type { Block, Field, FreeForm, NamedBlocksField, StringsField } from './field.js';
 import { defaultsOf, fieldName } from './field.js';
 import type { Layer, NamedLayer } from './layer.js';
@@ -67,8 +68,7 @@ function mergeStrings(
 
 /** Merges maps key by key; any other value replaces the earlier one. */
 function mergeFree(base: FreeForm | undefined, value: FreeForm): FreeForm {
-  const isMap = (form: FreeForm | undefined): form is { readonly [key: string]: FreeForm } =>
-    typeof form === 'object' && form !== null && !Array.isArray(form);
+  const isMap = (form: FreeForm | undefined): form is { readonly [key: string]: FreeForm } => isObject(form);
   return isMap(base) && isMap(value) ? { ...base, ...value } : value;
 }
 

@@ -1,11 +1,11 @@
 import type { HclValue } from '@steppe/domain';
+import { isObject } from '@steppe/values/internal';
 import type { FreeForm } from './field.js';
 import { freeForm, labelled } from './free-form.js';
 
 type FormMap = { readonly [key: string]: FreeForm };
 
-const isMap = (form: FreeForm | undefined): form is FormMap =>
-  typeof form === 'object' && form !== null && !Array.isArray(form);
+const isMap = (form: FreeForm | undefined): form is FormMap => isObject(form);
 
 /** Converts the value to its JSON form. Blocks with labels become one map by label; other repeated keys become a list. */
 export function plainForm(value: HclValue): FreeForm {

@@ -1,10 +1,11 @@
+import { isObject } from '@steppe/values/internal';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { Block } from '../schema/field.js';
 import { fieldName } from '../schema/field.js';
 import type { Layer } from '../schema/layer.js';
-import { checkNamed, checkValue, isObject, OUTSIDE_SCHEMA, refuseUnknownKeys } from './setting-checks.js';
+import { checkNamed, checkValue, OUTSIDE_SCHEMA, refuseUnknownKeys } from './setting-checks.js';
 
 /**
  * Validates a configuration that was built in code rather than decoded from files.

@@ -1,6 +1,7 @@
 import { goQuote } from '@steppe/domain';
 import { parseLogLevel } from '@steppe/runtime';
 import { similarWord } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import type { ConfigError } from '../errors.js';
 import { configError } from '../errors.js';
 import type { Block, Field } from '../schema/field.js';
@@ -9,9 +10,6 @@ import type { Layer } from '../schema/layer.js';
 
 /** The keys of a configuration that no file can set. */
 export const OUTSIDE_SCHEMA = ['devMode', 'files'];
-
-export const isObject = (value: unknown): value is Layer =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** @param path - such as `config.acl.enabled` */
 export const invalidSetting = (path: string, key: string, problem: string): ConfigError =>

@@ -1,4 +1,5 @@
 import { formatGoDuration, isSecretName, msToNanoseconds, REDACTED, redactUrlCredentials } from '@steppe/domain';
+import { formatDurationMs } from '@steppe/values/internal';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import type { Block, Field, FreeField, FreeForm } from '../schema/field.js';
@@ -127,10 +128,7 @@ function durationTexts(schema: Block, settings: Settings): Wire {
   return Object.fromEntries(
     Object.entries(schema)
       .filter(([, field]) => field.kind === 'duration')
-      .map(([key, field]) => [
-        `${goName(key)}HCL`,
-        formatGoDuration(msToNanoseconds(settings[fieldName(key, field)] as number)),
-      ]),
+      .map(([key, field]) => [`${goName(key)}HCL`, formatDurationMs(settings[fieldName(key, field)] as number)]),
   );
 }
 

@@ -1,4 +1,5 @@
-import { formatGoDuration, msToNanoseconds, quote } from '@steppe/values';
+import { quote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { WireField, WireOf } from '../wire/wire-schema.js';
 import { duration, fieldInvalid, flag, integer, wireSchema } from '../wire/wire-schema.js';
 
@@ -35,7 +36,6 @@ export const DEFAULT_AUTOPILOT_CONFIGURATION: AutopilotConfiguration = Object.fr
 /** Milliseconds; a string such as `30s` in JSON. */
 function durationText(name: string): WireField<number> {
   const field = duration(name);
-  const encode = (ms: number): string => formatGoDuration(msToNanoseconds(ms));
   return {
     ...field,
     decode: (value, path) => {
@@ -46,8 +46,8 @@ function durationText(name: string): WireField<number> {
       }
       throw fieldInvalid(path, 'a duration such as "30s"', value);
     },
-    encode,
-    write: (ms) => quote(encode(ms)),
+    encode: formatDurationMs,
+    write: (ms) => quote(formatDurationMs(ms)),
   };
 }
 

@@ -1,4 +1,5 @@
-import { formatGoDuration, msToNanoseconds, quote, SteppeError } from '@steppe/values';
+import { quote, SteppeError } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { DomainErrorDetail } from '../errors/errors.js';
 import type { WireField, WireOf } from '../wire/wire-schema.js';
 import { duration, integer, mapOf, object, text, unixTime, wireSchema } from '../wire/wire-schema.js';
@@ -9,13 +10,11 @@ export interface VariableKey {
   readonly path: string;
 }
 
-const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));
-
 /** Milliseconds; a string such as `15s` in JSON. */
 const durationText = (name: string): WireField<number> => ({
   ...duration(name),
-  encode: goDuration,
-  write: (value) => quote(goDuration(value)),
+  encode: formatDurationMs,
+  write: (value) => quote(formatDurationMs(value)),
 });
 
 const LOCK_WIRE = wireSchema('VariableLock', {

@@ -1,4 +1,5 @@
 import { SteppeError } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import type { DomainErrorDetail } from '../errors/errors.js';
 
 /** Maximum number of items in a list of a request body. Longer lists are rejected before they are read. */
@@ -20,8 +21,8 @@ export class WireFields {
   constructor(type: string, value: unknown) {
     this.#type = type;
     if (value instanceof Map) this.#fields = value as ReadonlyMap<string, unknown>;
-    else if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      this.#fields = new Map(Object.entries(value).map(([name, field]) => [name.toLowerCase(), field as unknown]));
+    else if (isObject(value)) {
+      this.#fields = new Map(Object.entries(value).map(([name, field]) => [name.toLowerCase(), field]));
     } else throw wireInvalid(`json: cannot unmarshal ${kindOf(value)} into Go value of type ${type}`, type);
   }
 

@@ -1,7 +1,8 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { DisconnectStrategy, MigrateStrategy, RestartPolicy, UpdateStrategy } from '../policies.js';
 import type { ScalingPolicy } from '../scaling.js';
-import { partProblems, shownDuration } from './problem-text.js';
+import { partProblems } from './problem-text.js';
 
 const MIN_INTERVAL_MS = 5_000;
 const RECONCILE_OPTIONS: ReadonlySet<string> = new Set([
@@ -18,10 +19,10 @@ export function restartProblems({ mode, attempts, intervalMs, delayMs }: Restart
   if (mode !== 'fail' && mode !== 'delay') problems.push(`Unsupported restart mode: ${goQuote(mode)}`);
   if (attempts === 0 && mode !== 'fail') problems.push(`Restart policy ${goQuote(mode)} with 0 attempts is ambiguous`);
   if (intervalMs < MIN_INTERVAL_MS)
-    problems.push(`Interval can not be less than 5s (got ${shownDuration(intervalMs)})`);
+    problems.push(`Interval can not be less than 5s (got ${formatDurationMs(intervalMs)})`);
   if (attempts * delayMs > intervalMs) {
     problems.push(
-      `Nomad can't restart the TaskGroup ${attempts} times in an interval of ${shownDuration(intervalMs)} with a delay of ${shownDuration(delayMs)}`,
+      `Nomad can't restart the TaskGroup ${attempts} times in an interval of ${formatDurationMs(intervalMs)} with a delay of ${formatDurationMs(delayMs)}`,
     );
   }
   return problems;
@@ -39,25 +40,25 @@ export function updateProblems(update: UpdateStrategy): readonly string[] {
   if (canary < 0) problems.push(`Canary count can not be less than zero: ${canary} < 0`);
   if (canary === 0 && autoPromote) problems.push('Auto Promote requires a Canary count greater than zero');
   if (minHealthyTimeMs < 0) {
-    problems.push(`Minimum healthy time may not be less than zero: ${shownDuration(minHealthyTimeMs)}`);
+    problems.push(`Minimum healthy time may not be less than zero: ${formatDurationMs(minHealthyTimeMs)}`);
   }
   if (healthyDeadlineMs <= 0) {
-    problems.push(`Healthy deadline must be greater than zero: ${shownDuration(healthyDeadlineMs)}`);
+    problems.push(`Healthy deadline must be greater than zero: ${formatDurationMs(healthyDeadlineMs)}`);
   }
   if (progressDeadlineMs < 0) {
-    problems.push(`Progress deadline must be zero or greater: ${shownDuration(progressDeadlineMs)}`);
+    problems.push(`Progress deadline must be zero or greater: ${formatDurationMs(progressDeadlineMs)}`);
   }
   if (minHealthyTimeMs >= healthyDeadlineMs) {
     problems.push(
-      `Minimum healthy time must be less than healthy deadline: ${shownDuration(minHealthyTimeMs)} > ${shownDuration(healthyDeadlineMs)}`,
+      `Minimum healthy time must be less than healthy deadline: ${formatDurationMs(minHealthyTimeMs)} > ${formatDurationMs(healthyDeadlineMs)}`,
     );
   }
   if (progressDeadlineMs !== 0 && healthyDeadlineMs >= progressDeadlineMs) {
     problems.push(
-      `Healthy deadline must be less than progress deadline: ${shownDuration(healthyDeadlineMs)} > ${shownDuration(progressDeadlineMs)}`,
+      `Healthy deadline must be less than progress deadline: ${formatDurationMs(healthyDeadlineMs)} > ${formatDurationMs(progressDeadlineMs)}`,
     );
   }
-  if (staggerMs <= 0) problems.push(`Stagger must be greater than zero: ${shownDuration(staggerMs)}`);
+  if (staggerMs <= 0) problems.push(`Stagger must be greater than zero: ${formatDurationMs(staggerMs)}`);
   return problems;
 }
 
@@ -70,8 +71,9 @@ export function migrateProblems(migrate: MigrateStrategy): readonly string[] {
   else if (healthCheck !== 'checks' && healthCheck !== 'task_states') {
     problems.push(`Invalid HealthCheck: ${goQuote(healthCheck)}`);
   }
-  if (minHealthyTimeMs < 0) problems.push(`MinHealthyTime is ${shownDuration(minHealthyTimeMs)} and must be >= 0`);
-  if (healthyDeadlineMs < 0) problems.push(`HealthyDeadline is ${shownDuration(healthyDeadlineMs)} and must be >= 0`);
+  if (minHealthyTimeMs < 0) problems.push(`MinHealthyTime is ${formatDurationMs(minHealthyTimeMs)} and must be >= 0`);
+  if (healthyDeadlineMs < 0)
+    problems.push(`HealthyDeadline is ${formatDurationMs(healthyDeadlineMs)} and must be >= 0`);
   if (minHealthyTimeMs > healthyDeadlineMs) problems.push('MinHealthyTime must be less than HealthyDeadline');
   return problems;
 }

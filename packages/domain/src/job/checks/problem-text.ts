@@ -1,5 +1,3 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/values';
-
 /**
  * Length in characters after which further problems are only counted. A job's errors can be far larger than the job.
  */
@@ -28,9 +26,6 @@ export function problemText(problems: readonly string[]): string {
 /** Combines the problems of one part of a job into one that starts with the part's name; empty if there are none. */
 export const partProblems = (title: string, problems: readonly string[]): readonly string[] =>
   problems.length === 0 ? [] : [`${title}${problemText(problems)}`];
-
-/** A duration such as `1m30s`. */
-export const shownDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));
 
 /** Names that occur more than once in a list, with both positions, counted from 1. */
 export function repeatedNames(names: readonly string[]): readonly RepeatedName[] {

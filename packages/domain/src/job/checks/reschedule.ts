@@ -1,6 +1,6 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { ReschedulePolicy } from '../policies.js';
-import { shownDuration } from './problem-text.js';
 
 const MIN_DELAY_MS = 5_000;
 const MIN_INTERVAL_MS = 15_000;
@@ -14,11 +14,11 @@ export function rescheduleProblems(policy: ReschedulePolicy): readonly string[] 
   if (attempts > 0 && intervalMs <= 0) problems.push('Interval must be a non zero value if Attempts > 0');
   if (attempts > 0 && unlimited) {
     problems.push(
-      `Reschedule Policy with Attempts = ${attempts}, Interval = ${shownDuration(intervalMs)}, and Unlimited = true is ambiguous`,
+      `Reschedule Policy with Attempts = ${attempts}, Interval = ${formatDurationMs(intervalMs)}, and Unlimited = true is ambiguous`,
       'If Attempts >0, Unlimited cannot also be set to true',
     );
   }
-  if (delayMs < MIN_DELAY_MS) problems.push(`Delay cannot be less than 5s (got ${shownDuration(delayMs)})`);
+  if (delayMs < MIN_DELAY_MS) problems.push(`Delay cannot be less than 5s (got ${formatDurationMs(delayMs)})`);
   if (!FUNCTIONS.has(delayFunction)) {
     problems.push(
       `Invalid delay function ${goQuote(delayFunction)}, must be one of ["constant" "exponential" "fibonacci"]`,
@@ -26,14 +26,16 @@ export function rescheduleProblems(policy: ReschedulePolicy): readonly string[] 
   }
   if (delayFunction !== 'constant') {
     // As in Nomad, the value in parentheses is the delay, not the maximum delay.
-    if (maxDelayMs < MIN_DELAY_MS) problems.push(`Max Delay cannot be less than 5s (got ${shownDuration(delayMs)})`);
+    if (maxDelayMs < MIN_DELAY_MS) problems.push(`Max Delay cannot be less than 5s (got ${formatDurationMs(delayMs)})`);
     if (maxDelayMs < delayMs) {
-      problems.push(`Max Delay cannot be less than Delay ${shownDuration(delayMs)} (got ${shownDuration(maxDelayMs)})`);
+      problems.push(
+        `Max Delay cannot be less than Delay ${formatDurationMs(delayMs)} (got ${formatDurationMs(maxDelayMs)})`,
+      );
     }
   }
   if (!unlimited) {
     if (intervalMs < MIN_INTERVAL_MS) {
-      problems.push(`Interval cannot be less than 15s (got ${shownDuration(intervalMs)})`);
+      problems.push(`Interval cannot be less than 15s (got ${formatDurationMs(intervalMs)})`);
     }
     problems.push(...roomProblems(policy));
   }
@@ -46,12 +48,12 @@ function roomProblems(policy: ReschedulePolicy): readonly string[] {
   if (delayMs <= 0 || !FUNCTIONS.has(delayFunction)) return [];
   const neededMs = timeFor(attempts, policy);
   if (neededMs <= intervalMs) return [];
-  const ceiling = delayFunction === 'constant' ? '' : `, and delay ceiling ${shownDuration(maxDelayMs)}`;
+  const ceiling = delayFunction === 'constant' ? '' : `, and delay ceiling ${formatDurationMs(maxDelayMs)}`;
   const how = `delay function ${goQuote(delayFunction)}${ceiling}`;
   const possible = attemptsWithin(intervalMs, policy);
   return [
-    `Nomad can only make ${possible} attempts in ${shownDuration(intervalMs)} with initial delay ${shownDuration(delayMs)}${ceiling === '' ? ' and' : ','} ${how}`,
-    `Set the interval to at least ${shownDuration(neededMs)} to accommodate ${attempts} attempts`,
+    `Nomad can only make ${possible} attempts in ${formatDurationMs(intervalMs)} with initial delay ${formatDurationMs(delayMs)}${ceiling === '' ? ' and' : ','} ${how}`,
+    `Set the interval to at least ${formatDurationMs(neededMs)} to accommodate ${attempts} attempts`,
   ];
 }
 

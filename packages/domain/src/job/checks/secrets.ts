@@ -1,9 +1,10 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { TaskIdentity } from '../identity.js';
 import type { TaskSecret, VaultAccess } from '../secrets.js';
 import type { Task } from '../task.js';
 import { DEFAULT_IDENTITY } from '../task-identities.js';
-import { partProblems, repeatedNames, shownDuration } from './problem-text.js';
+import { partProblems, repeatedNames } from './problem-text.js';
 
 const VAULT_CHANGE_MODES: ReadonlySet<string> = new Set(['noop', 'signal', 'restart']);
 const IDENTITY_CHANGE_MODES: ReadonlySet<string> = new Set(['', ...VAULT_CHANGE_MODES]);
@@ -46,7 +47,7 @@ function problemsOfIdentity(identity: TaskIdentity): readonly string[] {
   }
   if (ttlMs < 0) problems.push('ttl must be >= 0');
   // Tokens contain times in whole seconds.
-  else if (ttlMs > 0 && ttlMs < MIN_TTL_MS) problems.push(`ttl must be at least 1s, got ${shownDuration(ttlMs)}`);
+  else if (ttlMs > 0 && ttlMs < MIN_TTL_MS) problems.push(`ttl must be at least 1s, got ${formatDurationMs(ttlMs)}`);
   if (filepath !== '' && !file) problems.push('file parameter must be true in order to specify filepath');
   return problems;
 }

@@ -1,7 +1,8 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import { MAX_NAME_LENGTH } from '../canonical/canonical-service.js';
 import type { CheckRestart, Service, ServiceCheck } from '../service.js';
-import { firstProblem, partProblems, shownDuration } from './problem-text.js';
+import { firstProblem, partProblems } from './problem-text.js';
 
 const MIN_MS = 1_000;
 const MAX_NOTES = 255;
@@ -36,9 +37,9 @@ function commonProblem(check: ServiceCheck, types: readonly string[]): string | 
   if (type === 'http' && /^[a-z][a-z\d+.-]*:/i.test(path)) return 'http type must have relative http path';
   if (type === 'script' && command === '') return 'script type must have a valid script path';
   if (intervalMs === 0) return 'missing required value interval. Interval cannot be less than 1s';
-  if (intervalMs < MIN_MS) return `interval (${shownDuration(intervalMs)}) cannot be lower than 1s`;
+  if (intervalMs < MIN_MS) return `interval (${formatDurationMs(intervalMs)}) cannot be lower than 1s`;
   if (timeoutMs === 0) return 'missing required value timeout. Timeout cannot be less than 1s';
-  if (timeoutMs < MIN_MS) return `timeout (${shownDuration(timeoutMs)}) is lower than required minimum timeout 1s`;
+  if (timeoutMs < MIN_MS) return `timeout (${formatDurationMs(timeoutMs)}) is lower than required minimum timeout 1s`;
   if (!INITIAL_STATUSES.has(initialStatus)) {
     return `invalid initial check state (${initialStatus}), must be one of "passing", "warning", "critical" or empty`;
   }
@@ -53,7 +54,8 @@ function commonProblem(check: ServiceCheck, types: readonly string[]): string | 
 function restartProblems({ limit, graceMs }: CheckRestart): readonly string[] {
   const problems: string[] = [];
   if (limit < 0) problems.push(`limit must be greater than or equal to 0 but found ${limit}`);
-  if (graceMs < 0) problems.push(`grace period must be greater than or equal to 0 but found ${shownDuration(graceMs)}`);
+  if (graceMs < 0)
+    problems.push(`grace period must be greater than or equal to 0 but found ${formatDurationMs(graceMs)}`);
   return problems;
 }
 

@@ -1,7 +1,8 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { Artifact, Template } from '../task-files.js';
 import { unsignedProblem } from './numbers.js';
-import { partProblems, repeatedNames, shownDuration } from './problem-text.js';
+import { partProblems, repeatedNames } from './problem-text.js';
 
 const CHANGE_MODES: ReadonlySet<string> = new Set(['noop', 'signal', 'script', 'restart']);
 const ARTIFACT_MODES: ReadonlySet<string> = new Set(['any', 'file', 'dir']);
@@ -36,7 +37,7 @@ function problemsOfTemplate(template: Template): readonly string[] {
   const permsProblem = perms === '' ? undefined : unsignedProblem(perms, { isOctal: true });
   if (permsProblem !== undefined) problems.push(`Failed to parse ${goQuote(perms)} as octal: ${permsProblem}`);
   if (wait?.minMs !== undefined && wait.maxMs !== undefined && wait.minMs > wait.maxMs) {
-    problems.push(`wait min ${shownDuration(wait.minMs)} is greater than max ${shownDuration(wait.maxMs)}`);
+    problems.push(`wait min ${formatDurationMs(wait.minMs)} is greater than max ${formatDurationMs(wait.maxMs)}`);
   }
   return problems;
 }

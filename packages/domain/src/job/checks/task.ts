@@ -1,9 +1,10 @@
 import { goQuote } from '@steppe/values';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { Job } from '../job.js';
 import type { Task, TaskAction, TaskLifecycle } from '../task.js';
 import type { TaskGroup } from '../task-group.js';
 import { affinityProblems, taskConstraintProblems } from './constraints.js';
-import { partProblems, repeatedNames, shownDuration } from './problem-text.js';
+import { partProblems, repeatedNames } from './problem-text.js';
 import { logProblems, resourceProblems } from './resources.js';
 import { identityProblems, secretProblems, vaultProblems } from './secrets.js';
 import { artifactProblems, escapesAllocation, templateProblems } from './task-files.js';
@@ -85,7 +86,7 @@ function timeProblems(
   if (type === 'service' && deadlineMs > 0 && killTimeoutMs > deadlineMs) {
     // The typo is the same as in Nomad.
     problems.push(
-      `KillTimout (${shownDuration(killTimeoutMs)}) longer than the group's ProgressDeadline (${shownDuration(deadlineMs)})`,
+      `KillTimout (${formatDurationMs(killTimeoutMs)}) longer than the group's ProgressDeadline (${formatDurationMs(deadlineMs)})`,
     );
   }
   if (shutdownDelayMs < 0) problems.push('ShutdownDelay must be a positive value');

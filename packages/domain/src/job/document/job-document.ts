@@ -1,3 +1,5 @@
+import { isObject } from '@steppe/values/internal';
+
 /** A value in a {@link JobDocument}; integers beyond 2^53 are a `bigint`. */
 export type DocumentValue =
   | string
@@ -20,8 +22,7 @@ export interface DocumentBlock {
  */
 export type JobDocument = DocumentBlock;
 
-const isBlock = (value: DocumentValue): value is DocumentBlock =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isBlock = (value: DocumentValue): value is DocumentBlock => isObject(value);
 
 /** The block in a field; `undefined` if there is none. */
 export const blockIn = (block: DocumentBlock, name: string): DocumentBlock | undefined => {

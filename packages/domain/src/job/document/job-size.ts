@@ -1,4 +1,4 @@
-import { patternSize } from '@steppe/values/internal';
+import { isObject, patternSize } from '@steppe/values/internal';
 import type { WireSchema, WireType } from '../../wire/wire-schema.js';
 import { JOB_WIRE } from '../job.js';
 import { namesOf } from './read-job-document.js';
@@ -186,6 +186,3 @@ class SizeCheck {
 }
 
 const hasWildcard = (value: unknown): boolean => typeof value === 'string' && value.includes('*');
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

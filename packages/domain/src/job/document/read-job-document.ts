@@ -1,4 +1,5 @@
 import { SteppeError } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import { isBase64 } from '../../wire/base64.js';
 import type { WireField, WireSchema, WireType } from '../../wire/wire-schema.js';
 import { fieldInvalid } from '../../wire/wire-schema.js';
@@ -112,9 +113,6 @@ const readAnything = (json: unknown): DocumentValue => {
   if (isObject(json)) return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, readAnything(item)]));
   return isPlain(json) ? json : null;
 };
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isPlain = (value: unknown): value is string | number | boolean =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
