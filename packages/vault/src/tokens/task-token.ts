@@ -197,7 +197,7 @@ export class TaskToken implements TaskHook, VaultSession {
       const catchUps = [...new Set(this.#catchUps.values())];
       await this.#atMost(SIGNAL_WAIT_MS, (late) => Promise.all(catchUps.map((catchUp) => catchUp(late))));
     }
-    await this.#writes;
+    await this.#writes.drained();
     if (token === undefined || token.value !== this.current() || token.value === this.#announced) return;
     if (task.running() === undefined) return;
     this.#announced = token.value;
