@@ -12,10 +12,9 @@ const COUNT = 8;
 /** Creates the keys if there are none yet. */
 export function createTestKeys() {
   if (existsSync(TEST_KEYS)) return;
-  const keys = Array.from({ length: COUNT }, () => {
-    const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
-    return { publicKey: publicKey.export({ format: 'jwk' }), privateKey: privateKey.export({ format: 'jwk' }) };
-  });
+  // Exporting the keys afterwards can deadlock Node.js 20, in a garbage collection.
+  const options = { modulusLength: 2048, publicKeyEncoding: { format: 'jwk' }, privateKeyEncoding: { format: 'jwk' } };
+  const keys = Array.from({ length: COUNT }, () => generateKeyPairSync('rsa', options));
   mkdirSync(dirname(TEST_KEYS), { recursive: true });
   const unfinished = `${TEST_KEYS}.${process.pid}`;
   writeFileSync(unfinished, JSON.stringify(keys));

@@ -32,3 +32,4 @@ export { StallingClock } from './stalling-clock.js';
 export { OidcProvider } from './oidc-provider.js';
 export type { OidcInterceptor, OidcProviderOptions } from './oidc-provider.js';
 export type { OidcCallback } from './oidc-browser.js';
+export { detachKeyPair } from './key-pair.js';

@@ -6,6 +6,7 @@ import http from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Configuration, Provider } from 'oidc-provider';
+import { detachKeyPair } from './key-pair.js';
 import { ownLoopbackHost } from './loopback-host.js';
 import type { OidcCallback } from './oidc-browser.js';
 import { followAuthUrl } from './oidc-browser.js';
@@ -195,6 +196,6 @@ export class OidcProvider {
 }
 
 function newKey(): JWK {
-  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
+  const { privateKey } = detachKeyPair(generateKeyPairSync('rsa', { modulusLength: 2_048 }));
   return { ...(privateKey.export({ format: 'jwk' }) as JWK), kid: randomUUID() };
 }

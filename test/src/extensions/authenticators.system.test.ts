@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { detachKeyPair, eventually } from '@steppe/testing';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { finished, steppe } from '../e2e/built-agent.js';
 import { ExtendedCluster } from './extended-cluster.js';
 
-const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+const { publicKey, privateKey } = detachKeyPair(generateKeyPairSync('ed25519'));
 const cluster = new ExtendedCluster({
   examples: { 'company-tokens': `key = "${publicKey.export({ format: 'jwk' }).x}"\naudience = "steppe"` },
   withAcls: true,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, OidcProvider } from '@steppe/testing';
+import { detachKeyPair, eventually, OidcProvider } from '@steppe/testing';
 import type { KeyObject } from 'node:crypto';
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import type { TestAgent } from '../api/test-agent.js';
@@ -14,8 +14,8 @@ const EXPIRED = `${UNVERIFIED}invalid expiration time (exp) claim: token is expi
 const EARLY = `${UNVERIFIED}invalid not before (nbf) claim: token not yet valid`;
 const ALGORITHM = `${UNVERIFIED}invalid algorithm (alg) header parameter: token signed with unexpected algorithm`;
 
-const rsa = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const rsa = detachKeyPair(generateKeyPairSync('rsa', { modulusLength: 2_048 }));
+const ec = detachKeyPair(generateKeyPairSync('ec', { namedCurve: 'P-256' }));
 const pemOf = (key: KeyObject): string => key.export({ format: 'pem', type: 'spki' }).toString();
 const KEYS = { JWTValidationPubKeys: [pemOf(ec.publicKey), pemOf(rsa.publicKey)] };
 const SIGNERS = {

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
-import { eventually, OidcProvider, removeDirectory } from '@steppe/testing';
+import { detachKeyPair, eventually, OidcProvider, removeDirectory } from '@steppe/testing';
 import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ import { authUrlOf, inSeconds, LoginApi, outcome, REDIRECT } from './login-api.j
 const EXCHANGE = '500 failed to exchange token with provider: ';
 const UNKNOWN = '500 no OIDC request found for client nonce: ';
 const SECRET = 'another-secret-that-is-long-enough-for-every-hash-0123456789-0123456789';
-const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
+const { publicKey, privateKey } = detachKeyPair(generateKeyPairSync('rsa', { modulusLength: 2_048 }));
 const PemKey = privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
 const directory = mkdtempSync(join(tmpdir(), 'steppe-login-'));
 const GOSSIP = { gossipProfile: 'local', enabled: true, bootstrapExpect: 1, authoritativeRegion: 'global' };
