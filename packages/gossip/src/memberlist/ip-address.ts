@@ -30,6 +30,6 @@ export function addressOf(host: string): Uint8Array | undefined {
   if (family === 0) return undefined;
   if (family === 4) return Uint8Array.from(host.split('.'), Number);
   // ipaddr.js rejects zones with punctuation, and reads `::1.2.3.4` as `::ffff:1.2.3.4`.
-  const normalized = host.replace(/%.*$/, '').replace(/^::(?=\d+\.)/, '0::');
+  const normalized = host.replace(/%.*/s, '').replace(/^::(?=\d+\.)/, '0::');
   return Uint8Array.from(ipaddr.IPv6.parse(normalized).toByteArray());
 }

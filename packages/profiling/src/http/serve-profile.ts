@@ -62,7 +62,7 @@ function baseOf({ request }: HttpExchange): string {
 function secondsOf(query: URLSearchParams, maxSeconds: number): number | undefined {
   const text = query.get('seconds');
   if (!text) return undefined;
-  const seconds = /^\d*\.?\d+$/.test(text.slice(0, 32)) ? Number(text) : 0;
+  const seconds = /^(?:\d*\.)?\d+$/.test(text.slice(0, 32)) ? Number(text) : 0;
   if (seconds > 0 && seconds <= maxSeconds) return seconds;
   throw invalid('seconds', text, `a number above 0 and at most ${maxSeconds}`);
 }

@@ -17,7 +17,7 @@ interface AgentName {
  */
 function dnsNames(subjectAltName: string): readonly string[] {
   // Node.js quotes names with special characters. The quoted string must not be parsed as entries.
-  const unquoted = subjectAltName.replaceAll(/"(?:[^"\\]|\\.)*"/g, '');
+  const unquoted = subjectAltName.replaceAll(/"(?:[^"\\]|\\.)*"?/g, '');
   return unquoted.split(', ').flatMap((entry) => (entry.startsWith('DNS:') ? [entry.slice('DNS:'.length)] : []));
 }
 

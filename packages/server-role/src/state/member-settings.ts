@@ -69,7 +69,7 @@ export function memberSettings(config: AgentConfig, sources: MemberSources): Sta
           quotaBytes: etcd.quotaBytes,
           slowness: server.raftMultiplier,
           historyMs: etcd.compactAfterMs,
-          prefix: `${etcd.prefix.replace(/\/+$/, '')}/${region}`,
+          prefix: `${etcd.prefix.replace(/(?<!\/)\/+$/, '')}/${region}`,
         },
         {
           servers: () => otherServers(membership, identity),

@@ -81,7 +81,7 @@ function etcdSettings({ region, server }: AgentConfig): StateOptions {
   return {
     engine: 'etcd',
     addresses,
-    prefix: `${prefix.replace(/\/+$/, '')}/${region}`,
+    prefix: `${prefix.replace(/(?<!\/)\/+$/, '')}/${region}`,
     leaseSeconds: Math.ceil(leaseTtlMs / 1_000),
     space: { historyMs: compactAfterMs, quotaBytes },
     ...(Object.keys(tls).length === 0 ? {} : { tls: () => (tls = readable(readTls) ?? tls) }),

@@ -31,7 +31,7 @@ export const UNREADABLE_POLICY: AclPolicy = Object.freeze({
 /** The job that an unreadable policy is attached to, if that part of it is intact. */
 function attachmentIn(stored: string): AclPolicy['jobAcl'] {
   try {
-    const part = /"JobACL":\{"Group":.*?,"Task":".*?"\}/.exec(stored)?.[0] ?? '';
+    const part = /"JobACL":\{(?:"\w+":"(?:[^"\\]|\\.)*",?)+\}/.exec(stored)?.[0] ?? '';
     return decodeAclPolicy(JSON.parse(`{${part}}`)).jobAcl;
   } catch {
     return undefined;

@@ -22,7 +22,7 @@ export interface EtcdKeys {
 
 /** @param prefix - such as `/steppe/global`; every region needs its own */
 export function etcdKeys(prefix: string): EtcdKeys {
-  const base = prefix.replace(/\/+$/, '');
+  const base = prefix.replace(/(?<!\/)\/+$/, '');
   return {
     format: `${base}/format`,
     state: `${base}/state/`,
