@@ -10,8 +10,6 @@ import type { UserEvent } from './serf-event.js';
 
 const SLOTS = 512;
 const MAX_PER_TIME = 128;
-/** The highest limit that a serf agent can be configured with. Received events stay in memory. */
-const MAX_RECEIVED_BYTES = 9 * 1024;
 /** serf agents refuse to start with a higher limit. */
 const LARGEST_LIMIT_BYTES = 9216;
 
@@ -104,7 +102,7 @@ export class UserEvents {
 
   #accept({ lTime, name, payload, coalesce }: UserEventMessage): boolean {
     const { lamport, emit, logger, metrics } = this.#deps;
-    if (name.length + payload.length > Math.max(MAX_RECEIVED_BYTES, this.#options.maxBytes)) {
+    if (name.length + payload.length > LARGEST_LIMIT_BYTES) {
       metrics.incrCounter(GOSSIP_METRICS.messagesRefused, 1, { reason: 'too-large' });
       return false;
     }

@@ -21,7 +21,7 @@ const SEGMENTS = 8;
 const MIN_SEGMENT_BYTES = 64 * 1024;
 /** Limit for an agent in a restart loop, which leaves many small files. */
 const MAX_SEGMENTS = 256;
-/** Damaged segments that are kept for inspection. Each power cut may add one. */
+/** Corrupt segments that are kept for inspection. Each power cut may add one. */
 const MAX_UNREADABLE = 2;
 /** Maximum delay before a record is written, so that records can be written in batches. */
 const WRITE_DELAY_MS = 50;
