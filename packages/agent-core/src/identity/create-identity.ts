@@ -1,7 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { decodeAsciiText, SteppeError } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentIdentity } from './agent-identity.js';
 
@@ -62,7 +63,8 @@ function serverId(directory: string | undefined, random: Random): string {
   // The parent directory is shared: it also contains the directories of tasks that run as other users.
   mkdirSync(dirname(directory), { recursive: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  writeFileSync(file, `${id}\n`, { mode: 0o600 });
+  replaceFileSync(file, `${id}\n`);
+  syncDirectorySync(dirname(directory));
   return id;
 }
 

@@ -38,7 +38,7 @@ export const writeKey = (file: string, key: KeyObject): void =>
 
 function write(file: string, text: string, mode: number): void {
   try {
-    writeFileSync(file, text, { flag: 'wx', mode });
+    writeFileSync(file, text, { flag: 'wx', mode, flush: true });
   } catch (error) {
     throw new Error(`Failed to write '${file}': ${errorMessage(error)}`, { cause: error });
   }
