@@ -1,7 +1,8 @@
 import type { Clock } from '@steppe/runtime';
-import { clientTls } from '@steppe/runtime/tls/internal';
+import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
 import type { Secret } from '@steppe/domain';
-import { request } from 'node:http';
+import { errorMessage } from '@steppe/domain';
+import { raceDeadline, withDeadline } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 import { connect as connectTcp, isIP } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -70,57 +71,38 @@ const contextOf = ({ ca, certificate, key }: ClientTls) => ({
 });
 
 function step(socket: Socket, event: 'connect' | 'secureConnect', stepMs: number, clock: Clock): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(stepMs, () => reject(silent(stepMs)));
-    const end = (settle: () => void) => () => {
-      timer.cancel();
-      settle();
-    };
-    socket.once(event, end(resolve));
-    // Never removed: an `error` event without a listener would crash the process.
-    socket.on('error', (error) => end(() => reject(error))());
-    socket.once(
-      'close',
-      end(() => reject(new Error('the connection was closed'))),
-    );
-  });
+  return raceDeadline(
+    { clock, timeoutMs: stepMs, reason: () => silent(stepMs) },
+    () =>
+      new Promise<void>((resolve, reject) => {
+        socket.once(event, resolve);
+        // Never removed: an `error` event without a listener would crash the process.
+        socket.on('error', reject);
+        socket.once('close', () => reject(new Error('the connection was closed')));
+      }),
+  );
 }
 
 /** Connects to `address` through a proxy. */
-function throughProxy(proxy: URL, address: string, stepMs: number, clock: Clock): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
-    const credentials = user === ':' ? {} : { 'proxy-authorization': `Basic ${Buffer.from(user).toString('base64')}` };
-    const asked = request({
-      host: proxy.hostname.replace(/^\[|\]$/g, ''),
-      port: proxy.port === '' ? 80 : proxy.port,
-      method: 'CONNECT',
-      path: address,
-      headers: { host: address, ...credentials },
-    });
-    const timer = clock.setTimer(stepMs, () => asked.destroy(silent(stepMs)));
-    const fail = (error: Error): void => {
-      timer.cancel();
-      reject(new Error(`proxy ${proxy.host}: ${error.message}`, { cause: error }));
-    };
-    asked.once('error', fail);
-    asked.once('response', ({ statusCode }) => {
-      asked.destroy();
-      fail(new Error(`refused with HTTP status ${statusCode}`));
-    });
-    asked.once('connect', ({ statusCode }, socket, head) => {
-      if (statusCode !== 200) {
-        socket.destroy();
-        fail(new Error(`refused with HTTP status ${statusCode}`));
-        return;
-      }
-      timer.cancel();
-      socket.on('error', () => undefined);
-      if (head.length > 0) socket.unshift(head);
-      resolve(socket);
-    });
-    asked.end();
-  });
+async function throughProxy(proxy: URL, address: string, stepMs: number, clock: Clock): Promise<Socket> {
+  const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
+  const credentials = user === ':' ? {} : { 'proxy-authorization': `Basic ${Buffer.from(user).toString('base64')}` };
+  const request = {
+    host: proxy.hostname.replace(/^\[|\]$/g, ''),
+    port: proxy.port === '' ? 80 : proxy.port,
+    method: 'CONNECT',
+    path: address,
+    headers: { host: address, ...credentials },
+  };
+  const deadline = { clock, timeoutMs: stepMs, reason: () => silent(stepMs) };
+  try {
+    const { statusCode, socket } = await withDeadline(deadline, (signal) => openHttpRequest({ ...request, signal }));
+    if (statusCode === 200) return socket.on('error', () => undefined);
+    socket.destroy();
+    throw new Error(`refused with HTTP status ${statusCode}`);
+  } catch (error) {
+    throw new Error(`proxy ${proxy.host}: ${errorMessage(error)}`, { cause: error });
+  }
 }
 
 const silent = (ms: number): GrpcError =>
