@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { FakeConsul, hasVault, skipUnless, VaultServer } from '@steppe/testing';
+import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
+import { FakeConsul, hasVault, ownLoopbackNetwork, skipUnless, VaultServer } from '@steppe/testing';
 import { SecretsProxy } from '../vault/secrets-proxy.js';
 import type { Activities } from './activity.js';
 import { repeatAll } from './activity.js';
@@ -65,4 +66,18 @@ skipUnless(
   const renewals = await startVaultRenewals(region, COPIES, { vault, proxy, address });
   // Only the client connects to Vault.
   expect(await leaksOf(renewals, region.agents.slice(1))).toEqual([]);
+});
+
+skipUnless(
+  test,
+  HAS_ETCD,
+  'etcd is not installed',
+)('reads, writes and watches on etcd retain nothing', async () => {
+  const etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 1 });
+  region.onStop(() => etcd.stop());
+  await etcd.start();
+  // The lease must outlast a heap snapshot.
+  const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2m" } }`;
+  await region.start('', state);
+  expect(await leaksOf(await startRequests(region), region.agents.slice(0, 1))).toEqual([]);
 });

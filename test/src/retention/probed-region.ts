@@ -27,8 +27,11 @@ export class ProbedRegion {
   readonly certificateFiles = { server: '', client: '' };
   nodeId = '';
 
-  /** @param shared - further configuration of both agents */
-  async start(shared = ''): Promise<void> {
+  /**
+   * @param shared - further configuration of both agents
+   * @param serverBlock - further settings in the `server` block
+   */
+  async start(shared = '', serverBlock = ''): Promise<void> {
     const { host, port } = await this.link.start({ host: this.server.host, port: 0 });
     // The scheduler runs in the main thread, so that the probe sees its objects.
     await this.#launch(
@@ -38,6 +41,7 @@ export class ProbedRegion {
       server {
         enabled = true bootstrap_expect = 1 scheduler_threads = false
         min_heartbeat_ttl = "200ms" heartbeat_grace = "4m"
+        ${serverBlock}
       }`,
     );
     await eventually(() =>
