@@ -51,7 +51,8 @@ const BANS = {
     ],
   },
   cache: {
-    [`LRUCache of ${VALUES} instead of evicting the oldest key`]: [
+    [`LRUCache of ${VALUES} instead of evicting by hand`]: [
+      `IfStatement[test.left.property.name="size"][test.operator=/^>/] > ExpressionStatement > ${call('clear')}`,
       `${call('next')}[callee.object.callee.property.name="keys"]`,
       'VariableDeclarator[id.elements.0.name="oldest"][init.callee.property.name="keys"]',
     ],

@@ -1,5 +1,5 @@
+import { statOf } from '@steppe/runtime';
 import { ownLoopbackHost, Program } from '@steppe/testing';
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The bundled `steppe` program. */
@@ -28,9 +28,7 @@ export async function startAgent(...flags: readonly string[]): Promise<AgentProc
 
 /** User and system time of a process, in hundredths of a second. */
 export function cpuTicks(pid: number): number {
-  // The process name can contain any character. After it, the times are the twelfth and thirteenth fields.
-  const fields = readFileSync(`/proc/${pid}/stat`, 'latin1')
-    .replace(/^.*\) /s, '')
-    .split(' ');
+  // After the process name, the times are the twelfth and thirteenth fields.
+  const fields = statOf(pid) ?? [];
   return Number(fields[11]) + Number(fields[12]);
 }

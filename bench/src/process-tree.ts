@@ -1,3 +1,4 @@
+import { statOf } from '@steppe/runtime';
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Milliseconds in a clock tick, which is the same on all platforms. */
@@ -35,10 +36,9 @@ const runningProcesses = (): readonly ProcessEntry[] =>
   readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
-      // The name of the program, in parentheses, may contain blanks.
-      const [, name, rest] = /\((.*)\) (.*)/s.exec(textOf(`/proc/${pid}/stat`)) ?? [];
-      if (name === undefined || rest === undefined) return [];
-      const fields = rest.split(' ').map(Number);
+      const fields = statOf(Number(pid))?.map(Number);
+      if (fields === undefined) return [];
+      const name = textOf(`/proc/${pid}/comm`).trimEnd();
       const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
       return [{ pid: Number(pid), name, parent: fields[1] ?? 0, cpuMs: ticks * TICK_MS }];
     });

@@ -1,4 +1,5 @@
 import type { Member, MemberStatus } from '@steppe/values/internal';
+import { LRUCache } from '@steppe/values/internal';
 import type { GossipNode } from '../memberlist/delegate.js';
 import type { NodeVersions } from '../wire/memberlist-message.js';
 import { decodeTags } from '../wire/tags.js';
@@ -8,9 +9,8 @@ type Versions = Pick<Member, 'protocol' | 'delegate'>;
 /** Nodes with the same versions share one object, and so do their members. */
 const versionsOf = new WeakMap<NodeVersions, Versions>();
 
-/** Recently created members by name, so that equal members share one object. Limited in size. */
-const members = new Map<string, Member>();
-const MAX_MEMBERS = 16_384;
+/** Recently created members by name, so that equal members share one object. */
+const members = new LRUCache<string, Member>({ maxSize: 16_384, sizeCalculation: () => 1 });
 
 /** Tags by metadata, so that equal metadata is decoded only once. */
 const tagsOf = new WeakMap<Uint8Array, Member['tags']>();
@@ -34,7 +34,6 @@ export function memberOfNode({ name, host, port, meta, versions }: GossipNode): 
     known.delegate === delegate;
   if (isSame) return known;
   const member: Member = Object.freeze({ name, address: host, port, status: 'alive', tags, protocol, delegate });
-  if (members.size >= MAX_MEMBERS) members.clear();
   members.set(name, member);
   return member;
 }

@@ -1,4 +1,5 @@
 import { Secret } from '@steppe/domain';
+import { LRUCache } from '@steppe/values/internal';
 import type { KeyObject } from 'node:crypto';
 import { createPrivateKey, createPublicKey, hkdfSync, sign, verify } from 'node:crypto';
 import { MAX_KEYS } from './challenge.js';
@@ -53,14 +54,13 @@ export const isSignedByServer = ({ serverPublicKey }: ClientKey, transcript: Buf
   verify(null, Buffer.concat([SIGNED_PREFIX, transcript]), serverPublicKey, signature);
 
 /** Importing a key takes longer than the rest of a handshake. */
-const signingKeys = new Map<string, KeyObject>();
+const signingKeys = new LRUCache<string, KeyObject>({ max: MAX_KEYS });
 
 function signingKey(clusterKey: Secret): KeyObject {
   const known = signingKeys.get(clusterKey.reveal());
   if (known !== undefined) return known;
   const key = Buffer.concat([PKCS8_PREFIX, derive(clusterKey, 'server signature')]);
   const imported = createPrivateKey({ key, format: 'der', type: 'pkcs8' });
-  if (signingKeys.size >= MAX_KEYS) signingKeys.clear();
   signingKeys.set(clusterKey.reveal(), imported);
   return imported;
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../clock/clock.js';
 import type { Logger } from '../logger/logger.js';
+import { abortable, AbortScope } from '../waiting/abort-scope.js';
 import { PHASES } from './startable.js';
 import type { Phase, Startable } from './startable.js';
 
@@ -98,20 +99,14 @@ export class Lifecycle {
   async #stopPart(part: Startable): Promise<void> {
     const { clock, logger } = this.#deps;
     const timeoutMs = Math.max(this.#stopTimeoutMs, part.stopTimeoutMs ?? 0);
-    const deadline = new AbortController();
-    const overrun = new Promise<void>((resolve) => {
-      const timer = clock.setTimer(timeoutMs, () => {
-        logger.warn('component did not stop in time', { part: part.name, timeout_ms: timeoutMs });
-        deadline.abort(new Error('stop deadline exceeded'));
-        resolve();
-      });
-      deadline.signal.addEventListener('abort', () => timer.cancel(), { once: true });
-    });
+    const deadline = new AbortScope({ clock, timeoutMs, reason: () => new Error('stop deadline exceeded') });
     const stopped = (async () => part.stop({ signal: deadline.signal }))().catch((error: unknown) => {
       logger.error('component failed to stop', { part: part.name, error });
     });
-    await Promise.race([stopped, overrun]);
-    if (!deadline.signal.aborted) deadline.abort(new Error('stopped'));
+    await abortable(stopped, deadline.signal).catch(() => {
+      logger.warn('component did not stop in time', { part: part.name, timeout_ms: timeoutMs });
+    });
+    deadline.abort(new Error('stopped'));
   }
 
   #of(phase: Phase): readonly Startable[] {
