@@ -16,6 +16,8 @@ afterEach(async () => {
 });
 
 const get = (path: string, headers = ''): string => `GET ${path} HTTP/1.1\r\nHost: x\r\n${headers}\r\n`;
+const chunked = (path: string, chunk: string, count: number): string =>
+  `${get(path, 'Transfer-Encoding: chunked\r\n')}${`${chunk.length.toString(16)}\r\n${chunk}\r\n`.repeat(count)}0\r\n\r\n`;
 const LARGE = Buffer.alloc(128 * 1_024 * 1_024);
 
 /** Connects to a server that answers with the path, except that it leaves `/wait` to the test. */
@@ -62,7 +64,7 @@ async function setUp(host: string) {
       await clock.advance(70_000);
       expect(JSON.stringify(logger.lines)).toContain(reason);
     });
-  return { port, clock, handled, socket, expectText, expectTimeout };
+  return { port, clock, logger, handled, socket, expectText, expectTimeout };
 }
 
 describe.each(['listener', 'mounted API'])('a connection to a %s', (host) => {
@@ -80,6 +82,28 @@ describe.each(['listener', 'mounted API'])('a connection to a %s', (host) => {
     socket.write(get('/wait').repeat(17));
     await expectText('the limit is 16 open requests');
     await eventually(() => expect(handled.map(({ destroyed }) => destroyed)).toEqual([true]));
+  });
+
+  test.each([
+    ['a running request', chunked('/wait', 'x', 3_000)],
+    ['an answered request', chunked('/early', 'x', 30_000)],
+    ['pipelined requests', get('/wait') + chunked('/next', 'x', 1_000).repeat(3)],
+  ])('is closed if the body of %s has too many tiny chunks', async (_, text) => {
+    const { socket, logger } = await setUp(host);
+    socket.write(text);
+    await eventually(() => expect(JSON.stringify(logger.lines)).toContain('request body too fragmented'));
+  });
+
+  test('takes any number of ordinary chunks, and some tiny ones with each request', async () => {
+    const { socket, expectText } = await setUp(host);
+    for (const [path, size, count] of [
+      ['/long', 100, 10_000],
+      ['/tiny', 1, 1_500],
+      ['/again', 1, 1_500],
+    ] as const) {
+      socket.write(chunked(path, 'x'.repeat(size), count) + get(`${path}/done`));
+      await expectText(`${path}/done`);
+    }
   });
 
   test('is closed if the body of an answered request never ends', async () => {

@@ -8,6 +8,9 @@ import { writeProgress } from './raw-socket.js';
 export const MAX_HEAD_BYTES = 128 * 1_024;
 const MAX_OPEN_REQUESTS = 16;
 const PIPELINE_FULL = `too many pipelined requests: the limit is ${MAX_OPEN_REQUESTS} open requests per connection, with ${MAX_HEAD_BYTES / 1_024} KiB of headers`;
+/** Node.js allocates a buffer for each chunk, TLS record or TCP segment of a body, however small. */
+const FRAGMENTS = { burst: 2_048, bytesEach: 64 };
+const TOO_FRAGMENTED = `request body too fragmented: the limit is ${FRAGMENTS.burst} chunks, and one more for each ${FRAGMENTS.bytesEach} bytes`;
 const SWEEP_MS = 10_000;
 /** Marks a response that has a guard, because it may pass both a listener and a mounted API. */
 const GUARDED = Symbol('guarded');
@@ -31,6 +34,8 @@ interface Connection {
   bytesHandled: number;
   /** A request that was answered before the end of its body, which is being discarded. */
   unfinished: IncomingMessage | undefined;
+  /** Shared by the bodies of pipelined requests. */
+  fragmentsLeft: number;
   stall: { readonly state: string; readonly sinceMs: number } | undefined;
 }
 
@@ -73,7 +78,9 @@ export class ConnectionGuard {
     (response as { [GUARDED]?: true })[GUARDED] = true;
     const connection = this.#track(socket);
     const { open } = connection;
+    if (open.size === 0) connection.fragmentsLeft = FRAGMENTS.burst;
     open.add(response);
+    if (hasLongBody(request)) this.#limitFragments(request, response, connection);
     // Faster than `once`, and there is only one such event.
     response.on('close', () => {
       open.delete(response);
@@ -98,10 +105,35 @@ export class ConnectionGuard {
     this.#sweeps = undefined;
   }
 
+  #limitFragments(request: IncomingMessage, response: ServerResponse, connection: Connection): void {
+    const { socket } = request;
+    const push = request.push.bind(request);
+    // No event reports a fragment without consuming it.
+    request.push = (fragment: Buffer | null): boolean => {
+      if (socket.destroyed) return false;
+      const earned = (fragment?.length ?? 0) / FRAGMENTS.bytesEach;
+      connection.fragmentsLeft = Math.min(FRAGMENTS.burst, connection.fragmentsLeft + earned - 1);
+      if (fragment === null || connection.fragmentsLeft >= 0) return push(fragment);
+      const canRefuse = response.socket !== null && !response.headersSent;
+      this.#close(socket, TOO_FRAGMENTED, canRefuse ? '400 Bad Request' : undefined);
+      return false;
+    };
+    // Node.js would discard a body that nobody has begun to read without counting its fragments.
+    request.read(0);
+    response.once('finish', () => request.resume());
+  }
+
   #track(socket: Socket): Connection {
     let connection = this.#connections.get(socket);
     if (connection !== undefined) return connection;
-    connection = { open: new Set(), isExclusive: false, bytesHandled: 0, unfinished: undefined, stall: undefined };
+    connection = {
+      open: new Set(),
+      isExclusive: false,
+      bytesHandled: 0,
+      unfinished: undefined,
+      fragmentsLeft: 0,
+      stall: undefined,
+    };
     this.#connections.set(socket, connection);
     this.#sweeps ??= this.#deps.clock.setTicker(SWEEP_MS, () => this.#sweep());
     socket.once('close', () => {
@@ -147,6 +179,12 @@ function currentWait(socket: Socket, { open, unfinished, isExclusive, bytesHandl
   if (unfinished?.complete === false) return 'body';
   return isExclusive && socket.bytesRead > bytesHandled ? 'head' : undefined;
 }
+
+/** The short bodies of all open requests together cannot exceed the limit on fragments. */
+const hasLongBody = ({ complete, headers }: IncomingMessage): boolean =>
+  !complete &&
+  (headers['transfer-encoding'] !== undefined ||
+    Number(headers['content-length']) > FRAGMENTS.burst / MAX_OPEN_REQUESTS);
 
 const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
   rawHeaders.reduce((sum, text) => sum + text.length, url.length);
