@@ -129,13 +129,15 @@ describe('AuditLog', () => {
   });
 
   test.each([
-    [403, 'denied'],
-    [404, 'no effect'],
-    [500, 'failed'],
-  ])('a token has a quota for the status %i', async (status, quota) => {
+    [403, '/v1/jobs', 'denied'],
+    [404, '/v1/jobs', 'no effect'],
+    [500, '/v1/jobs', 'failed'],
+    [200, '/v1/validate/job', 'no effect'],
+    [200, '/v1/acl/token/onetime', 'one-time token'],
+  ])('a token has a quota for the status %i of %s', async (status, route, quota) => {
     const log = new AuditLog({ path }, { clock: new SimClock() });
     for (let n = 0; n < 700; n += 1) {
-      const audited = log.begin(callOf('PUT', '\u0001'.repeat(1_024)));
+      const audited = log.begin(callOf('PUT', '\u0001'.repeat(1_024)), { path: route });
       audited?.by({ ...caller, accessorId: 'holder' });
       audited?.end(status);
     }

@@ -5,8 +5,20 @@ import type { AuditEntry } from './audit-record.js';
 const MIB = 1_024 * 1_024;
 /** Bytes of each quota. The burst holds about 10,000 records. */
 const RATE = { burst: 4 * MIB, perSecond: MIB / 86_400 };
-/** These routes change nothing, and succeed for tokens without any permission. */
-const OPEN_QUERIES: ReadonlySet<string> = new Set(['/v1/search', '/v1/search/fuzzy', '/v1/acl/explain']);
+/** These routes change nothing, and succeed for tokens that may write nothing. */
+const QUERIES: ReadonlySet<string> = new Set([
+  '/v1/search',
+  '/v1/search/fuzzy',
+  '/v1/acl/explain',
+  '/v1/agent/monitor',
+  '/v1/agent/monitor/export',
+  '/v1/validate/job',
+  '/v1/jobs/parse',
+  '/v1/jobs/statuses',
+  '/v1/job/:id+/plan',
+]);
+/** Every token may call it. */
+const ONE_TIME_TOKEN = '/v1/acl/token/onetime';
 
 export interface RequestOrigin {
   readonly isAuthenticated: boolean;
@@ -14,7 +26,7 @@ export interface RequestOrigin {
   readonly route: string;
 }
 
-/** Limits the records that callers can cause without permissions. Quotas are separate, so that a flood hides only its own kind. */
+/** Limits the records that callers can cause without permission to write. Quotas are separate, so that a flood hides only its own kind. */
 export class AuditQuota {
   readonly #clock: Clock;
   readonly #buckets = new Map<string, TokenBucket>();
@@ -48,5 +60,6 @@ function quotaName({ status, decision }: AuditEntry, { isAuthenticated, route }:
   if (!isAuthenticated) return status >= 400 ? 'anonymous' : `anonymous ${route}`;
   if (decision === 'denied') return 'denied';
   if (status >= 500) return 'failed';
-  return status >= 400 || OPEN_QUERIES.has(route) ? 'no effect' : undefined;
+  if (route === ONE_TIME_TOKEN) return 'one-time token';
+  return status >= 400 || QUERIES.has(route) ? 'no effect' : undefined;
 }
