@@ -14,7 +14,7 @@ export const RECORDED_MS = Date.UTC(2026, 0, 2);
 /** The server runs `steppe init`, and the worker `steppe-worker join`. */
 type Machine = 'server' | 'worker';
 
-/** What the release gave to its users, in `issued.json`. */
+/** The tokens and replies that the release gave to its users, in `issued.json`. */
 export interface Issued {
   readonly joinToken: string;
   readonly revokedJoinToken: string;

@@ -35,7 +35,7 @@ export interface AllocWatchDeps {
   readonly logger: Logger;
 }
 
-/** What the node knows of the servers' list. A poll blocks until that changes. */
+/** The version of the servers' list that the node has. A poll blocks until that changes. */
 interface Cursor {
   /** 0 makes the poll return at once. */
   readonly minIndex: number;

@@ -15,7 +15,7 @@ const SWEEP_MS = 10_000;
 /** Marks a response that has a guard, because it may pass both a listener and a mounted API. */
 const GUARDED = Symbol('guarded');
 
-/** What an agent can wait for from its peer. */
+/** The time limit of each wait for the peer. */
 const WAITS = {
   head: { maxMs: 60_000, reason: 'the request headers were not complete within 60 seconds' },
   body: { maxMs: 30_000, reason: 'the request body was not complete 30 seconds after the response' },

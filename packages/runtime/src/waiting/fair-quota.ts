@@ -4,7 +4,7 @@ export interface QuotaLimits {
   readonly perOwner?: number;
 }
 
-/** What one connection or request holds of a {@link FairQuota}. */
+/** The part of a {@link FairQuota} that one connection or request holds. */
 export interface QuotaShare {
   /** Sets the amount, an integer. Growing may evict shares, including this one. Has no effect once it is released. */
   resize(amount: number): void;
