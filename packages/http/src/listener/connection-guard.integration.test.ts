@@ -21,7 +21,7 @@ const chunked = (path: string, chunk: string, count: number): string =>
 const LARGE = Buffer.alloc(128 * 1_024 * 1_024);
 
 /** Connects to a server that answers with the path, except that it leaves `/wait` to the test. */
-async function setUp(host: string) {
+async function setUp(host: string, maxConnections = 3) {
   const [clock, logger] = [new SimClock(), new RecordingLogger()];
   const handled: ServerResponse[] = [];
   const handler: RequestHandler = ({ url }, response) => {
@@ -36,7 +36,7 @@ async function setUp(host: string) {
       port: 0,
       tls: undefined,
       maxConnectionsPerClient: 0,
-      maxConnections: 3,
+      maxConnections,
       handshakeTimeoutMs: 0,
     };
     const listener = new HttpListener(options, {
@@ -160,6 +160,34 @@ test('at the total of connections, the address with the most loses one', async (
   await eventually(() => expect(flood.filter(({ destroyed }) => destroyed)).toHaveLength(3));
   socket.write(get('/kept'));
   await expectText('/kept');
+});
+
+test.each([
+  ['tiny chunks', chunked('/wait', 'x', 2_000)],
+  ['long URLs', get('/wait') + get(`/${'x'.repeat(100_000)}`)],
+])('%s on many connections evict only connections of their address', async (_, text) => {
+  const { port, socket, handled, logger, expectText } = await setUp('listener', 1_000);
+  socket.write(chunked('/wait', 'x', 2_000));
+  await eventually(() => expect(handled).toHaveLength(1));
+  for (let n = 0; n < 100; n += 1) {
+    const flood = connect({ port, host: '127.0.0.1', localAddress: '127.0.0.2' }).on('error', () => undefined);
+    cleanups.push(() => flood.destroy());
+    flood.write(text);
+  }
+  await eventually(() => expect(handled).toHaveLength(101));
+  await eventually(() => expect(JSON.stringify(logger.lines)).toContain('too much buffered input'));
+  for (const response of handled) response.end('kept');
+  await expectText('kept');
+});
+
+test('answered requests return their share of the buffered input', async () => {
+  const { socket, handled, logger } = await setUp('listener');
+  socket.resume();
+  for (let n = 0; n < 100; n += 1) {
+    socket.write(get(`/${'x'.repeat(100_000)}`));
+    await eventually(() => expect(handled[n]?.closed).toBe(true));
+  }
+  expect(logger.lines).toEqual([]);
 });
 
 test('too many headers are refused', async () => {

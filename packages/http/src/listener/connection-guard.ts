@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { headBytes, InputQuota } from './input-quota.js';
 import { rawResponse } from './raw-reply.js';
 import { writeProgress } from './raw-socket.js';
 
@@ -48,6 +49,7 @@ interface ConnectionGuardDeps {
 export class ConnectionGuard {
   readonly #deps: ConnectionGuardDeps;
   readonly #connections = new Map<Socket, Connection>();
+  readonly #input = new InputQuota((socket, reason) => this.#refuse(socket, reason));
   #sweeps: Timer | undefined;
 
   constructor(deps: ConnectionGuardDeps) {
@@ -80,20 +82,21 @@ export class ConnectionGuard {
     const { open } = connection;
     if (open.size === 0) connection.fragmentsLeft = FRAGMENTS.burst;
     open.add(response);
-    if (hasLongBody(request)) this.#limitFragments(request, response, connection);
+    this.#input.chargeRequest(response);
+    if (socket.destroyed) return;
+    if (isBodyPending(request)) this.#meterBody(request, response, connection);
     // Faster than `once`, and there is only one such event.
     response.on('close', () => {
       open.delete(response);
+      this.#input.releaseRequest(socket, response);
       if (request.complete) return markHandled(socket, connection);
       connection.unfinished = request;
       request.once('end', () => markHandled(socket, connection));
     });
     if (response.socket !== null) return handle();
-    const [first = response, ...waiting] = open;
+    const [, ...waiting] = open;
     if (open.size > MAX_OPEN_REQUESTS || waiting.reduce((sum, { req }) => sum + headBytes(req), 0) > MAX_HEAD_BYTES) {
-      // The client takes the refusal for the response to its oldest request, so that must not be a running write.
-      const canRefuse = first.socket !== null && !first.headersSent && first.req.method === 'GET';
-      return this.#close(socket, PIPELINE_FULL, canRefuse ? '429 Too Many Requests' : undefined);
+      return this.#refuse(socket, PIPELINE_FULL);
     }
     response.once('socket', () => queueMicrotask(() => void (socket.destroyed || handle())));
   }
@@ -105,15 +108,20 @@ export class ConnectionGuard {
     this.#sweeps = undefined;
   }
 
-  #limitFragments(request: IncomingMessage, response: ServerResponse, connection: Connection): void {
+  #meterBody(request: IncomingMessage, response: ServerResponse, connection: Connection): void {
     const { socket } = request;
     const push = request.push.bind(request);
+    let [bytes, unread] = [0, 0];
     // No event reports a fragment without consuming it.
     request.push = (fragment: Buffer | null): boolean => {
       if (socket.destroyed) return false;
-      const earned = (fragment?.length ?? 0) / FRAGMENTS.bytesEach;
+      if (fragment === null) return push(fragment);
+      bytes += fragment.length;
+      unread = request.readableLength === 0 ? 1 : unread + 1;
+      if (connection.open.has(response)) this.#input.chargeRequest(response, bytes, unread);
+      const earned = fragment.length / FRAGMENTS.bytesEach;
       connection.fragmentsLeft = Math.min(FRAGMENTS.burst, connection.fragmentsLeft + earned - 1);
-      if (fragment === null || connection.fragmentsLeft >= 0) return push(fragment);
+      if (connection.fragmentsLeft >= 0) return push(fragment);
       const canRefuse = response.socket !== null && !response.headersSent;
       this.#close(socket, TOO_FRAGMENTED, canRefuse ? '400 Bad Request' : undefined);
       return false;
@@ -138,6 +146,7 @@ export class ConnectionGuard {
     this.#sweeps ??= this.#deps.clock.setTicker(SWEEP_MS, () => this.#sweep());
     socket.once('close', () => {
       this.#connections.delete(socket);
+      this.#input.releaseConnection(socket);
       if (this.#connections.size === 0) this.stop();
     });
     return connection;
@@ -147,6 +156,8 @@ export class ConnectionGuard {
     const nowMs = this.#deps.clock.monotonic();
     for (const [socket, connection] of this.#connections) {
       const wait = socket.destroyed ? undefined : currentWait(socket, connection);
+      const unfinishedBytes = wait === 'head' ? socket.bytesRead - connection.bytesHandled : 0;
+      this.#input.chargeUnfinishedHead(socket, Math.min(unfinishedBytes, MAX_HEAD_BYTES));
       if (wait === undefined) {
         connection.stall = undefined;
         continue;
@@ -156,6 +167,14 @@ export class ConnectionGuard {
       if (nowMs - connection.stall.sinceMs < WAITS[wait].maxMs) continue;
       this.#close(socket, WAITS[wait].reason, wait === 'head' ? '408 Request Timeout' : undefined);
     }
+  }
+
+  #refuse(socket: Socket, reason: string): void {
+    const [first] = this.openResponses(socket);
+    // The client takes the refusal for the response to its oldest request, so that must not be a running write.
+    const canRefuse =
+      first === undefined || (first.socket !== null && !first.headersSent && first.req.method === 'GET');
+    this.#close(socket, reason, canRefuse ? '429 Too Many Requests' : undefined);
   }
 
   #close(socket: Socket, reason: string, status: string | undefined): void {
@@ -180,11 +199,5 @@ function currentWait(socket: Socket, { open, unfinished, isExclusive, bytesHandl
   return isExclusive && socket.bytesRead > bytesHandled ? 'head' : undefined;
 }
 
-/** The short bodies of all open requests together cannot exceed the limit on fragments. */
-const hasLongBody = ({ complete, headers }: IncomingMessage): boolean =>
-  !complete &&
-  (headers['transfer-encoding'] !== undefined ||
-    Number(headers['content-length']) > FRAGMENTS.burst / MAX_OPEN_REQUESTS);
-
-const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
-  rawHeaders.reduce((sum, text) => sum + text.length, url.length);
+const isBodyPending = ({ complete, headers }: IncomingMessage): boolean =>
+  !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0);
