@@ -77,10 +77,10 @@ export async function writeCommonJs({ folder, modules, target }) {
 const vendorFile = (library) =>
   join('vendor', `${library.replace(/\.js$/, '').replaceAll(/[@/]+/g, '-').replace(/^-/, '')}.cjs`);
 
-/** The names that a compiled module imports from a library. */
+/** The names that a compiled module imports or re-exports from a library. */
 function namesImported(module, library) {
   const text = readFileSync(module, 'utf8');
-  return [...text.matchAll(/\bimport \{([^}]*)\} from '([^']+)'/g)]
+  return [...text.matchAll(/\b(?:import|export) \{([^}]*)\} from '([^']+)'/g)]
     .filter(([, , from]) => from === library)
     .flatMap(([, names]) => names.split(',').map((name) => name.split(' as ')[0].trim()));
 }
