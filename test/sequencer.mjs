@@ -7,7 +7,7 @@ const GROUPS = [
   // They change the networks of the machine, which makes Chromium abort its requests.
   /\/src\/e2e\/(container|group-networks)/,
   // The longest files, so that none of them runs alone at the end.
-  /\/src\/(install\/|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  /\/src\/(install\/|retention\/agents|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
   undefined,
   /\/src\/console\//,
 ];

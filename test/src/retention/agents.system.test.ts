@@ -11,7 +11,8 @@ import { ProbedRegion } from './probed-region.js';
 import { startRenewals, startVaultRenewals } from './renewals.js';
 import { reconnects, startRequests } from './requests.js';
 
-jest.setTimeout(900_000);
+// A round takes about 20 seconds, and several times as long on an overloaded machine.
+jest.setTimeout(1_800_000);
 
 /** The least number of times that each activity happens in a round. */
 const REPETITIONS = 12;
