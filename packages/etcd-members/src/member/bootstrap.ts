@@ -8,6 +8,8 @@ export interface MemberReport {
   readonly etcdVersion?: string | undefined;
   /** Set by a server without a member until its etcd version has been approved for joining. */
   readonly isHeldBack?: boolean;
+  /** Ids of the servers that it has seen leave. Earlier releases do not report them. */
+  readonly leftServers?: readonly string[];
   /** Absent while the server has no member. */
   readonly cluster?: Cluster & {
     /** Whether it has a leader, as far as the server knows. */

@@ -371,7 +371,8 @@ export class LocalMember {
     const { record } = this.#stateFile;
     if (name === 'pledge') return record === undefined && this.#discovery.acceptProposal(body as BootstrapProposal);
     if (name !== 'report') throw new Error(`unknown peer request "${name}"`);
-    const local = { expect: this.#options.expect, etcdVersion: this.#program?.version };
+    const leftServers = this.#deps.servers().flatMap(({ id, status }) => (status === 'left' ? id : []));
+    const local = { expect: this.#options.expect, etcdVersion: this.#program?.version, leftServers };
     const report: MemberReport =
       record === undefined || record.isEmpty
         ? { ...local, isHeldBack: !this.#isApproved }

@@ -76,6 +76,18 @@ suite('servers that run their own etcd members', () => {
     await last.write('alone again');
   });
 
+  test('keep the vote of an unknown server until one of them has seen it leave, even a follower', async () => {
+    const region = newRegion();
+    const servers = await Promise.all(['a', 'b', 'c'].map((id) => region.start(id)));
+    await region.consistsOf('a', 'b', 'c');
+    await servers.pop()?.stop();
+    region.servers.delete('c');
+    const leader = await region.led();
+    await region.consistsOf('a', 'b', 'c');
+    servers.find((server) => server !== leader)?.sawLeave.add('c');
+    await region.consistsOf('a', 'b');
+  });
+
   test('continue with one server after the others are lost, and take the others back without their data', async () => {
     const region = newRegion();
     await Promise.all(['a', 'b', 'c'].map((id) => region.start(id)));

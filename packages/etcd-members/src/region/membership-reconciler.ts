@@ -3,6 +3,7 @@ import { retry, SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
 import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
 import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
+import type { MemberReport } from '../member/bootstrap.js';
 import { peerUrl, serverIdOf } from '../member/etcd-arguments.js';
 import type { LocalMember } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
@@ -164,21 +165,33 @@ export class MembershipReconciler implements StoragePeers {
     };
   }
 
-  /** Members whose servers gossip does not know count as failed. */
-  #servers(members: readonly MemberView[]): Promise<readonly ServerView[]> {
+  /**
+   * Members whose servers gossip does not know count as failed, unless another server has seen them leave: gossip does
+   * not repeat a departure to a leader that has restarted since, or has missed a prune.
+   */
+  async #servers(members: readonly MemberView[]): Promise<readonly ServerView[]> {
     const servers = this.#deps.servers();
     const missing = members.flatMap(({ serverId }): KnownServer[] =>
       serverId === undefined || servers.some(({ id }) => id === serverId)
         ? []
         : [{ id: serverId, name: serverId, status: 'failed' }],
     );
-    return Promise.all([...servers, ...missing].map((server) => this.#server(server)));
+    const all = [...servers, ...missing];
+    const reports = await Promise.all(all.map((server) => this.#reportOf(server)));
+    const left = new Set(reports.flatMap((report) => report?.leftServers ?? []));
+    return all.map((server, index) => {
+      const status = server.status === 'failed' && left.has(server.id) ? 'left' : server.status;
+      return this.#server({ ...server, status }, reports[index]);
+    });
   }
 
-  async #server({ id, status, supervisorAddress }: KnownServer): Promise<ServerView> {
+  async #reportOf({ id, status }: KnownServer): Promise<MemberReport | undefined> {
+    const { member } = this.#deps;
+    return id !== member.serverId && status === 'alive' ? member.report(id).catch(() => undefined) : undefined;
+  }
+
+  #server({ id, status, supervisorAddress }: KnownServer, report: MemberReport | undefined): ServerView {
     const isOther = id !== this.#deps.member.serverId;
-    const report =
-      isOther && status === 'alive' ? await this.#deps.member.report(id).catch(() => undefined) : undefined;
     const isBlank = report !== undefined && report.cluster === undefined;
     return {
       id,

@@ -86,6 +86,8 @@ export class Server {
   readonly host = ownLoopbackHost();
   readonly logger = new RecordingLogger();
   readonly folder: string;
+  /** Departures that only this server knows of. */
+  readonly sawLeave = new Set<string>();
   readonly state: ServerState;
   readonly store: EngineStateStore;
 
@@ -131,7 +133,9 @@ export class Server {
       {
         servers: () => [
           ...[...region.servers.values()].filter((other) => other.id !== id).map(known),
-          ...[...region.left].map((other): KnownServer => ({ id: other, name: other, status: 'left' })),
+          ...[...region.left, ...this.sawLeave].map(
+            (other): KnownServer => ({ id: other, name: other, status: 'left' }),
+          ),
         ],
         onServersChange: () => undefined,
         isLeaving: () => false,

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
-import { closedPort, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
+import { closedPort, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
@@ -86,6 +86,29 @@ describe('a pool with one member', () => {
     for (const name of ['a.global', 'nobody']) await pool.forceLeave(name, { prune: true });
     expect(pool.local().status).toBe('alive');
   });
+});
+
+test('a pruned member is remembered as left until it returns', async () => {
+  const { pool } = await startPool();
+  const host = ownLoopbackHost();
+  const join = async (port: number): Promise<GossipPool> => {
+    const other = await startPool({ name: 'b.global', host, port });
+    await eventually(async () => {
+      await other.pool.join([`127.0.0.1:${pool.port}`], { signal });
+      expect(pool.members()).toHaveLength(2);
+    });
+    return other.pool;
+  };
+  const gone = await join(0);
+  const { port } = gone;
+  await gone.leave();
+  await gone.stop();
+  expect(pool.pruned()).toEqual([]);
+  await eventually(() => pool.forceLeave('b.global', { prune: true }));
+  expect(pool.members()).toHaveLength(1);
+  expect(pool.pruned()).toMatchObject([{ name: 'b.global', status: 'left' }]);
+  await join(port);
+  expect(pool.pruned()).toEqual([]);
 });
 
 describe('joining', () => {

@@ -8,6 +8,7 @@ import { openLocalKeyring } from '../keyring/open-local-keyring.js';
 import { CheckedKeyOperations } from '../keyring/checked-key-operations.js';
 import type { MemberlistTiming } from '../memberlist/options.js';
 import type { SuspicionRecord } from '../memberlist/suspicion.js';
+import { ExpiringMap } from '../serf/expiring-map.js';
 import { NOMAD_SERF_TIMING } from '../serf/options.js';
 import { Serf } from '../serf/serf.js';
 import type { MemberGuard } from '../serf/serf-delegate.js';
@@ -51,6 +52,8 @@ export interface GossipPoolDeps {
   readonly resolver?: Resolver;
 }
 
+const PRUNED_LIMITS = { ttlMs: 24 * 3_600_000, maxSize: 1_024 };
+
 /**
  * An agent's gossip pool: a {@link Serf} on real sockets, with name resolution and with its keys and members stored in
  * files.
@@ -63,6 +66,7 @@ export class GossipPool implements Membership, Startable {
   readonly #localKeyring: LocalKeyring | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #lag: LoopLag;
+  readonly #pruned: ExpiringMap<Member>;
   #serf: Serf | undefined;
   #keyOperations: CheckedKeyOperations | undefined;
 
@@ -75,6 +79,7 @@ export class GossipPool implements Membership, Startable {
       encryptKey,
       keyringFile === undefined ? noKeyStorage : new KeyringFile(keyringFile),
     );
+    this.#pruned = new ExpiringMap(PRUNED_LIMITS, deps);
     this.#lag = new LoopLag({ clock: deps.clock, onLag: (ms) => this.#serf?.noteLoopLag(ms) });
   }
 
@@ -107,8 +112,13 @@ export class GossipPool implements Membership, Startable {
         ...(snapshotFile === undefined ? {} : { snapshotStore: new FileSnapshotStore(snapshotFile) }),
       },
     );
-    serf.onEvent(({ type }) => {
-      if (type !== 'user' && type !== 'query') this.#changed();
+    serf.onEvent((event) => {
+      if (event.type === 'user' || event.type === 'query') return;
+      for (const member of 'members' in event ? event.members : []) {
+        if (event.type === 'member-reap' && member.status === 'left') this.#pruned.set(member.name, member);
+        else this.#pruned.delete(member.name);
+      }
+      this.#changed();
     });
     await serf.start();
     this.#serf = serf;
@@ -133,6 +143,10 @@ export class GossipPool implements Membership, Startable {
 
   members(): readonly Member[] {
     return this.#serf?.members() ?? NOBODY;
+  }
+
+  pruned(): readonly Member[] {
+    return this.#pruned.values();
   }
 
   async join(addresses: readonly string[], { signal }: { readonly signal: AbortSignal }): Promise<JoinResult> {

@@ -34,6 +34,11 @@ export class ExpiringMap<V> {
     return entry === undefined || entry.expiresMs <= this.#clock.monotonic() ? undefined : entry.value;
   }
 
+  values(): readonly V[] {
+    this.#dropExpired();
+    return Array.from(this.#entries.values(), ({ value }) => value);
+  }
+
   set(name: string, value: V): void {
     if (name.length > MAX_NAME_LENGTH) return;
     this.#dropExpired();
