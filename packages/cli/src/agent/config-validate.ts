@@ -1,6 +1,7 @@
 import { validateTls } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
-import { diskFiles, loadAgentConfig, machineInterfaces } from '@steppe/config';
+import { diskFiles, machineInterfaces } from '@steppe/config';
+import { loadForValidation } from '@steppe/config/internal';
 import { errorMessage } from '@steppe/domain';
 import { resolveModule } from '@steppe/extension/internal';
 import { availableParallelism } from 'node:os';
@@ -13,7 +14,7 @@ export const configValidate = defineCommand({
   run: async ({ args, io }) => {
     if (args.length === 0) throw new UsageError('Must specify at least one config file or directory');
     try {
-      const { config, warnings } = loadAgentConfig(
+      const { config, warnings } = loadForValidation(
         { flags: { config: args }, environment: io.environment },
         { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
       );

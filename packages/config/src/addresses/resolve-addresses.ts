@@ -12,7 +12,25 @@ import { fillAddressTemplate } from './address-template.js';
  * @throws CONFIG_INVALID naming the setting
  */
 export function resolveAddresses(config: AgentConfig, interfaces: Interfaces): AgentConfig {
-  const fill = (text: string, key: string): string => fillAddressTemplate(text, key, interfaces).trim();
+  return resolve(config, interfaces, '');
+}
+
+const EXAMPLE_ADDRESS = '10.0.0.1';
+const EXAMPLE_MACHINE: Interfaces = () => [
+  { interface: 'example', address: EXAMPLE_ADDRESS, internal: false, isDefaultRoute: true },
+  { interface: 'lo', address: '127.0.0.1', internal: true },
+];
+
+/**
+ * {@link resolveAddresses} on a made-up machine that has every address that the configuration asks for.
+ * @throws CONFIG_INVALID for mistakes that do not depend on the machine
+ */
+export function resolveExampleAddresses(config: AgentConfig): AgentConfig {
+  return resolve(config, EXAMPLE_MACHINE, EXAMPLE_ADDRESS);
+}
+
+function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string): AgentConfig {
+  const fill = (text: string, key: string): string => fillAddressTemplate(text, key, interfaces, fallback).trim();
   const bindAddr = fill(config.bindAddr, 'bind_addr');
   const bindOf = (name: 'http' | 'rpc' | 'serf'): string =>
     fill(config.addresses[name], `addresses.${name}`) || bindAddr;

@@ -1,5 +1,6 @@
 import type { Interfaces } from '@steppe/values';
-import { resolveAddresses } from '../addresses/resolve-addresses.js';
+import { errorMessage } from '@steppe/values';
+import { resolveAddresses, resolveExampleAddresses } from '../addresses/resolve-addresses.js';
 import type { AgentFlags } from '../flags/agent-flags.js';
 import { environmentLayer, flagsLayer, overridingEnvironmentLayer } from '../flags/agent-flags.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
@@ -46,7 +47,38 @@ export function loadAgentConfig(
   { flags, environment }: LoadRequest,
   { files, interfaces, cpuCount }: LoadDeps,
 ): LoadedConfig {
-  const { sources, warnings } = readSources(flags.config ?? [], files);
+  const read = readSources(flags.config ?? [], files);
+  return load({ flags, environment }, { ...read, cpuCount }, (config) => resolveAddresses(config, interfaces));
+}
+
+/**
+ * Loads files that may be meant for another machine: an address or CPU that this one lacks is only a warning. The
+ * result may have made-up addresses, so no agent must start with it.
+ * @throws every code of this package
+ */
+export function loadForValidation(request: LoadRequest, { files, interfaces, cpuCount }: LoadDeps): LoadedConfig {
+  // A pipe can be read only once.
+  const read = readSources(request.flags.config ?? [], files);
+  try {
+    return load(request, { ...read, cpuCount }, (config) => resolveAddresses(config, interfaces));
+  } catch (error) {
+    const { config, warnings } = load(
+      request,
+      { ...read, cpuCount: Number.POSITIVE_INFINITY },
+      resolveExampleAddresses,
+    );
+    return {
+      config,
+      warnings: [...warnings, `WARNING: An agent would not start on this machine: ${errorMessage(error)}`],
+    };
+  }
+}
+
+function load(
+  { flags, environment }: LoadRequest,
+  { sources, warnings, cpuCount }: ReturnType<typeof readSources> & Pick<LoadDeps, 'cpuCount'>,
+  withAddresses: (config: AgentConfig) => AgentConfig,
+): LoadedConfig {
   const devMode = flags.dev === true;
   const ofFlags = flagsLayer(flags);
   const layers = [
@@ -62,7 +94,7 @@ export function loadAgentConfig(
     (base, layer) => mergeLayers(base, layer, AGENT_SCHEMA),
     defaultAgentConfig(),
   );
-  const config = resolveAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) }, interfaces);
+  const config = withAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) });
   validateConfig(config, { cpuCount });
   const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];
   const ignoredWarning =

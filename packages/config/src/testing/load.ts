@@ -43,10 +43,13 @@ export interface LoadSetting {
 }
 
 /** Loads a configuration like an agent does: passes every file with `-config`, in order, followed by `args`. */
-export function load({ args = [], environment = {}, files = {}, interfaces = MACHINE }: LoadSetting): LoadedConfig {
+export function load(
+  { args = [], environment = {}, files = {}, interfaces = MACHINE }: LoadSetting,
+  loader: typeof loadAgentConfig = loadAgentConfig,
+): LoadedConfig {
   const given = Object.keys(files).map((path) => `-config=${path}`);
   const flags = parseAgentFlags(args.some((arg) => arg.startsWith('-config')) ? args : [...given, ...args]);
-  return loadAgentConfig({ flags, environment }, { files: memoryFiles(files), interfaces, cpuCount: 4 });
+  return loader({ flags, environment }, { files: memoryFiles(files), interfaces, cpuCount: 4 });
 }
 
 /** Loads the configuration of a dev agent with one file. */
