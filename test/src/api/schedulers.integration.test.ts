@@ -218,3 +218,27 @@ test('without workers, evaluations stay ready until workers are added', async ()
   await eventually(async () => expect(await statuses()).toEqual(['complete', 'complete']));
   await agent.stop();
 });
+
+test('the health of a server warns about the setting that keeps jobs from being scheduled', async () => {
+  const agent = await startSchedulingAgent({ settings: FOUR, cpuCount: CPU_COUNT });
+  const { put } = schedulersOf(agent);
+  const expectMessage = async (pattern: RegExp): Promise<void> => {
+    const reply = await agent.request('/v1/agent/health?type=server');
+    expect([reply.status, reply.json()]).toEqual([
+      200,
+      { server: { ok: true, message: expect.stringMatching(pattern) } },
+    ]);
+  };
+  try {
+    await put(body(0));
+    await expectMessage(/num_schedulers is 0/);
+    await put(body(1, ['_core', 'service', 'system']));
+    await expectMessage(/batch, sysbatch are not scheduled: enabled_schedulers/);
+    await put(body(1));
+    await expectMessage(/^ok$/);
+    await agent.put('/v1/operator/scheduler/configuration', { PauseEvalBroker: true });
+    await expectMessage(/PauseEvalBroker/);
+  } finally {
+    await agent.stop();
+  }
+});

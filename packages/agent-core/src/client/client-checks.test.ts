@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { RegistrationCheck } from './client-checks.js';
+import { HeartbeatCheck, RegistrationCheck } from './client-checks.js';
 
 const WAITING = { failure: undefined };
 const FAILING = { failure: 'no leader' };
@@ -18,4 +18,11 @@ test.each([
     ok,
     ...(text !== undefined && { message: expect.stringContaining(text) }),
   });
+});
+
+test.each([
+  [undefined, 'ok'],
+  ['connection refused', 'the heartbeat is overdue, because no server accepts it: connection refused'],
+])('a node whose heartbeat has the problem %s stays healthy', (problem, message) => {
+  expect(new HeartbeatCheck({ heartbeatProblem: () => problem }).check()).toEqual({ ok: true, message });
 });

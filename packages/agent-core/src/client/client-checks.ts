@@ -74,3 +74,20 @@ export class RegistrationCheck implements HealthCheck {
     return { ok: false, message: `the node is not registered: ${pending.failure ?? 'no server has answered yet'}` };
   }
 }
+
+/** Missed heartbeats are only a warning, because the client's tasks keep running. */
+export class HeartbeatCheck implements HealthCheck {
+  readonly name = 'heartbeat';
+  readonly role = 'client';
+  readonly #client: Pick<ClientRuntime, 'heartbeatProblem'>;
+
+  constructor(client: Pick<ClientRuntime, 'heartbeatProblem'>) {
+    this.#client = client;
+  }
+
+  check(): HealthResult {
+    const problem = this.#client.heartbeatProblem?.();
+    if (problem === undefined) return HEALTHY;
+    return { ok: true, message: `the heartbeat is overdue, because no server accepts it: ${problem}` };
+  }
+}

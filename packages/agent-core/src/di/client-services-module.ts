@@ -9,7 +9,13 @@ import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { FingerprintCheck, KnownServersCheck, RegionCheck, RegistrationCheck } from '../client/client-checks.js';
+import {
+  FingerprintCheck,
+  HeartbeatCheck,
+  KnownServersCheck,
+  RegionCheck,
+  RegistrationCheck,
+} from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
@@ -63,6 +69,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   provide(bind(KnownServersCheck), { client: ClientRuntime }, ({ client }) => new KnownServersCheck(client));
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
+  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new HeartbeatCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new FingerprintCheck(client));
   provide(
     bind(HealthCheck),

@@ -170,6 +170,8 @@ test.each<[string, string, string, Script]>([
   ],
   ['agents.clock', 'warning', B, failing('server-clock', true)],
   ['servers.storage', 'critical', B, failing('storage', false)],
+  ['servers.schedulers', 'warning', 'the region', failing('schedulers', true)],
+  ['servers.schedulers', 'warning', 'the region', failing('eval-broker', true)],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_interval: '0s' } } })],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_error: 'ENOSPC' } } })],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_age: '3h0m0s' } } })],

@@ -93,7 +93,7 @@ export class HeartbeatLoop {
     return this.#contact;
   }
 
-  /** Why the most recent failed call failed. */
+  /** Why the last call failed; `undefined` if it succeeded. */
   get lastFailure(): string | undefined {
     return this.#lastFailure;
   }
@@ -211,6 +211,7 @@ export class HeartbeatLoop {
     const { caller, clock, onReply } = this.#deps;
     const reply = await caller.call((server) => this.#ask(server, perform), { signal });
     this.#failures = 0;
+    this.#lastFailure = undefined;
     // If the heartbeat was late by less than that, only the node's status shows that the servers have missed it.
     const isMissed = this.#status === 'ready' && reply.status === 'initializing';
     this.#status = reply.status;

@@ -344,6 +344,19 @@ describe('server list', () => {
     expect(asked.slice(3)).toEqual(asked.slice(0, 3));
   });
 
+  test('reports an overdue heartbeat until a server answers again', async () => {
+    const { client, clock, link, start } = create();
+    await start();
+    await clock.advance(60_000);
+    expect(client.heartbeatProblem()).toBeUndefined();
+    link.silent = ['10.0.0.1:4647'];
+    await clock.advance(link.reply.heartbeatTtlMs + GRACE_MS);
+    expect(client.heartbeatProblem()).toEqual(expect.any(String));
+    link.silent = [];
+    await clock.advance(120_000);
+    expect(client.heartbeatProblem()).toBeUndefined();
+  });
+
   test('replaces a server that is paused before the others miss the node', async () => {
     const { clock, link, start } = create({ chance: 0.99 });
     const servers = ['10.0.0.1:4647', '10.0.0.2:4647'];

@@ -199,6 +199,13 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return lastContact === undefined ? { failure: lastFailure } : undefined;
   }
 
+  heartbeatProblem(): string | undefined {
+    const { lastContact, lastFailure } = this.#parts.session;
+    if (lastContact === undefined) return undefined;
+    // A heartbeat is sent when it is due, so it is only a problem once the call has failed or timed out.
+    return this.#parts.clock.monotonic() >= lastContact.atMs + lastContact.heartbeatTtlMs ? lastFailure : undefined;
+  }
+
   onDidContact(listener: () => void): () => void {
     return this.#parts.session.onDidContact(listener);
   }

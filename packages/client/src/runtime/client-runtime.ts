@@ -28,6 +28,8 @@ export interface ClientRuntime {
   fingerprintProblem?(): FingerprintProblem | undefined;
   /** `undefined` once the node has registered since its start. Until then, why the last attempt failed, if one has. */
   pendingRegistration?(): { readonly failure: string | undefined } | undefined;
+  /** Why no server has accepted the heartbeat that is due; `undefined` if none is due, or the node has not registered. */
+  heartbeatProblem?(): string | undefined;
   /** Calls `listener` whenever a server has accepted a registration or heartbeat. Returns a function that removes it. */
   onDidContact?(listener: () => void): () => void;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */

@@ -10,6 +10,7 @@ import { nodesModule } from './nodes-module.js';
 import { replicationModule } from './replication-module.js';
 import { rpcEndpointsModule } from './rpc-endpoints-module.js';
 import { schedulerWorkersModule } from './scheduler-workers-module.js';
+import { schedulingHealthModule } from './scheduling-health-module.js';
 import { storageModule } from './storage-module.js';
 
 /** Services of the server role, and the handlers of all resources. */
@@ -25,5 +26,6 @@ export const serverRoleModule = combineModules([
   replicationModule,
   leaderSchedulingModule,
   schedulerWorkersModule,
+  schedulingHealthModule,
   ...RESOURCE_MODULES,
 ]);

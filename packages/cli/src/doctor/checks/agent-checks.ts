@@ -15,7 +15,7 @@ import { clockFindings, MAJORITY, regionClock, SYNCHRONIZE } from './region-cloc
 const LIMITS = /^(server|client)-process-limits$/;
 const CERTIFICATES = /^(server|client)-certificates$/;
 const CLOCKS = /^(server|client|peer)-clock$/;
-const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^storage$/];
+const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^(storage|schedulers|eval-broker)$/];
 
 /** Steppe's version is the build metadata of the API's. */
 const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));

@@ -237,6 +237,25 @@ function durationMs(text: string | undefined): number | undefined {
   }
 }
 
+/** By the name of the servers' health check. */
+const SCHEDULING_REMEDIES = {
+  schedulers:
+    'On at least one server, set server.num_schedulers above 0, remove server.enabled_schedulers or complete it, and reload; a reload also undoes changes made through /v1/agent/schedulers/config. If a stopped server has the missing workers, start it instead.',
+  'eval-broker': 'Resume it with `steppe operator scheduler set-config -pause-eval-broker=false`.',
+};
+
+/** Every server reports on the whole region, so one finding stands for all. */
+function schedulingFindings({ region }: Facts): readonly Outcome[] {
+  const results = region.agents.flatMap(({ diagnostics }) => valueOf(diagnostics)?.checks ?? []);
+  return [
+    ...Object.entries(SCHEDULING_REMEDIES).flatMap(([check, remedy]): readonly Finding[] => {
+      const cause = results.find(({ name }) => name === check)?.message;
+      return cause === undefined ? [] : [{ severity: 'warning', subject: REGION, cause, remedy }];
+    }),
+    ...eachServer(region, diagnosticsOf, () => []),
+  ];
+}
+
 export const SERVER_CHECKS: readonly Check[] = [
   { id: 'region.connection', judge: connectionFindings },
   { id: 'region.leader', judge: leaderFindings },
@@ -249,6 +268,7 @@ export const SERVER_CHECKS: readonly Check[] = [
         checks.filter(({ name }) => name === 'storage').map((result) => healthFinding(agent, result)),
       ),
   },
+  { id: 'servers.schedulers', judge: schedulingFindings },
   {
     id: 'servers.backups',
     judge: ({ region }) => eachServer(region, settingsOf, (settings, { subject }) => backupFindings(settings, subject)),
