@@ -81,6 +81,8 @@ function cases(): Readonly<Record<string, Case>> {
     'GET /v1/volumes/claims': { url: '/v1/volumes/claims' },
     'DELETE /v1/volumes/claim/:id': { url: `/v1/volumes/claim/${uuidOf(1)}`, status: 500 },
     'PUT /v1/volume/host/create': { url: '/v1/volume/host/create', body: { Volume: { Name: 'data' } } },
+    'PUT /v1/volume/host/create/*': { url: '/v1/volume/host/create/', body: { Volume: {} }, status: 500 },
+    'PUT /v1/volume/host/register/*': { url: '/v1/volume/host/register/', body: { Volume: {} }, status: 500 },
     'PUT /v1/volume/host/register': { url: '/v1/volume/host/register', body: { Volume: {} }, status: 500 },
     'GET /v1/allocation/:id': { url: `/v1/allocation/${alloc}`, hides: 'shop' },
     'GET /v1/deployment/:id': { url: `/v1/deployment/${deployment}`, hides: 'shop' },

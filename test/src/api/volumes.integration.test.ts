@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
+import { secretOf, startDevAgent } from './test-agent.js';
 
 interface Volume {
   readonly ID: string;
@@ -93,6 +93,51 @@ describe('a volume', () => {
       text: `could not verify host path for "own": stat ${directory}/none: no such file or directory`,
     });
   });
+});
+
+test.each(['/', '/delete'])('the suffix %s after an ID or operation is ignored', async (suffix) => {
+  const body = { Volume: { Name: `suffix-${suffix.length}` } };
+  expect((await send('PUT', `/v1/volume/host/register${suffix}`, 'creator', body)).status).toBe(403);
+  const { text } = await send('POST', `/v1/volume/host/create/x${suffix}`, 'creator', body);
+  const { ID, HostPath } = (JSON.parse(text) as { readonly Volume: Volume }).Volume;
+  const path = `/v1/volume/host/${ID}${suffix}`;
+  expect(JSON.parse((await send('GET', path, 'creator')).text)).toMatchObject({ ID });
+  expect((await send('DELETE', path, 'creator')).status).toBe(403);
+  expect((await send('DELETE', path, 'deleter')).status).toBe(200);
+  expect(existsSync(HostPath)).toBe(false);
+});
+
+test('events tell readers of volumes about each one that is created, ready or deleted', async () => {
+  const path = '/v1/event/stream?topic=HostVolume:watched';
+  expect((await send('GET', path, 'deleter')).status).toBe(403);
+  for (const more of ['namespace=other', 'topic=Job', 'topic=ACLToken', 'topic=*']) {
+    expect((await send('GET', `${path}&${more}`, 'creator')).status).toBe(403);
+  }
+  const stream = await fetch(`${agent.url}${path}&namespace=*`, { headers: { 'X-Nomad-Token': secretOf('creator') } });
+  const { NodeID } = await create({ Name: 'unwatched' });
+  expect((await write('register', { Name: 'watched', NodeID, HostPath: `${directory}/none` })).status).toBe(500);
+  const { ID, HostPath } = await create({ Name: 'watched' });
+  await ready(ID);
+  await send('DELETE', `/v1/volume/host/${ID}`);
+  let text = '';
+  for await (const chunk of stream.body ?? []) {
+    text += Buffer.from(chunk as Uint8Array).toString();
+    if (text.includes('HostVolumeDeleted') && text.endsWith('\n')) break;
+  }
+  const lines = text.trim().split('\n');
+  const events = lines.flatMap((line) => (JSON.parse(line) as { readonly Events?: readonly object[] }).Events ?? []);
+  const common = {
+    Key: ID,
+    Namespace: 'default',
+    FilterKeys: [ID, 'watched', 'mkdir'],
+    Payload: { Volume: { HostPath } },
+  };
+  // The first two are the same event if the node offers the volume before it reports its creation.
+  expect([events[0], ...events.slice(-2)]).toMatchObject([
+    { ...common, Type: 'HostVolumeRegistered' },
+    { ...common, Payload: { Volume: { State: 'ready' } } },
+    { ...common, Type: 'HostVolumeDeleted' },
+  ]);
 });
 
 describe('claims of sticky volumes', () => {

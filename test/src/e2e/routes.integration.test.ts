@@ -487,7 +487,9 @@ const rows: readonly Row[] = [
   ...(
     [
       ['create', 'missing name'],
+      ['create/', 'missing name'],
       ['register', 'node ID is required'],
+      ['register/', 'node ID is required'],
     ] as const
   ).map(([operation, shows]) => ({
     method: 'PUT',

@@ -1173,6 +1173,7 @@ export interface Event {
     | 'Deployment'
     | 'Node'
     | 'NodePool'
+    | 'HostVolume'
     | 'Service'
     | 'Variable'
     | 'ACLPolicy'
@@ -1199,6 +1200,7 @@ export interface EventPayload {
   Node?: Node;
   NodePool?: NodePool;
   Service?: ServiceRegistration;
+  Volume?: HostVolume;
 }
 
 export interface Events {
@@ -5169,7 +5171,7 @@ export interface Paths {
     };
   };
   '/v1/event/stream': {
-    /** Stream changes of jobs, evaluations, allocations, nodes, node pools, variables and ACL objects. */
+    /** Stream changes of jobs, evaluations, allocations, nodes, node pools, host volumes, variables and ACL objects. */
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
@@ -6684,11 +6686,39 @@ export interface Paths {
       reply: HostVolumeCreateResponse;
     };
   };
+  '/v1/volume/host/create/{rest}': {
+    /** Create a volume, and ignore the rest of the path. */
+    put: {
+      parameters: {
+        rest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: HostVolumeRequest;
+      reply: HostVolumeCreateResponse;
+    };
+  };
   '/v1/volume/host/register': {
     /** Offer a directory of a node as a volume. */
     put: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: HostVolumeRequest;
+      reply: HostVolumeCreateResponse;
+    };
+  };
+  '/v1/volume/host/register/{rest}': {
+    /** Register a volume, and ignore the rest of the path. */
+    put: {
+      parameters: {
+        rest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };

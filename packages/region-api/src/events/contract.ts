@@ -3,6 +3,7 @@ import { defineContract, namespaceOf, SERVER_OF_REGION } from '@steppe/http';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { EventFilter } from '@steppe/region-client';
 import { defineResource } from '../resource.js';
+import { READ_CAPABILITY as READ_VOLUME } from '../volumes/contract.js';
 import { EVENT_ERRORS, eventError } from './errors.js';
 import { EVENTS } from './schemas.js';
 
@@ -18,12 +19,17 @@ const BY_TOPIC: AclRule = {
           : undefined,
     },
     {
+      label: `NsOp(namespace, ${READ_VOLUME}) for host volumes`,
+      of: ({ query }) =>
+        hasVolumes(query) ? { check: 'NsOp', namespace: namespaceOf(query), operation: READ_VOLUME } : undefined,
+    },
+    {
       label: 'NodeRead for nodes',
       of: ({ query }) => (filterOf(query).hasNodes ? { check: 'NodeRead' } : undefined),
     },
     {
       label: 'Mgmt for everything',
-      of: ({ query }) => (filterOf(query).hasOthers ? { check: 'Mgmt' } : undefined),
+      of: ({ query }) => (needsManagement(query) ? { check: 'Mgmt' } : undefined),
     },
   ],
   later: 'of each variable Var(namespace, path, list)',
@@ -43,7 +49,8 @@ export const EVENTS_API = defineResource({
     stream: defineContract({
       path: '/v1/event/stream',
       methods: ['GET'],
-      summary: 'Stream changes of jobs, evaluations, allocations, nodes, node pools, variables and ACL objects.',
+      summary:
+        'Stream changes of jobs, evaluations, allocations, nodes, node pools, host volumes, variables and ACL objects.',
       describes: {
         query: { ...NAMESPACE, ...QUERY },
         reply: { media: 'application/json', isStream: true, schema: EVENTS },
@@ -55,10 +62,19 @@ export const EVENTS_API = defineResource({
   }),
 });
 
+const isVolumeTopic = (topic: string): boolean => /^HostVolume(:|$)/.test(topic);
+
+export const hasVolumes = (query: Query): boolean => query.all('topic').some(isVolumeTopic);
+
+function needsManagement(query: Query): boolean {
+  if (!hasVolumes(query)) return filterOf(query).hasOthers;
+  return query.all('topic').some((topic) => !isVolumeTopic(topic) && filterOf(query, [topic]).hasOthers);
+}
+
 /** @throws EVENT_TOPIC_INVALID */
-export function filterOf(query: Query): EventFilter {
+export function filterOf(query: Query, topics: readonly string[] = query.all('topic')): EventFilter {
   try {
-    return new EventFilter(query.all('topic'));
+    return new EventFilter(topics);
   } catch (error) {
     if (error instanceof RangeError) throw eventError('EVENT_TOPIC_INVALID', error.message);
     throw error;

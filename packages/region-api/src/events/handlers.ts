@@ -10,8 +10,9 @@ import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
+import { READ_CAPABILITY as READ_VOLUME } from '../volumes/contract.js';
 import type { EVENTS_API } from './contract.js';
-import { filterOf, READ_JOB } from './contract.js';
+import { filterOf, hasVolumes, READ_JOB } from './contract.js';
 import { eventError } from './errors.js';
 
 interface EventHandlersDeps {
@@ -40,19 +41,22 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     const namespace = namespaceOf(query);
     const mayRead = (name: string): Promise<boolean> =>
       request.allows({ check: 'NsOp', namespace: name, operation: READ_JOB });
+    const mayReadVolumes = (name: string): Promise<boolean> =>
+      request.allows({ check: 'NsOp', namespace: name, operation: READ_VOLUME });
     const { workload } = await request.caller();
     const mayList = (variable: VariableKey): Promise<boolean> =>
       request.allows({ check: 'Var', ...variable, operation: 'list', claim: workload });
-    if (namespace === '*' && filter.hasNamespaced) {
+    if (namespace === '*') {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
-        await request.authorize({ check: 'NsOp', namespace: name, operation: READ_JOB });
+        if (filter.hasNamespaced) await request.authorize({ check: 'NsOp', namespace: name, operation: READ_JOB });
+        if (hasVolumes(query)) await request.authorize({ check: 'NsOp', namespace: name, operation: READ_VOLUME });
       }
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.
     const events = new FeedStream(
       { filter, namespace, fromIndex: Number(common.index) },
-      { state, feed: this.#feed, slicer: REQUEST_SLICER, clock: this.#deps.clock, mayRead, mayList },
+      { state, feed: this.#feed, slicer: REQUEST_SLICER, clock: this.#deps.clock, mayRead, mayReadVolumes, mayList },
     );
     const release = await this.#deps.slots.take(request);
     const run: StreamWriter = (sink, options) => events.run(sink, options).finally(release);

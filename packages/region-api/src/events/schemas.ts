@@ -8,6 +8,7 @@ import { EVALUATION } from '../evaluations/schemas.js';
 import { NODE } from '../nodes/schemas.js';
 import { SERVICE } from '../services/schemas.js';
 import { VARIABLE_METADATA } from '../variables/schemas.js';
+import { VOLUME } from '../volumes/schemas.js';
 
 /** The changed object, below the name of its topic. */
 const PAYLOAD = named(
@@ -29,6 +30,7 @@ const PAYLOAD = named(
       Node: NODE,
       NodePool: written(NODE_POOL_WIRE),
       Service: SERVICE,
+      Volume: VOLUME,
     },
   ),
 );
@@ -48,6 +50,7 @@ const EVENT = named(
       'Deployment',
       'Node',
       'NodePool',
+      'HostVolume',
       'Service',
       'Variable',
       'ACLPolicy',

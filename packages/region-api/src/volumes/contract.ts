@@ -10,6 +10,7 @@ import { VOLUME, VOLUME_CLAIM, VOLUME_REQUEST, VOLUME_STUB, VOLUME_WRITTEN } fro
 export const CSI_LIST_CAPABILITIES = ['csi-list-volume', 'csi-read-volume', 'csi-mount-volume', 'list-jobs'];
 export const READ_CAPABILITY = 'host-volume-read';
 
+const WITH_SUFFIX = '/v1/volume/host/*';
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 
 /** `/v1/volumes` and `/v1/volume/…`: dynamic host volumes. CSI volumes are not supported. */
@@ -53,23 +54,13 @@ export const VOLUMES_API = defineResource({
     }),
     create: writeContract('create', 'Create a volume on a node.'),
     register: writeContract('register', 'Offer a directory of a node as a volume.'),
-    read: defineContract({
-      ...COMMON,
-      path: '/v1/volume/host/:id',
-      methods: ['GET'],
-      summary: 'Read a volume of a node.',
-      describes: { query: NAMESPACE, blocks: true, reply: VOLUME },
-      acl: inNamespace(READ_CAPABILITY),
-    }),
-    delete: defineContract({
-      ...COMMON,
-      path: '/v1/volume/host/:id',
-      methods: ['DELETE'],
-      summary: 'Delete a volume of a node, with its content.',
-      describes: { query: { ...NAMESPACE, force: FLAG }, reply: INDEX },
-      acl: inNamespace('host-volume-delete'),
-      parameters: (query) => ({ force: flagParameter(query, 'force') }),
-    }),
+    read: readContract('/v1/volume/host/:id', 'Read a volume of a node.'),
+    delete: deleteContract('/v1/volume/host/:id', 'Delete a volume of a node, with its content.'),
+    // Nomad: whatever follows the ID or the operation is ignored, as in `/v1/volume/host/:id/delete`.
+    createWithSuffix: writeContract('create', 'Create a volume, and ignore the rest of the path.', '/*'),
+    registerWithSuffix: writeContract('register', 'Register a volume, and ignore the rest of the path.', '/*'),
+    readWithSuffix: readContract(WITH_SUFFIX, 'Read a volume, and ignore the path after its ID.'),
+    deleteWithSuffix: deleteContract(WITH_SUFFIX, 'Delete a volume, and ignore the path after its ID.'),
     readCsi: defineRoute({
       ...COMMON,
       path: '/v1/volume/csi/:id+',
@@ -95,13 +86,36 @@ export const VOLUMES_API = defineResource({
   }),
 });
 
-function writeContract(operation: 'create' | 'register', summary: string): RouteContract<undefined> {
+function writeContract(operation: 'create' | 'register', summary: string, suffix = ''): RouteContract<undefined> {
   return {
     ...COMMON,
-    path: `/v1/volume/host/${operation}`,
+    path: `/v1/volume/host/${operation}${suffix}`,
     methods: ['PUT', 'POST'],
     summary,
     describes: { query: NAMESPACE, body: VOLUME_REQUEST, reply: VOLUME_WRITTEN },
     acl: inSomeNamespace([`host-volume-${operation}`], `NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
+  };
+}
+
+function readContract(path: string, summary: string): RouteContract<undefined> {
+  return {
+    ...COMMON,
+    path,
+    methods: ['GET'],
+    summary,
+    describes: { query: NAMESPACE, blocks: true, reply: VOLUME },
+    acl: inNamespace(READ_CAPABILITY),
+  };
+}
+
+function deleteContract(path: string, summary: string): RouteContract<{ force: boolean }> {
+  return {
+    ...COMMON,
+    path,
+    methods: ['DELETE'],
+    summary,
+    describes: { query: { ...NAMESPACE, force: FLAG }, reply: INDEX },
+    acl: inNamespace('host-volume-delete'),
+    parameters: (query) => ({ force: flagParameter(query, 'force') }),
   };
 }

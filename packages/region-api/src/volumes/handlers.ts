@@ -94,7 +94,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const id = request.path['id'] ?? '';
+    const id = volumeIdOf(request);
     const read = await readRows(this.#deps.reads, request, (snapshot) => volumeTargets(snapshot, id));
     const volume = read.value.get(HOST_VOLUMES, id);
     if (volume?.namespace !== namespaceOf(request.query)) throw volumeError('VOLUME_UNKNOWN');
@@ -114,9 +114,25 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
 
   async delete(request: ApiRequest<{ readonly force: boolean }>): Promise<Reply> {
     const { force } = request.parameters;
-    const volume = { id: request.path['id'] ?? '', namespace: namespaceOf(request.query) };
+    const volume = { id: volumeIdOf(request), namespace: namespaceOf(request.query) };
     const { index } = await this.#deps.volumes.delete(volume, { force, signal: request.signal });
     return json({ Index: index }, indexHeader(index));
+  }
+
+  readWithSuffix(request: ApiRequest): Promise<Reply> {
+    return this.read(request);
+  }
+
+  deleteWithSuffix(request: ApiRequest<{ readonly force: boolean }>): Promise<Reply> {
+    return this.delete(request);
+  }
+
+  createWithSuffix(request: ApiRequest): Promise<Reply> {
+    return this.create(request);
+  }
+
+  registerWithSuffix(request: ApiRequest): Promise<Reply> {
+    return this.register(request);
   }
 
   async #write(request: ApiRequest, operation: 'create' | 'register'): Promise<Reply> {
@@ -129,6 +145,8 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings: '' }, indexHeader(index));
   }
 }
+
+const volumeIdOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? path['*']?.split('/')[0] ?? '';
 
 const indexHeader = (index: number) => ({ 'X-Nomad-Index': `${index}` });
 

@@ -5,6 +5,8 @@ import { writtenRows } from './written-rows.js';
 /** Derives the events of one table from its rows. Only management tokens can subscribe to a new topic. */
 export interface EventSource<Topic extends string = string> {
   readonly table: string;
+  /** Called with each mutation of any table as it is committed, for events that need more than their row. */
+  observe?(mutation: Mutation, before: StateReader, after: StateReader): void;
   /** The events of the objects that a commit writes. */
   written(commit: Commit): readonly StateEvent<Topic>[];
   /** The event of a deleted object, with its last content. @param before - the state before the commit */

@@ -30,6 +30,8 @@ export interface EventStreamDeps {
   readonly clock: Clock;
   /** Whether the caller may currently read a namespace. */
   readonly mayRead: (namespace: string) => Promise<boolean>;
+  /** Whether the caller may currently read the host volumes of a namespace; by default it may not. */
+  readonly mayReadVolumes?: (namespace: string) => Promise<boolean>;
   /** Whether the caller may currently list a variable; by default it may not. */
   readonly mayList?: (variable: VariableKey) => Promise<boolean>;
 }
@@ -159,16 +161,17 @@ export class FeedStream {
   /** The positions of the selected events that the caller may still read. */
   async #visible(events: readonly StateEvent<string>[]): Promise<readonly number[]> {
     const { filter, namespace: wanted } = this.#options;
-    const { mayRead, mayList = async () => false, slicer } = this.#deps;
+    const { mayRead, mayReadVolumes = async () => false, mayList = async () => false, slicer } = this.#deps;
     const readable = new Map<string, boolean>([['', true]]);
     const visible: number[] = [];
     if (slicer.isOver) await slicer.next(this.#lane);
     for (const [position, event] of events.entries()) {
       if (!filter.matches(event, wanted)) continue;
       const { Topic, Namespace: namespace, Key: path } = event;
-      if (Topic === 'Variable') {
+      if (Topic === 'Variable' || Topic === 'HostVolume') {
         if (slicer.isOver) await slicer.next(this.#lane);
-        if (await mayList({ namespace, path })) visible.push(position);
+        if (await (Topic === 'Variable' ? mayList({ namespace, path }) : mayReadVolumes(namespace)))
+          visible.push(position);
         continue;
       }
       if (!readable.has(namespace)) readable.set(namespace, await mayRead(namespace));

@@ -7,7 +7,7 @@ import type { Commit, JobRow, Mutation, RowIndexes, StateReader, StateStore, Tab
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKey, NODES } from '@steppe/state';
 import { LRUCache } from '@steppe/values/internal';
 import { readJob } from '../scheduling/job-rows.js';
-import { EVENT_SOURCES } from './built-in-sources.js';
+import { DEFAULT_SOURCES } from './built-in-sources.js';
 import type { EventSource } from './event-source.js';
 import type { EventTopic, StateEvent } from './state-event.js';
 import { EventTypeResolver } from './event-type-resolver.js';
@@ -43,7 +43,7 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
 
   constructor(
     state: Pick<StateStore, 'snapshot' | 'onDidCommit'>,
-    sources: readonly EventSource<EventTopic | Topic>[] = Object.values(EVENT_SOURCES),
+    sources: readonly EventSource<EventTopic | Topic>[] = Object.values(DEFAULT_SOURCES),
   ) {
     this.#state = state;
     this.#sources = sources;
@@ -87,6 +87,7 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
 
   #capture(mutation: Mutation, before: StateReader, after: StateReader): void {
     const { op, table, key } = mutation;
+    for (const source of this.#sources) source.observe?.(mutation, before, after);
     if (table === JOBS.name) {
       const job = readJob(op === 'delete' ? before : after, keyOfJob(key));
       if (job !== undefined) this.#jobs.set(mutation, job);
