@@ -1613,6 +1613,9 @@ importers:
       github-slugger:
         specifier: 2.0.0
         version: 2.0.0
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
       marked:
         specifier: 18.4.4
         version: 18.4.4

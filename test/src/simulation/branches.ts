@@ -1,0 +1,62 @@
+import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
+import type { Mutation, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
+import { RESTART_SLOTS } from '@steppe/state/internal';
+import { isCanary, jobIn } from './rows.js';
+
+type Signs<Row> = readonly (readonly [branch: string, shows: (row: Row, state: StateSnapshot) => boolean])[];
+
+const OF_ALLOCATIONS: Signs<Allocation> = [
+  ['allocation preempted', ({ desiredStatus }) => desiredStatus === 'evict'],
+  ['allocation migrated', ({ desiredDescription }) => desiredDescription.includes('migrated')],
+  ['allocation updated in place', ({ desiredDescription }) => desiredDescription.includes('in-place')],
+  ['duplicate stopped after a reconnect', ({ desiredDescription }) => desiredDescription.includes('reconnect')],
+  ['canary disconnected', (each) => isCanary(each) && each.clientStatus === 'unknown'],
+  ['canary rescheduled', (each) => isCanary(each) && each.rescheduleTracker !== undefined],
+  ['reschedule without a node', ({ rescheduleTracker }) => rescheduleTracker?.lastReschedule === 'no placement'],
+  [
+    'old version placed',
+    (each, state) => each.createIndex === state.index && each.jobVersion !== jobIn(state, each.jobId)?.version,
+  ],
+];
+
+const OF_DEPLOYMENTS: Signs<Deployment> = [
+  ['deployment promoted', ({ taskGroups }) => Object.values(taskGroups).some(({ promoted }) => promoted)],
+  ['deployment reverted', ({ statusDescription }) => statusDescription.includes('- rolling back')],
+  ['progress deadline missed', ({ statusDescription }) => statusDescription.includes('deadline')],
+];
+
+const OF_EVALUATIONS: Signs<Evaluation> = [
+  ['blocked evaluation placed', ({ triggeredBy, status }) => triggeredBy === 'queued-allocs' && status === 'complete'],
+  [
+    'disconnect window expired',
+    ({ triggeredBy, status }) => triggeredBy === 'max-disconnect-timeout' && status === 'complete',
+  ],
+  ['periodic launch', ({ triggeredBy }) => triggeredBy === 'periodic-job'],
+];
+
+const OF_DELETIONS: Readonly<Record<string, string>> = {
+  [JOBS.name]: 'job deleted',
+  [NODES.name]: 'node deleted',
+  [DEPLOYMENTS.name]: 'deployment deleted',
+  [RESTART_SLOTS.name]: 'restart slot freed',
+};
+
+export const PLAN_REJECTED = 'plan rejected by a node';
+
+/** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
+export const BRANCHES: readonly string[] = [
+  ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS].map(([branch]) => branch),
+  ...Object.values(OF_DELETIONS),
+  PLAN_REJECTED,
+];
+
+/** The branches that a mutation shows to have been taken. */
+export function branchesOf({ op, table, key }: Mutation, state: StateSnapshot): readonly string[] {
+  const shown = <Row>(signs: Signs<Row>, row: Row | undefined): readonly string[] =>
+    signs.filter(([, shows]) => row !== undefined && shows(row, state)).map(([branch]) => branch);
+  if (op === 'delete') return [OF_DELETIONS[table] ?? []].flat();
+  if (table === ALLOCATIONS.name) return shown(OF_ALLOCATIONS, state.get(ALLOCATIONS, key));
+  if (table === DEPLOYMENTS.name) return shown(OF_DEPLOYMENTS, state.get(DEPLOYMENTS, key));
+  return table === EVALUATIONS.name ? shown(OF_EVALUATIONS, state.get(EVALUATIONS, key)) : [];
+}

@@ -1,0 +1,235 @@
+import { SeededRandom } from '@steppe/runtime/simulation';
+import type { History, Machine, Step } from './history.js';
+import type { JobFile } from './job-file.js';
+import { isBatch, isOnEveryNode } from './job-file.js';
+
+export const FEATURES = [
+  'batch',
+  'system',
+  'sysbatch',
+  'launches',
+  'groups',
+  'canaries',
+  'auto-revert',
+  'constraints',
+  'distinct',
+  'spread',
+  'ports',
+  'volumes',
+  'sticky-disks',
+  'disconnect',
+  'priorities',
+  'reschedule',
+  'scarcity',
+  'scaling',
+  'stops',
+  'reverts',
+  'deployment-commands',
+  'drains',
+  'node-changes',
+  'restarts',
+  'bad-releases',
+  'crashes',
+  'lost-nodes',
+  'late-reports',
+  'new-leaders',
+  'slow-commits',
+  'forced-gc',
+] as const;
+
+type Feature = (typeof FEATURES)[number];
+
+/** From races, through heartbeats and deadlines, to the thresholds of garbage collection. */
+const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5_000, 20_000];
+
+/** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */
+export function generate(seed: number): History & { readonly features: readonly Feature[] } {
+  const generator = new Generator(seed);
+  return { seed, features: generator.features, steps: generator.steps() };
+}
+
+class Generator {
+  readonly features: readonly Feature[];
+  readonly #random: SeededRandom;
+  readonly #nodes: readonly string[];
+  readonly #jobs: readonly (readonly [string, JobFile])[];
+  /** Steps that undo earlier ones, such as the return of a node. */
+  readonly #later: Step[] = [];
+  #release = 0;
+
+  constructor(seed: number) {
+    this.#random = new SeededRandom(~seed);
+    const share = this.#pick([0.25, 0.4, 0.6]);
+    this.features = FEATURES.filter(() => this.#chance(share));
+    this.#nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, this.#pick([1, 2, 2, 3, 3, 4, 5]));
+    this.#jobs = ['a', 'b', 'c', 'd'].slice(0, this.#pick([1, 1, 2, 2, 3, 4])).map((id) => [id, this.#file()]);
+  }
+
+  steps(): readonly Step[] {
+    const steps: Step[] = [
+      ...this.#nodes.map((node): Step => ({ do: 'configure', node, with: this.#machine() })),
+      ...this.#with('priorities', { do: 'enable-preemption' }),
+      ...this.#with('slow-commits', { do: 'slow-commits' }),
+      ...this.#jobs.map(([job, file]): Step => ({ do: 'run', job, with: file })),
+    ];
+    for (let left = this.#pick([4, 8, 12, 20]); left > 0; left -= 1) {
+      const seconds = this.#pick(WAITS);
+      if (this.#chance(0.04)) steps.push({ do: 'settle' });
+      else if (seconds > 0) steps.push({ do: 'wait', seconds });
+      steps.push((this.#chance(0.3) ? this.#later.shift() : undefined) ?? this.#step());
+    }
+    return [
+      ...steps,
+      { do: 'wait', seconds: this.#pick([...WAITS, 100_000]) },
+      ...this.#later.filter(() => this.#chance(0.8)),
+    ];
+  }
+
+  #step(): Step {
+    const [job, file] = this.#pick(this.#jobs);
+    const node = this.#pick(this.#nodes);
+    const nth = this.#pick([0, 0, 1, 2]);
+    const update: Step = { do: 'run', job, with: this.#edit(file) };
+    const step = this.#pick<Step>([
+      update,
+      update,
+      { do: this.#pick(['evaluate', 'resubmit']), job },
+      ...this.#with('canaries', { do: 'promote', job }),
+      ...this.#with('launches', { do: 'launch', job }),
+      ...this.#with('scaling', {
+        do: 'scale',
+        job,
+        count: this.#pick(isOnEveryNode(file) ? [0, 1] : [0, 1, 1, 2, 3, 5]),
+      }),
+      ...this.#with('stops', { do: this.#pick(['stop', 'stop', 'purge']), job }, { do: 'stop-allocation', job, nth }),
+      ...this.#with('reverts', { do: 'revert', job, nth }),
+      ...this.#with('deployment-commands', { do: this.#pick(['fail', 'fail', 'pause']), job }),
+      ...this.#with('drains', { do: 'drain', node, deadline: this.#pick([-1, 0, 60, 3_600]) }, { do: 'disable', node }),
+      ...this.#with('node-changes', { do: 'configure', node: this.#pick([node, node, 'n6']), with: this.#change() }),
+      ...this.#with('restarts', { do: 'rotate-secret', job }),
+      ...this.#with(
+        'crashes',
+        { do: 'crash', job, nth },
+        this.#chance(0.8) ? { do: 'crash', job, nth } : { do: 'force-reschedule', job },
+      ),
+      ...this.#with(
+        'lost-nodes',
+        { do: 'disconnect', node },
+        { do: this.#chance(0.8) ? 'disconnect' : 'purge-node', node },
+      ),
+      ...this.#with('new-leaders', { do: 'new-leader', seconds: this.#pick([0, 5, 120, 900]) }),
+      ...this.#with('forced-gc', { do: 'gc' }),
+    ]);
+    if (step.do === 'disconnect') this.#later.push({ do: 'reconnect', node });
+    if (step.do === 'drain' || step.do === 'disable') this.#later.push({ do: 'enable', node });
+    if (step.do === 'stop' || step.do === 'purge') this.#later.push({ do: 'resubmit', job });
+    if (step.do === 'pause') this.#later.push({ do: 'resume', job });
+    if (step === update && file.canary !== undefined) this.#later.push({ do: 'promote', job });
+    return step;
+  }
+
+  #file(): JobFile {
+    const others = (['batch', 'system', 'sysbatch'] as const).filter((type) => this.features.includes(type));
+    const type = this.#pick<NonNullable<JobFile['type']>>(['service', 'service', ...others]);
+    const count = this.#pick([1, 2, 2, 3, 4]);
+    const counted: JobFile = {
+      count,
+      ...this.#maybe('distinct', { distinct: this.#pick(['hosts', 'hosts', 'racks']) }),
+      ...this.#maybe('spread', { spread: true }),
+      ...this.#maybe('volumes', { volume: this.#pick(['sticky', 'single-writer']) }),
+      ...this.#maybe('reschedule', { reschedule: this.#pick(['never', 'once', 'slowly']) }),
+    };
+    const deployed: JobFile = {
+      maxParallel: this.#pick([0, 1, 1, 1, 2, 2]),
+      ...this.#maybe('canaries', {
+        canary: this.#pick(type === 'system' ? [30, 100] : [1, count]),
+        autoPromote: this.#chance(0.4),
+      }),
+      ...this.#maybe('auto-revert', { autoRevert: true }),
+    };
+    const finite: JobFile = {
+      work: this.#pick([5, 100, 2_000]),
+      ...this.#maybe('launches', { launch: this.#pick(['periodic', 'no-overlap', 'dispatch']) }),
+    };
+    return {
+      type,
+      ...(!isOnEveryNode({ type }) && counted),
+      ...(isBatch({ type }) ? finite : deployed),
+      ...this.#demands(),
+      ...this.#maybe('ports', { port: this.#pick(['static', 'dynamic']) }),
+      ...this.#maybe('sticky-disks', { stickyDisk: true }),
+      ...this.#maybe(
+        'disconnect',
+        {
+          disconnect: this.#pick([
+            'replace',
+            'keep-original',
+            'keep-replacement',
+            'wait',
+            isOnEveryNode({ type }) ? 'wait' : 'stop-on-client',
+          ]),
+        },
+        0.9,
+      ),
+    };
+  }
+
+  #demands(chance?: number): JobFile {
+    return {
+      ...this.#maybe('groups', { twoGroups: this.#chance(0.7) }, chance),
+      ...this.#maybe(
+        'constraints',
+        this.#chance(0.7) ? { rack: this.#pick(['r1', 'r2', '']) } : { datacenter: this.#pick(['dc1', '*']) },
+        chance,
+      ),
+      ...this.#maybe('priorities', { priority: this.#pick([20, 50, 55, 80]) }, chance),
+      ...this.#maybe('scarcity', { memory: this.#pick([200, 500, 900]) }, chance),
+    };
+  }
+
+  #edit(file: JobFile): JobFile {
+    const release = (this.#release += 1);
+    const behavior = this.#pick(['works', 'works', 'crashes', 'unhealthy']);
+    return {
+      ...(this.#chance(0.75)
+        ? { release, ...this.#maybe('bad-releases', { behavior }, 1) }
+        : { killTimeout: 5 + release }),
+      ...(!isOnEveryNode(file) && this.#maybe('scaling', { count: this.#pick([1, 2, 4]) }, 0.3)),
+      ...this.#demands(0.3),
+    };
+  }
+
+  #machine(): Machine {
+    return {
+      datacenter: this.#pick(['dc1', 'dc2']),
+      rack: this.#pick(['r1', 'r2']),
+      ...this.#maybe('scarcity', { memory: this.#pick([600, 1_000, 1_500]) }, 1),
+      ...this.#maybe('volumes', { hasVolume: true }, 0.9),
+      ...this.#maybe('late-reports', { lag: this.#pick([3, 40]) }),
+    };
+  }
+
+  #change(): Machine {
+    return this.#pick<Machine>([
+      this.#machine(),
+      { memory: this.#pick([600, 4_000]) },
+      { reservesPort: this.#chance(0.7) },
+    ]);
+  }
+
+  #with(feature: Feature, ...steps: readonly Step[]): readonly Step[] {
+    return this.features.includes(feature) ? steps : [];
+  }
+
+  #maybe<const T>(feature: Feature, settings: T, chance = 0.7): T | undefined {
+    return this.features.includes(feature) && this.#chance(chance) ? settings : undefined;
+  }
+
+  #chance(probability: number): boolean {
+    return this.#random.next() < probability;
+  }
+
+  #pick<const T>(choices: readonly T[]): T {
+    return choices[Math.floor(this.#random.next() * choices.length)] as T;
+  }
+}

@@ -1,0 +1,136 @@
+import type { Job, TaskGroup } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
+import { HOUR, MINUTE, SECOND } from './time.js';
+
+/** What the generator varies in a job. Absent settings have defaults, so that shrinking can remove them. */
+export interface JobFile {
+  readonly type?: 'service' | 'batch' | 'system' | 'sysbatch';
+  readonly count?: number;
+  readonly twoGroups?: boolean;
+  /** A change replaces the allocations. */
+  readonly release?: number;
+  /** A change applies in place. */
+  readonly killTimeout?: number;
+  readonly behavior?: 'works' | 'crashes' | 'unhealthy';
+  /** How long batch work takes, in seconds. */
+  readonly work?: number;
+  readonly memory?: number;
+  readonly priority?: number;
+  readonly maxParallel?: number;
+  readonly canary?: number;
+  readonly autoPromote?: boolean;
+  readonly autoRevert?: boolean;
+  readonly datacenter?: string;
+  /** Empty for any. */
+  readonly rack?: string;
+  readonly distinct?: 'hosts' | 'racks';
+  readonly spread?: boolean;
+  readonly port?: 'static' | 'dynamic';
+  readonly volume?: 'sticky' | 'single-writer';
+  readonly stickyDisk?: boolean;
+  readonly disconnect?: keyof typeof DISCONNECT;
+  readonly reschedule?: keyof typeof RESCHEDULE;
+  readonly launch?: 'periodic' | 'no-overlap' | 'dispatch';
+}
+
+export const STATIC_PORT = 8080;
+export const VOLUME = 'data';
+export const LAUNCH_PERIOD_MS = 12 * HOUR;
+
+const RACK = '${meta.rack}';
+const nanos = (ms: number): number => ms * 1e6;
+
+const DISCONNECT = {
+  replace: { LostAfter: nanos(HOUR) },
+  'keep-original': { LostAfter: nanos(20 * MINUTE), Reconcile: 'keep_original' },
+  'keep-replacement': { LostAfter: nanos(HOUR), Reconcile: 'keep_replacement' },
+  wait: { LostAfter: nanos(20 * MINUTE), Replace: false },
+  'stop-on-client': { StopOnClientAfter: nanos(MINUTE) },
+};
+
+const RESCHEDULE = {
+  never: { Attempts: 0, Unlimited: false },
+  once: { Attempts: 1, Interval: nanos(HOUR), Delay: nanos(10 * SECOND), DelayFunction: 'constant', Unlimited: false },
+  slowly: {
+    Attempts: 0,
+    Delay: nanos(15 * MINUTE),
+    DelayFunction: 'fibonacci',
+    MaxDelay: nanos(HOUR),
+    Unlimited: true,
+  },
+};
+
+export const isBatch = ({ type }: { readonly type?: string }): boolean => type === 'batch' || type === 'sysbatch';
+export const isOnEveryNode = ({ type }: { readonly type?: string }): boolean =>
+  type === 'system' || type === 'sysbatch';
+export const behaviorOf = (group: TaskGroup): string => group.tasks[0]?.env['BEHAVIOR'] ?? '';
+export const workMsOf = (group: TaskGroup): number => Number(group.tasks[0]?.env['WORK']) * SECOND;
+
+/** The job as a client of the API would submit it. */
+export function jobOf(id: string, file: JobFile): Job {
+  const { type = 'service', launch } = file;
+  const schedule = { Enabled: true, SpecType: 'cron', Spec: '7 */12 * * *', ProhibitOverlap: launch === 'no-overlap' };
+  const wire = {
+    ID: id,
+    Name: id,
+    Type: type,
+    Priority: file.priority,
+    Datacenters: [file.datacenter ?? '*'],
+    TaskGroups: [groupOf('app', file), ...(file.twoGroups ? [groupOf('aux', auxiliary(file))] : [])],
+    ...(launch && (launch === 'dispatch' ? { ParameterizedJob: {} } : { Periodic: schedule })),
+  };
+  return JOB_WIRE.decode(wire, 'Job');
+}
+
+/** A group without features, which every other release changes. */
+const auxiliary = ({ type = 'service', release = 0, autoPromote = false }: JobFile): JobFile => ({
+  type,
+  autoPromote,
+  release: Math.floor(release / 2),
+});
+
+function groupOf(name: string, file: JobFile): object {
+  const { maxParallel = 1, canary = 0, autoPromote = false, port, volume } = file;
+  const AccessMode = volume === 'sticky' ? 'single-node-writer' : 'single-node-single-writer';
+  const ports =
+    port === 'static'
+      ? { ReservedPorts: [{ Label: 'http', Value: STATIC_PORT }] }
+      : { DynamicPorts: [{ Label: 'http' }] };
+  const Update = {
+    MaxParallel: maxParallel,
+    Canary: canary,
+    AutoPromote: autoPromote && canary > 0,
+    AutoRevert: file.autoRevert,
+  };
+  return {
+    Name: name,
+    Count: file.count ?? 1,
+    Constraints: constraintsOf(file),
+    Tasks: [taskOf(file)],
+    Disconnect: file.disconnect && DISCONNECT[file.disconnect],
+    ReschedulePolicy: file.reschedule && RESCHEDULE[file.reschedule],
+    Networks: port && [ports],
+    Volumes: volume && {
+      [VOLUME]: { Name: VOLUME, Type: 'host', Source: VOLUME, Sticky: volume === 'sticky', AccessMode },
+    },
+    ...(!isBatch(file) && { Update }),
+    ...(!isBatch(file) && !isOnEveryNode(file) && { Migrate: { MaxParallel: Math.max(1, maxParallel) } }),
+    ...(file.spread && { Spreads: [{ Attribute: '${node.datacenter}', Weight: 100 }] }),
+    ...(file.stickyDisk && { EphemeralDisk: { Sticky: true, Migrate: true, SizeMB: 300 } }),
+  };
+}
+
+const constraintsOf = ({ rack, distinct }: JobFile): readonly object[] => [
+  ...(rack ? [{ LTarget: RACK, Operand: '=', RTarget: rack }] : []),
+  ...(distinct === 'hosts' ? [{ Operand: 'distinct_hosts' }] : []),
+  ...(distinct === 'racks' ? [{ LTarget: RACK, Operand: 'distinct_property' }] : []),
+];
+
+const taskOf = ({ release = 0, behavior = 'works', work = 30, memory = 200, killTimeout = 5 }: JobFile): object => ({
+  Name: 'main',
+  Driver: 'raw_exec',
+  Config: { command: 'app' },
+  Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work) },
+  Resources: { CPU: 100, MemoryMB: memory },
+  KillTimeout: nanos(killTimeout * SECOND),
+});

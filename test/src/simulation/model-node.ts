@@ -1,0 +1,227 @@
+import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
+import { isSteppeError, Secret } from '@steppe/domain';
+import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { RestartSlots } from '@steppe/region/internal';
+import type { Timer } from '@steppe/runtime';
+import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
+import type { Machine } from './history.js';
+import { STATIC_PORT } from './job-file.js';
+import { ModelTask } from './model-task.js';
+import type { Network } from './network.js';
+import { allocationsOn, hasEnded, isLive, versionOf } from './rows.js';
+import type { Server } from './server.js';
+import { MINUTE, SECOND } from './time.js';
+
+const RETRY_MS = 5 * SECOND;
+const RESTART_MS = 12 * SECOND;
+const DRIVER = { attributes: {}, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 };
+
+/** A client agent: it registers, sends heartbeats, follows its allocations with a delay, and reports on them. */
+export class ModelNode {
+  readonly id: string;
+  readonly tasks = new Map<string, ModelTask>();
+  isConnected = true;
+  readonly #network: Network;
+  readonly #credentials: NodeCredentials;
+  readonly #unreported = new Set<ModelTask>();
+  #machine: Machine = {};
+  #mustRegister = true;
+  #isSyncDue = false;
+  #isReporting = false;
+  #heartbeat: Timer | undefined;
+  #selfStop: Timer | undefined;
+
+  constructor(id: string, network: Network) {
+    this.id = id;
+    this.#network = network;
+    this.#credentials = { id, secret: new Secret(id) };
+  }
+
+  configure(settings: Machine): void {
+    this.#machine = { ...this.#machine, ...settings };
+    this.#mustRegister = true;
+    this.#beatIn(0);
+  }
+
+  /** Called when the node or the leader has come or gone. */
+  connectionChanged(): void {
+    const { clock, polling } = this.#network.time;
+    polling.runFor(2 * MINUTE);
+    if (this.#server === undefined) {
+      this.#selfStop ??= clock.setTimer(MINUTE, () => this.#stopDisconnected());
+      return;
+    }
+    this.#selfStop?.cancel();
+    this.#selfStop = undefined;
+    this.#beatIn(this.#network.delayMs(RETRY_MS));
+    this.stateChanged();
+    this.#scheduleReport();
+    for (const task of this.tasks.values()) if (task.restart === 'queued') void this.restart(task);
+  }
+
+  stateChanged(): void {
+    if (this.#isSyncDue) return;
+    this.#isSyncDue = true;
+    this.#afterLag(() => {
+      this.#isSyncDue = false;
+      if (this.#server !== undefined) this.#sync();
+    });
+  }
+
+  /** Restarts a task once it has a restart slot, as after a change of its secret. */
+  async restart(task: ModelTask): Promise<void> {
+    const { clock, polling } = this.#network.time;
+    const { id } = task.allocation;
+    task.restart ??= 'queued';
+    if (this.#server === undefined) return;
+    polling.runFor(MINUTE);
+    const reply = await this.#call((server) => server.get(RestartSlots).acquire(this.#credentials, id));
+    if (task.restart !== 'queued') return;
+    if (reply?.status !== 'granted') {
+      clock.setTimer(reply?.retryMs ?? RETRY_MS, () => void (task.restart === 'queued' && this.restart(task)));
+      return;
+    }
+    task.restart = 'restarting';
+    clock.setTimer(RESTART_MS, () => {
+      task.restart = undefined;
+      void this.#call((server) => server.get(RestartSlots).release(this.#credentials, id));
+    });
+  }
+
+  get #server(): Server | undefined {
+    return this.isConnected ? this.#network.leader : undefined;
+  }
+
+  /** @returns `undefined` if the call fails */
+  async #call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined> {
+    try {
+      return this.#server && (await this.#network.call(call));
+    } catch (error) {
+      if (!isSteppeError(error)) throw error;
+      if (error.code === 'NODE_NOT_FOUND') this.#mustRegister = true;
+      return undefined;
+    }
+  }
+
+  #afterLag(callback: () => void): void {
+    this.#network.time.clock.setTimer(this.#network.delayMs((this.#machine.lag ?? 0.05) * SECOND), callback);
+  }
+
+  #beatIn(ms: number): void {
+    const { polling } = this.#network.time;
+    if (ms <= RETRY_MS) polling.runFor(2 * RETRY_MS);
+    this.#heartbeat?.cancel();
+    this.#heartbeat = polling.setTimer(ms, () => void this.#beat());
+  }
+
+  async #beat(): Promise<void> {
+    if (this.#server === undefined) return;
+    const { secret } = this.#credentials;
+    const registers = this.#mustRegister;
+    this.#mustRegister = false;
+    const reply = await this.#call(async (server) => {
+      if (registers) await server.get(NodeRegistry).register(this.#registration(), secret);
+      return server.get(NodeRegistry).updateStatus(this.id, secret, 'ready');
+    });
+    if (reply === undefined && registers) this.#mustRegister = true;
+    if (reply !== undefined && (reply.index > 0 || reply.status !== 'ready')) {
+      for (const task of this.tasks.values()) if (!task.hasEnded) this.#taskChanged(task);
+    }
+    this.#beatIn(reply?.status === 'ready' && !this.#mustRegister ? reply.heartbeatTtlMs : RETRY_MS);
+  }
+
+  #sync(): void {
+    const { state, time } = this.#network;
+    for (const [id, task] of this.tasks) {
+      if (state.get(ALLOCATIONS, id) !== undefined) continue;
+      if (task.hasEnded) this.tasks.delete(id);
+      else task.stop();
+    }
+    for (const allocation of allocationsOn(state, this.id)) {
+      const known = this.tasks.get(allocation.id);
+      if (hasEnded(allocation) && (known?.hasEnded ?? true)) continue;
+      const job = versionOf(state, allocation);
+      const task = known ?? (job && new ModelTask(allocation, job, time.clock, (each) => this.#taskChanged(each)));
+      if (task === undefined) continue;
+      this.tasks.set(allocation.id, task);
+      task.update(allocation, job);
+      if (task.hasEnded) this.#taskChanged(task);
+      else if (!this.#awaitsPredecessor(allocation)) task.start();
+    }
+    for (const { id, step } of state.find(HOST_VOLUMES, 'node', this.id)) {
+      if (step !== 'create') continue;
+      const report = { id, step, problem: '', hostPath: '/data', capacityBytes: 0 };
+      void this.#call((server) => server.get(NodeVolumes).report(this.#credentials, [report]));
+      this.configure({});
+    }
+  }
+
+  #awaitsPredecessor({ previousAllocation, name }: Allocation): boolean {
+    const { state } = this.#network;
+    const previous = state.get(ALLOCATIONS, previousAllocation);
+    if (previous === undefined || hasEnded(previous) || (isLive(previous) && previous.name !== name)) return false;
+    return state.get(NODES, previous.nodeId)?.status === 'ready';
+  }
+
+  #stopDisconnected(): void {
+    for (const task of this.tasks.values()) if (task.group.disconnect?.stopOnClientAfterMs) task.stop();
+  }
+
+  #taskChanged(task: ModelTask): void {
+    this.#unreported.add(task);
+    this.#scheduleReport();
+  }
+
+  #scheduleReport(): void {
+    if (this.#isReporting || this.#unreported.size === 0 || this.#server === undefined) return;
+    this.#isReporting = true;
+    this.#afterLag(() => void this.#report());
+  }
+
+  async #report(): Promise<void> {
+    const tasks = [...this.#unreported];
+    this.#unreported.clear();
+    const reports = tasks.map(({ report }) => report);
+    const isStored = await this.#call(async (server) => {
+      await server.get(AllocReports).report(this.#credentials, reports);
+      return true;
+    });
+    if (!isStored) for (const task of tasks) this.#unreported.add(task);
+    this.#network.time.clock.setTimer(isStored ? 0 : RETRY_MS, () => {
+      this.#isReporting = false;
+      this.#scheduleReport();
+    });
+  }
+
+  #registration(): NodeRegistration {
+    const { datacenter = 'dc1', rack = 'r1', memory = 4_000, reservesPort = false } = this.#machine;
+    const volumes = [...this.#network.state.find(HOST_VOLUMES, 'node', this.id)].map(
+      ({ name, id, namespace, requestedCapabilities }) =>
+        [name, { path: '/data', readOnly: false, created: { id, namespace, requestedCapabilities } }] as const,
+    );
+    return {
+      id: this.id,
+      name: this.id,
+      datacenter,
+      nodeClass: '',
+      nodePool: 'default',
+      httpAddress: '',
+      tlsEnabled: false,
+      attributes: { 'kernel.name': 'linux', 'nomad.version': '2.0.6' },
+      meta: { rack },
+      drivers: { raw_exec: DRIVER },
+      hostVolumes: Object.fromEntries(volumes),
+      resources: {
+        cpuShares: 8_000,
+        totalCores: 4,
+        memoryMb: memory,
+        diskMb: 100_000,
+        networks: [{ device: 'eth0', ip: '192.0.2.2', cidr: '192.0.2.2/32', mbits: 1_000 }],
+        // A small range makes concurrent plans choose the same port.
+        minDynamicPort: 20_000,
+        maxDynamicPort: 20_023,
+      },
+      reserved: { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: reservesPort ? String(STATIC_PORT) : '' },
+    };
+  }
+}

@@ -1,0 +1,15 @@
+import type { StateSnapshot } from '@steppe/state';
+import type { Server } from './server.js';
+import type { RegionTime } from './time.js';
+
+/** What a node sees of its region. */
+export interface Network {
+  readonly time: RegionTime;
+  readonly state: StateSnapshot;
+  /** `undefined` during an outage of the servers. */
+  readonly leader: Server | undefined;
+  /** Calls the leader. @returns `undefined` if it dies first */
+  call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined>;
+  /** A random delay of up to `maxMs`. */
+  delayMs(maxMs: number): number;
+}

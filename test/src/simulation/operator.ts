@@ -1,0 +1,178 @@
+import { DEFAULT_SCHEDULER_CONFIGURATION, isSteppeError } from '@steppe/domain';
+import {
+  AllocationStops,
+  decodeVolume,
+  Deployments,
+  ForcedGc,
+  HostVolumes,
+  JobDispatches,
+  JobRegistry,
+  NodeAvailability,
+  PeriodicJobs,
+  SchedulerSettings,
+} from '@steppe/region';
+import { NodeOperations } from '@steppe/region/internal';
+import type { Step } from './history.js';
+import type { JobFile } from './job-file.js';
+import { jobOf, VOLUME } from './job-file.js';
+import { ModelNode } from './model-node.js';
+import type { Region } from './region.js';
+import { deploymentOf, jobIn, keyOf } from './rows.js';
+import type { Server } from './server.js';
+import { SECOND } from './time.js';
+
+type JobStep = Extract<Step, { job: string }>;
+type NodeStep = Extract<Step, { node: string }>;
+
+const WRITE = { isManagement: true, enforceIndex: undefined, evalPriority: 0, noShutdownDelay: false };
+const DISPATCH = { payload: '', meta: {}, idPrefix: '', priority: 0, idempotencyToken: '' };
+const PREEMPTION = { system: true, sysbatch: true, batch: true, service: true };
+const CAPABILITIES = ['single-node-writer', 'single-node-single-writer'].map((AccessMode) => ({
+  AccessMode,
+  AttachmentMode: 'file-system',
+}));
+
+/** Performs the steps of a history, through the services behind the HTTP API. */
+export class Operator {
+  readonly #region: Region;
+  readonly #files = new Map<string, JobFile>();
+
+  constructor(region: Region) {
+    this.#region = region;
+  }
+
+  /** @returns why the servers have refused the step, if they have */
+  async perform(step: Step): Promise<string | undefined> {
+    try {
+      if ('job' in step) await this.#region.request((server) => this.#onJob(step, server));
+      else if ('node' in step) await this.#onNode(step);
+      else await this.#onRegion(step);
+      return undefined;
+    } catch (error) {
+      if (!isSteppeError(error)) throw error;
+      return error.message;
+    }
+  }
+
+  async #onRegion(step: Exclude<Step, JobStep | NodeStep>): Promise<unknown> {
+    const region = this.#region;
+    switch (step.do) {
+      case 'wait':
+        return region.wait(step.seconds * SECOND);
+      case 'new-leader':
+        return region.replaceLeader((step.seconds ?? 0) * SECOND);
+      case 'gc':
+        return region.request((server) => server.get(ForcedGc).request());
+      case 'slow-commits':
+        return (region.maxCommitMs = 400);
+      case 'enable-preemption': {
+        const configuration = { ...DEFAULT_SCHEDULER_CONFIGURATION, preemption: PREEMPTION };
+        return region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));
+      }
+      default:
+        throw unknownStep(step);
+    }
+  }
+
+  async #onJob(step: JobStep, server: Server): Promise<unknown> {
+    const key = keyOf(step.job);
+    const jobs = server.get(JobRegistry);
+    const job = jobIn(this.#region.state, step.job);
+    switch (step.do) {
+      case 'run':
+      case 'resubmit': {
+        const file = { ...this.#files.get(step.job), ...('with' in step && step.with) };
+        this.#files.set(step.job, file);
+        return jobs.register(jobOf(step.job, file), { ...WRITE, preserveCounts: false, preserveResources: false });
+      }
+      case 'scale':
+        return jobs.scale(key, {
+          ...WRITE,
+          group: 'app',
+          count: step.count,
+          event: { error: false, message: '', meta: {} },
+        });
+      case 'stop':
+      case 'purge':
+        return jobs.deregister(key, { ...WRITE, purge: step.do === 'purge' });
+      case 'revert':
+        return job && jobs.revert(key, { ...WRITE, version: Math.max(0, job.version - 1 - step.nth) });
+      case 'evaluate':
+      case 'force-reschedule':
+        return jobs.evaluate(key, { forceReschedule: step.do === 'force-reschedule' });
+      case 'launch':
+        return job?.periodic
+          ? server.get(PeriodicJobs).force(key)
+          : server.get(JobDispatches).dispatch(key, DISPATCH, WRITE);
+      default:
+        return this.#onRunningJob(step, server);
+    }
+  }
+
+  async #onRunningJob(step: JobStep, server: Server): Promise<unknown> {
+    const { state, nodes, runningTasks } = this.#region;
+    const job = jobIn(state, step.job);
+    const deploymentId = (job && deploymentOf(state, job)?.id) ?? '';
+    const tasks = runningTasks
+      .filter((task) => (task.job.parentId || task.job.id) === step.job)
+      .toSorted((a, b) => (a.allocation.name < b.allocation.name ? -1 : 1));
+    const chosen = 'nth' in step ? tasks[step.nth % tasks.length] : undefined;
+    switch (step.do) {
+      case 'promote':
+        return server.get(Deployments).promote(deploymentId, { groups: 'all' });
+      case 'fail':
+        return server.get(Deployments).fail(deploymentId);
+      case 'pause':
+      case 'resume':
+        return server.get(Deployments).pause(deploymentId, step.do === 'pause');
+      case 'crash':
+        return chosen?.crash();
+      case 'stop-allocation':
+        return server.get(AllocationStops).stop(chosen?.allocation.id ?? '', { ...WRITE, reschedule: false });
+      case 'rotate-secret':
+        return Promise.all(tasks.map(async (task) => nodes.get(task.allocation.nodeId)?.restart(task)));
+      default:
+        throw unknownStep(step);
+    }
+  }
+
+  async #onNode(step: NodeStep): Promise<unknown> {
+    const region = this.#region;
+    const node = region.nodes.get(step.node);
+    switch (step.do) {
+      case 'configure':
+        return node === undefined ? this.#addNode(step) : node.configure(step.with);
+      case 'disconnect':
+      case 'reconnect':
+        if (node !== undefined) node.isConnected = step.do === 'reconnect';
+        return node?.connectionChanged();
+      case 'purge-node':
+        region.time.polling.runFor(60 * SECOND);
+        return region.request((server) => server.get(NodeOperations).purge(step.node));
+      case 'disable':
+        return region.request((server) => server.get(NodeAvailability).setEligibility(step.node, 'ineligible'));
+      case 'drain':
+      case 'enable': {
+        const spec = step.do === 'drain' ? { deadlineMs: step.deadline * SECOND, ignoreSystemJobs: false } : undefined;
+        return region.request((server) =>
+          server.get(NodeAvailability).setDrain(step.node, { spec, markEligible: true, meta: {} }),
+        );
+      }
+      default:
+        throw unknownStep(step);
+    }
+  }
+
+  async #addNode({ node: id, with: machine }: Extract<Step, { do: 'configure' }>): Promise<void> {
+    const region = this.#region;
+    const node = new ModelNode(id, region);
+    region.nodes.set(id, node);
+    node.configure(machine);
+    await region.wait(2 * SECOND);
+    if (machine.hasVolume !== true) return;
+    const volume = decodeVolume({ Name: VOLUME, NodeID: id, RequestedCapabilities: CAPABILITIES });
+    await region.request((server) => server.get(HostVolumes).create(volume, new AbortController()));
+  }
+}
+
+const unknownStep = (step: Step): Error => new SyntaxError(`unknown step ${JSON.stringify(step)}`);

@@ -1,0 +1,122 @@
+// Keeps the ledger, and checks the promises that hold after every commit.
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import type { Commit, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, JOBS, NODES } from '@steppe/state';
+import { RESTART_SLOTS } from '@steppe/state/internal';
+import { isBatch } from '../job-file.js';
+import { allocationsOf, groupIn, isCanary, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
+import { checkDisruption, checkPromotion, checkRestarts } from './disruptions.js';
+import type { View } from './ledger.js';
+import { groupKey, versionKey, Violation, workKey } from './ledger.js';
+import { checkPlacement } from './placements.js';
+import { specOf } from './room.js';
+
+export function checkCommit(view: View, { mutations }: Commit, before: StateSnapshot): void {
+  const { state, ledger, region } = view;
+  const keysOf = ({ name }: { readonly name: string }): readonly string[] =>
+    mutations.filter(({ table }) => table === name).map(({ key }) => key);
+  for (const id of keysOf(NODES)) {
+    const [old, node] = [before, state]
+      .map((each) => each.get(NODES, id))
+      .map((each) => each && JSON.stringify([each.computedClass, each.resources, each.reserved]));
+    if (old !== undefined && old !== node) ledger.changedAtMs.set(id, region.nowMs);
+  }
+  for (const id of keysOf(JOBS).map((key) => key.slice(key.indexOf('/') + 1))) {
+    const [old, job] = [jobIn(before, id), jobIn(state, id)];
+    if (job !== undefined && job.jobModifyIndex !== old?.jobModifyIndex) jobSubmitted(view, job, old);
+    else if (job === undefined && old !== undefined) jobDeleted(view, old, before);
+  }
+  const written = keysOf(ALLOCATIONS).flatMap((id) => state.get(ALLOCATIONS, id) ?? []);
+  for (const allocation of written) {
+    const old = before.get(ALLOCATIONS, allocation.id);
+    if (old !== undefined) allocationChanged(view, old, allocation);
+  }
+  for (const allocation of written) {
+    if (allocation.createIndex !== state.index) continue;
+    checkPlacement(view, allocation);
+    recordCount(view, allocation);
+  }
+  for (const id of keysOf(DEPLOYMENTS)) {
+    const [old, deployment] = [before.get(DEPLOYMENTS, id), state.get(DEPLOYMENTS, id)];
+    if (old === undefined || deployment === undefined) continue;
+    checkPromotion([before, state], old, deployment);
+    if (old.status !== deployment.status) deploymentChanged(view, deployment);
+  }
+  if (keysOf(RESTART_SLOTS).length > 0) checkRestarts(view);
+}
+
+function jobSubmitted({ ledger, region, state }: View, job: Job, old: Job | undefined): void {
+  ledger.versions.set(versionKey(job), job);
+  ledger.changedAtMs.set(job.id, region.nowMs);
+  ledger.launchedAtMs.set(job.parentId || job.id, region.nowMs);
+  forget(ledger.disks, job);
+  for (const group of old?.taskGroups ?? []) {
+    const count = job.stop ? 0 : (groupIn(job, group.name)?.count ?? 0);
+    ledger.established.set(groupKey(job, group), Math.min(count, ledger.established.get(groupKey(job, group)) ?? 0));
+  }
+  const parent = old === undefined && ledger.step?.do !== 'launch' ? jobIn(state, job.parentId) : undefined;
+  if (parent === undefined) return;
+  if (parent.stop && parent.jobModifyIndex < state.index) throw new Violation('a stopped job does not run', job.id);
+  const overlaps = jobsIn(state).some(
+    ({ id, parentId }) => parentId === parent.id && allocationsOf(state, id).some(isLive),
+  );
+  if (parent.periodic?.prohibitOverlap === true && overlaps) throw new Violation('launches do not overlap', job.id);
+}
+
+function jobDeleted({ ledger, region }: View, job: Job, before: StateSnapshot): void {
+  ledger.changedAtMs.set(job.id, region.nowMs);
+  forget(ledger.established, job);
+  forget(ledger.disks, job);
+  if (ledger.step?.do === 'purge' && ledger.step.job === job.id) return forget(ledger.volumes, job);
+  const isOver = job.stop || (isBatch(job) && !isParent(job) && !allocationsOf(before, job.id).some(isLive));
+  if (!isOver) throw new Violation('garbage collection keeps a job that is wanted', job.id);
+}
+
+function forget(byName: Map<string, unknown>, job: Job): void {
+  for (const name of byName.keys()) if (name.startsWith(`${job.id}.`)) byName.delete(name);
+}
+
+function allocationChanged(view: View, old: Allocation, allocation: Allocation): void {
+  const { ledger, region, state } = view;
+  const { job, group } = specOf(view, allocation);
+  checkDisruption(view, old, allocation);
+  if (!isLive(old) || isLive(allocation)) return;
+  if (isBatch(job) && allocation.desiredStatus === 'run' && allocation.clientStatus === 'complete') {
+    const task = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id);
+    if (task?.isFinished !== true)
+      throw new Violation('interrupted work does not count as finished', label(allocation));
+    if (allocation.nextAllocation === '') ledger.finished.add(workKey(allocation));
+  }
+  const isCurrent = jobIn(state, job.id)?.jobModifyIndex === job.jobModifyIndex;
+  const isNeeded = isCurrent && !isCanary(allocation) && !allocation.desiredDescription.includes('not needed');
+  if (job.type === 'service' && group.ephemeralDisk?.sticky && isNeeded && allocation.nextAllocation === '') {
+    ledger.disks.set(allocation.name, allocation.id);
+  }
+}
+
+function recordCount({ state, ledger }: View, { jobId, taskGroup }: Allocation): void {
+  const job = jobIn(state, jobId);
+  const group = groupIn(job, taskGroup);
+  if (job === undefined || group === undefined) return;
+  const names = new Set(
+    allocationsOf(state, jobId, taskGroup)
+      .filter((each) => isLive(each) && !isCanary(each))
+      .map(({ name }) => name),
+  );
+  const key = groupKey(job, group);
+  ledger.established.set(key, Math.max(ledger.established.get(key) ?? 0, Math.min(names.size, group.count ?? 1)));
+}
+
+function deploymentChanged({ ledger, region, state }: View, deployment: Deployment): void {
+  const key = versionKey(deployment);
+  if (deployment.status === 'successful') ledger.deployed.add(key);
+  if (deployment.status !== 'failed') return;
+  if (!ledger.deployed.has(key)) ledger.rejectedAtMs.set(key, region.nowMs);
+  else if (
+    allocationsOf(state, deployment.jobId).every(
+      (each) => versionKey(each) === key && each.deploymentId !== deployment.id,
+    )
+  ) {
+    throw new Violation('an unchanged job does not fail to deploy', key);
+  }
+}

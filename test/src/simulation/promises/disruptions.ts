@@ -1,0 +1,119 @@
+// Promises about voluntary changes to allocations that run.
+import type { Allocation, Deployment } from '@steppe/domain';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
+import type { View } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, Violation } from './ledger.js';
+import { hasStickyVolume, specOf } from './room.js';
+
+const isStoppedForUpdate = (allocation: Allocation | undefined): boolean =>
+  allocation?.desiredDescription === 'alloc is being updated due to job update';
+
+export function checkDisruption(view: View, before: Allocation, after: Allocation): void {
+  if (!isRunning(before)) return;
+  if (after.desiredStatus === 'evict') checkEviction(view, after);
+  else if (isStoppedForUpdate(after)) checkUpdate(view, after);
+  else if (after.desiredDescription === 'alloc not needed due to job update') checkScaleIn(view, after);
+  else if (after.desiredTransition?.migrate && !before.desiredTransition?.migrate) checkDrain(view, after);
+}
+
+function checkEviction(view: View, evicted: Allocation): void {
+  const winner = view.state.get(ALLOCATIONS, evicted.preemptedByAllocation ?? '');
+  const prioritiesOf = (each: Allocation): readonly number[] =>
+    [specOf(view, each).job, jobIn(view.state, each.jobId)].flatMap((job) => job?.priority ?? []);
+  if (winner !== undefined && Math.max(...prioritiesOf(winner)) - Math.min(...prioritiesOf(evicted)) >= 10) return;
+  if (!hasJustChanged(view, evicted.jobId)) throw new Violation('only lower priorities are evicted', label(evicted));
+}
+
+function checkUpdate(view: View, stopped: Allocation): void {
+  const { state } = view;
+  const next = state.get(ALLOCATIONS, stopped.nextAllocation);
+  if (next === undefined) {
+    if (jobIn(state, stopped.jobId)?.stop !== false) return;
+    throw new Violation('an update stops only what it replaces', label(stopped));
+  }
+  const { job, group } = specOf(view, next);
+  const { maxParallel = 0, canary = 0 } = group.update ?? {};
+  if (maxParallel === 0) return;
+  const unproven = allocationsOf(state, job.id, group.name).filter(
+    (each) =>
+      each.jobModifyIndex === job.jobModifyIndex &&
+      isLive(each) &&
+      each.clientStatus !== 'unknown' &&
+      each.deploymentStatus?.healthy !== true &&
+      isStoppedForUpdate(state.get(ALLOCATIONS, each.previousAllocation)),
+  );
+  if (unproven.length > maxParallel)
+    throw new Violation('an update respects max_parallel', unproven.map(label).join(', '));
+  const progress = state.get(DEPLOYMENTS, next.deploymentId)?.taskGroups[group.name];
+  const isGated = canary > 0 && !hasStickyVolume(group) && progress?.desiredCanaries !== 0;
+  if (isGated && !isCanary(next) && progress?.promoted !== true)
+    throw new Violation('an update waits for promotion', label(stopped));
+}
+
+function checkScaleIn(view: View, stopped: Allocation): void {
+  const job = jobIn(view.state, stopped.jobId);
+  const count = groupIn(job, stopped.taskGroup)?.count ?? 0;
+  if (job?.type !== 'service' || job.stop || isCanary(stopped)) return;
+  const others = allocationsOf(view.state, job.id, stopped.taskGroup).filter((each) => each.desiredStatus === 'run');
+  const isRecent = (timeMs: number): boolean => view.region.nowMs - timeMs < PLAN_AGE_MS;
+  const working = others.filter(
+    (each) => (isLive(each) && each.clientStatus !== 'unknown') || isRecent(each.modifyTimeMs),
+  );
+  const versions = [...view.ledger.versions.values()].filter(
+    ({ id, submitTimeMs }) => id === job.id && isRecent(submitTimeMs),
+  );
+  if (working.length < count && others.length > working.length && versions.length < 2) {
+    throw new Violation('a surplus stops broken allocations first', label(stopped));
+  }
+}
+
+function checkDrain({ state, region, ledger }: View, marked: Allocation): void {
+  const drain = state.get(NODES, marked.nodeId)?.drain;
+  const job = jobIn(state, marked.jobId);
+  const group = groupIn(job, marked.taskGroup);
+  if (drain === undefined || group === undefined || job?.type !== 'service' || job.stop || isCanary(marked)) return;
+  const isForced = drain.deadlineMs !== 0 && region.nowMs >= drain.startedAtMs + drain.deadlineMs;
+  if (isForced || ledger.step?.do === 'stop-allocation') return;
+  const serving = allocationsOf(state, job.id, group.name).filter(
+    (each) =>
+      (isRunning(each) && !isCanary(each) && !each.desiredTransition?.migrate) ||
+      (each.modifyIndex === marked.modifyIndex && each.nodeId !== marked.nodeId),
+  );
+  if (serving.length < (group.count ?? 1) - (group.migrate?.maxParallel ?? 1)) {
+    throw new Violation('a drain respects max_parallel', `${label(marked)} leaves ${serving.length} running`);
+  }
+}
+
+/** @param states - before and after the commit, which may also contain a report */
+export function checkPromotion(states: readonly View['state'][], before: Deployment, after: Deployment): void {
+  for (const [name, { promoted, desiredCanaries, placedCanaries }] of Object.entries(after.taskGroups)) {
+    if (!promoted || before.taskGroups[name]?.promoted === true) continue;
+    const healthy = placedCanaries.filter((id) =>
+      states.some((state) => {
+        const canary = state.get(ALLOCATIONS, id);
+        return canary !== undefined && isHealthy(canary);
+      }),
+    );
+    if (healthy.length < desiredCanaries) {
+      throw new Violation(
+        'a promotion needs healthy canaries',
+        `${after.jobId}.${name} has ${healthy.length} of ${desiredCanaries}`,
+      );
+    }
+  }
+}
+
+export function checkRestarts({ region, state }: View): void {
+  const restarting = region.runningTasks.filter(({ restart, allocation }) => {
+    const stored = state.get(ALLOCATIONS, allocation.id);
+    return restart === 'restarting' && stored !== undefined && isLive(stored);
+  });
+  for (const { group, allocation } of restarting) {
+    const together = restarting.filter((other) => other.group === group);
+    const limit = group.update?.maxParallel || Infinity;
+    if (together.length > limit && jobIn(state, allocation.jobId)?.jobModifyIndex === allocation.jobModifyIndex) {
+      throw new Violation('restarts respect max_parallel', label(allocation));
+    }
+  }
+}

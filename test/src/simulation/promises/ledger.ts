@@ -1,0 +1,62 @@
+import type { Allocation, Job, TaskGroup } from '@steppe/domain';
+import type { StateSnapshot } from '@steppe/state';
+import type { Step } from '../history.js';
+import { isOnEveryNode } from '../job-file.js';
+import type { Region } from '../region.js';
+import { SECOND } from '../time.js';
+
+/** A broken promise. */
+export class Violation extends Error {
+  readonly promise: string;
+
+  constructor(promise: string, detail: string) {
+    super(`${promise}: ${detail}`);
+    this.promise = promise;
+  }
+}
+
+/** A plan rests on a state that may be this old when it commits. */
+export const PLAN_AGE_MS = 10 * SECOND;
+
+/** What a user who has watched the whole run knows. Unlike the state, it is never collected. */
+export class Ledger {
+  /** The step in progress. */
+  step: Step | undefined;
+  /** By {@link versionKey}. */
+  readonly versions = new Map<string, Job>();
+  readonly rejectedAtMs = new Map<string, number>();
+  readonly deployed = new Set<string>();
+  /** By {@link workKey}: batch work whose success the servers have accepted. */
+  readonly finished = new Set<string>();
+  /** By the id of a node or job. */
+  readonly changedAtMs = new Map<string, number>();
+  /** By allocation name: the node with its sticky volume. */
+  readonly volumes = new Map<string, string>();
+  /** By allocation name: the allocation whose sticky disk awaits a replacement. */
+  readonly disks = new Map<string, string>();
+  /** By {@link groupKey}: how many allocations a group has had, and has wanted ever since. */
+  readonly established = new Map<string, number>();
+  /** By the id of a periodic job: when it was last submitted or launched. */
+  readonly launchedAtMs = new Map<string, number>();
+}
+
+/** The region as a promise sees it. */
+export interface View {
+  readonly region: Region;
+  readonly state: StateSnapshot;
+  readonly ledger: Ledger;
+}
+
+export const versionKey = (row: Pick<Allocation, 'jobId' | 'jobModifyIndex'> | Job): string =>
+  `${'jobId' in row ? row.jobId : row.id}@${row.jobModifyIndex}`;
+
+export const groupKey = (job: Job, group: TaskGroup): string => `${job.id}.${group.name}`;
+
+export const slotKey = ({ name, nodeId, jobType }: Allocation): string =>
+  isOnEveryNode({ type: jobType }) ? `${name} ${nodeId}` : name;
+
+export const workKey = (allocation: Allocation): string => `${versionKey(allocation)} ${slotKey(allocation)}`;
+
+/** Whether a node or job has changed so recently that a plan may not have seen it. */
+export const hasJustChanged = ({ ledger, region }: View, id: string): boolean =>
+  region.nowMs - (ledger.changedAtMs.get(id) ?? 0) < PLAN_AGE_MS;

@@ -1,0 +1,133 @@
+import type { LogFields, Logger } from '@steppe/runtime';
+import { silentLogger } from '@steppe/runtime';
+import { SeededRandom } from '@steppe/runtime/simulation';
+import type { Commit, StateImage, StateSnapshot } from '@steppe/state';
+import { EngineStateStore, EVALUATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
+import type { ModelNode } from './model-node.js';
+import type { ModelTask } from './model-task.js';
+import type { Network } from './network.js';
+import { Server } from './server.js';
+import { MINUTE, RegionTime } from './time.js';
+
+export interface RegionObserver {
+  didCommit(commit: Commit, before: StateSnapshot): void;
+  didLog(level: 'debug' | 'error', message: string, fields?: LogFields): void;
+}
+
+/** A leader and its nodes in virtual time. The first error of its observer ends the run. */
+export class Region implements Network {
+  readonly time = new RegionTime();
+  readonly nodes = new Map<string, ModelNode>();
+  leader: Server | undefined;
+  maxCommitMs = 4;
+  readonly #random: SeededRandom;
+  readonly #observer: RegionObserver;
+  /** Ends the calls in flight. */
+  readonly #calls = new Set<(result: undefined) => void>();
+  #server: Server;
+
+  constructor(seed: number, observer: RegionObserver) {
+    this.#random = new SeededRandom(seed);
+    this.#observer = observer;
+    this.#server = this.#newServer({ index: 1, tables: new Map() });
+  }
+
+  get state(): StateSnapshot {
+    return this.#server.get(EngineStateStore).snapshot();
+  }
+
+  get nowMs(): number {
+    return this.time.clock.now();
+  }
+
+  /** The tasks that run, whatever the servers know. */
+  get runningTasks(): readonly ModelTask[] {
+    return [...this.nodes.values()].flatMap(({ tasks }) =>
+      [...tasks.values()].filter(({ status }) => status === 'running'),
+    );
+  }
+
+  delayMs(maxMs: number): number {
+    return Math.ceil(this.#random.next() * maxMs);
+  }
+
+  wait(ms: number): Promise<void> {
+    return this.time.clock.advance(ms);
+  }
+
+  call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined> {
+    return new Promise((resolve, reject) => {
+      const reply = call(this.#server);
+      this.#calls.add(resolve);
+      void reply.then(resolve, reject).then(() => this.#calls.delete(resolve));
+    });
+  }
+
+  /** Calls the leader, and lets time pass until it answers. */
+  async request<T>(call: (server: Server) => T | Promise<T>): Promise<T> {
+    const progress = { isDone: false };
+    const reply = Promise.resolve(call(this.#server));
+    void Promise.allSettled([reply]).then(() => (progress.isDone = true));
+    for (let ms = 0; !progress.isDone; ms += 1) await this.wait(ms);
+    return reply;
+  }
+
+  async start(): Promise<void> {
+    let before = this.state;
+    this.#server.get(EngineStateStore).onDidCommit((commit) => {
+      if (commit !== undefined) this.#didCommit(commit, before);
+      before = this.state;
+    });
+    await this.request((server) => server.start());
+    this.#setLeader(this.#server);
+  }
+
+  /** Kills the leader in the middle of its work. The next one has only the stored rows. */
+  async replaceLeader(outageMs: number): Promise<void> {
+    this.#server.isAlive = false;
+    this.#setLeader(undefined);
+    for (const end of this.#calls) end(undefined);
+    this.#calls.clear();
+    await this.wait(outageMs);
+    this.#server = this.#newServer(imageOf(this.state.index, imagePieces(this.state)));
+    // Nodes get five minutes to find a new leader.
+    this.time.polling.runFor(7 * MINUTE);
+    await this.start();
+  }
+
+  #setLeader(leader: Server | undefined): void {
+    this.leader = leader;
+    for (const node of this.nodes.values()) node.connectionChanged();
+  }
+
+  #newServer(image: StateImage): Server {
+    const logger: Logger = {
+      ...silentLogger,
+      named: () => logger,
+      debug: (...line) => this.#observe(() => this.#observer.didLog('debug', ...line)),
+      error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
+    };
+    const commitMs = (): number => this.delayMs(this.maxCommitMs);
+    return new Server(image, { time: this.time, random: this.#random, logger, commitMs });
+  }
+
+  #didCommit(commit: Commit, before: StateSnapshot): void {
+    this.time.didWrite();
+    // The leader polls whether a disconnected node is down by now.
+    if (this.state.rows(NODES).some(({ status }) => status === 'disconnected')) this.time.polling.runFor(MINUTE);
+    this.#observe(() => this.#observer.didCommit(commit, before));
+    if (commit.mutations.every(({ table }) => table === EVALUATIONS.name)) return;
+    for (const node of this.nodes.values()) node.stateChanged();
+  }
+
+  /** Rethrows from a timer, where the server cannot catch it. */
+  #observe(notify: () => void): void {
+    try {
+      notify();
+    } catch (error) {
+      this.time.clock.setTimer(0, () => {
+        throw error;
+      });
+    }
+  }
+}

@@ -1,0 +1,53 @@
+// Plain readings of the state. The promises use these instead of the scheduler's predicates, which they are to judge.
+import type { Allocation, Deployment, Job, TaskGroup } from '@steppe/domain';
+import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion, readJob } from '@steppe/region';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, JOBS } from '@steppe/state';
+
+export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
+  namespace: 'default',
+  id,
+});
+
+export const jobIn = (state: StateReader, id: string): Job | undefined => readJob(state, keyOf(id));
+
+export const jobsIn = (state: StateReader): readonly Job[] => state.rows(JOBS).map((row) => jobOfRow(state, row));
+
+export const versionOf = (state: StateReader, { jobId, jobModifyIndex }: Allocation): Job | undefined =>
+  jobVersion(state, keyOf(jobId), jobModifyIndex);
+
+export const groupIn = (job: Job | undefined, name: string): TaskGroup | undefined =>
+  job?.taskGroups.find((group) => group.name === name);
+
+export const allocationsOf = (state: StateReader, jobId: string, group?: string): readonly Allocation[] =>
+  [...allocationsOfJob(state, keyOf(jobId))].filter(({ taskGroup }) => taskGroup === (group ?? taskGroup));
+
+export const allocationsOn = (state: StateReader, nodeId: string): readonly Allocation[] => [
+  ...state.find(ALLOCATIONS, 'node', nodeId),
+];
+
+/** The newest deployment of the job's current version. */
+export const deploymentOf = (state: StateReader, job: Job): Deployment | undefined =>
+  [...deploymentsOfJob(state, job)]
+    .filter(({ jobModifyIndex }) => jobModifyIndex === job.jobModifyIndex)
+    .toSorted((a, b) => b.createIndex - a.createIndex)[0];
+
+/** Whether a job only launches others. */
+export const isParent = (job: Job): boolean =>
+  job.periodic !== undefined || (job.parameterized !== undefined && !job.dispatched);
+
+export const hasEnded = ({ clientStatus }: Allocation): boolean =>
+  clientStatus === 'complete' || clientStatus === 'failed' || clientStatus === 'lost';
+
+export const isLive = (allocation: Allocation): boolean => allocation.desiredStatus === 'run' && !hasEnded(allocation);
+
+export const isRunning = (allocation: Allocation): boolean =>
+  isLive(allocation) && allocation.clientStatus === 'running';
+
+export const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymentStatus?.canary === true;
+
+export const isHealthy = (allocation: Allocation): boolean =>
+  isRunning(allocation) && allocation.deploymentStatus?.healthy === true;
+
+export const label = ({ name, id, jobVersion: version, nodeName }: Allocation): string =>
+  `${name} ${id.slice(0, 4)} v${version} on ${nodeName}`;

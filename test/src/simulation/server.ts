@@ -1,0 +1,109 @@
+import { AgentAddresses, AgentHost, AgentIdentity, serverRoleModule } from '@steppe/agent/di';
+import { defaultAgentConfig } from '@steppe/config';
+import { AgentConfig } from '@steppe/config/di';
+import { Membership } from '@steppe/gossip/di';
+import {
+  DeploymentService,
+  NodeDrainer,
+  NodeRegistry,
+  PeriodicLauncher,
+  SchedulerSettings,
+  SchedulingService,
+} from '@steppe/region';
+import { RestartSlots } from '@steppe/region/internal';
+import { RpcClient } from '@steppe/rpc/di';
+import { noMetrics } from '@steppe/runtime';
+import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
+import { DefaultWorkerPool, EvalSource, schedulerModule } from '@steppe/scheduler/di';
+import type { StateImage } from '@steppe/state';
+import { EngineStateStore, SingleServerLeadership } from '@steppe/state';
+import { DefaultLeadership, stateModule, StateOptions } from '@steppe/state/di';
+import type { ServiceIdentifier } from 'inversify';
+import { Container } from 'inversify';
+import { SimulatedEngine } from './storage.js';
+import type { RegionTime } from './time.js';
+import { DAY } from './time.js';
+
+interface ServerDeps {
+  readonly time: RegionTime;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly commitMs: () => number;
+}
+
+const CONFIG = defaultAgentConfig();
+const ADDRESS = '192.0.2.1:4647';
+const WORKERS = 3;
+const NO_MEMBERS: readonly never[] = [];
+
+/** What the modules read of an agent's process and network. */
+const SURROUNDINGS: readonly (readonly [ServiceIdentifier, object])[] = [
+  [AgentConfig, CONFIG],
+  [AgentIdentity, { serverId: 'server', name: 'server', region: 'global' }],
+  [AgentAddresses, { rpc: ADDRESS, peer: ADDRESS }],
+  [AgentHost, { cpuCount: WORKERS }],
+  [Membership, { members: () => NO_MEMBERS }],
+  [RpcClient, {}],
+  [Metrics, noMetrics],
+];
+
+/** In the order of their start. */
+const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSignal }): Promise<void> }>[] = [
+  EngineStateStore,
+  SchedulerSettings,
+  SchedulingService,
+  DefaultLeadership,
+  DefaultWorkerPool,
+  NodeRegistry,
+  NodeDrainer,
+  DeploymentService,
+  PeriodicLauncher,
+  RestartSlots,
+];
+
+/** The process of a leader, wired by the production modules with the default configuration. */
+export class Server {
+  /** A dead server runs no timers and commits nothing, so calls to it never return. */
+  isAlive = true;
+  readonly #container = new Container();
+  readonly #services = new Map<ServiceIdentifier, unknown>();
+
+  constructor(image: StateImage, { time, random, logger, commitMs }: ServerDeps) {
+    const container = this.#container;
+    const clock = time.clockOf(this, time.clock);
+    container.load(stateModule, schedulerModule, serverRoleModule);
+    for (const [token, value] of SURROUNDINGS) container.bind(token).toConstantValue(value);
+    container.bind(Random).toConstantValue(random);
+    container.bind(Logger).toConstantValue(logger);
+    container.bind(Clock).toConstantValue(clock).whenNoParent(holdsLeases);
+    container.bind(Clock).toConstantValue(time.clockOf(this, time.polling)).whenParent(holdsLeases);
+    container.rebind(StateOptions).toConstantValue({
+      engine: 'other',
+      create: (server) => ({
+        engine: new SimulatedEngine(image, clock, commitMs),
+        leadership: new SingleServerLeadership(server, { logger }),
+      }),
+    });
+    container.onActivation(EvalSource, (_, source) => withLongPolls(source));
+  }
+
+  get<T>(token: ServiceIdentifier<T>): T {
+    if (!this.#services.has(token)) this.#services.set(token, this.#container.get(token));
+    return this.#services.get(token) as T;
+  }
+
+  async start(): Promise<void> {
+    const { signal } = new AbortController();
+    for (const token of SERVICES) await this.get(token).start({ signal });
+  }
+}
+
+const holdsLeases = ({ serviceIdentifier }: { readonly serviceIdentifier: ServiceIdentifier }): boolean =>
+  serviceIdentifier === NodeRegistry || serviceIdentifier === RestartSlots;
+
+/** Idle workers would otherwise ask twice a second. */
+const withLongPolls = (source: EvalSource): EvalSource => ({
+  dequeue: (types, options) => source.dequeue(types, { ...options, timeoutMs: DAY }),
+  ack: (id, token) => source.ack(id, token),
+  nack: (id, token) => source.nack(id, token),
+});

@@ -1,0 +1,172 @@
+import type { LogFields } from '@steppe/runtime';
+import type { Commit, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS } from '@steppe/state';
+import { branchesOf, PLAN_REJECTED } from './branches.js';
+import type { History, Step } from './history.js';
+import { isBatch } from './job-file.js';
+import { Operator } from './operator.js';
+import { checkCommit } from './promises/commits.js';
+import type { View } from './promises/ledger.js';
+import { Ledger, Violation } from './promises/ledger.js';
+import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
+import type { RegionObserver } from './region.js';
+import { Region } from './region.js';
+import { isLive, jobsIn, label } from './rows.js';
+import { HOUR, MINUTE, SECOND } from './time.js';
+import { describeChange } from './trace.js';
+
+export interface Outcome {
+  readonly violation: Violation | undefined;
+  readonly simulatedMs: number;
+  /** Accepted steps, branches, and reasons for which a job lacked something at rest. */
+  readonly reached: ReadonlySet<string>;
+  /** The steps and their effects, if asked for. */
+  readonly trace: readonly string[];
+}
+
+/** Longer than a disconnect window, a reschedule delay and a progress deadline in a row. */
+const SETTLE_MS = 3 * HOUR;
+/** Longer than a late report and its answer. */
+const QUIET_MS = 100 * SECOND;
+const MAX_COMMITS_PER_HOUR = 3_000;
+
+/** Runs a history, leaves the region alone for a day, and then stops all jobs. Ends at the first broken promise. */
+export async function simulate({ seed, steps }: History, { isTraced = false } = {}): Promise<Outcome> {
+  const run = new Run(seed, isTraced);
+  const violation = await run.perform(steps).then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof SyntaxError) throw error;
+      return error instanceof Violation ? error : new Violation('nothing throws', (error as Error).stack ?? '');
+    },
+  );
+  return { violation, simulatedMs: run.region.time.clock.monotonic(), reached: run.reached, trace: run.trace };
+}
+
+class Run implements RegionObserver {
+  readonly region: Region;
+  readonly reached = new Set<string>();
+  readonly trace: string[] = [];
+  readonly #ledger = new Ledger();
+  readonly #operator: Operator;
+  readonly #isTraced: boolean;
+  #commits = { hour: 0, count: 0 };
+
+  constructor(seed: number, isTraced: boolean) {
+    this.region = new Region(seed, this);
+    this.#operator = new Operator(this.region);
+    this.#isTraced = isTraced;
+  }
+
+  async perform(steps: readonly Step[]): Promise<void> {
+    const { region } = this;
+    await region.start();
+    for (const step of steps) {
+      if (step.do === 'settle') await this.#settle(SETTLE_MS);
+      else if (await this.#step(step)) this.reached.add(`step: ${step.do}`);
+    }
+    await this.#settle(SETTLE_MS);
+    await this.#settle(RETENTION_MS);
+    checkBounds(this.#view);
+    await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader' }]);
+    for (const { id } of jobsIn(region.state)) await this.#step({ do: 'stop', job: id });
+    await this.#settle(RETENTION_MS + HOUR);
+    checkBounds(this.#view);
+  }
+
+  didCommit(commit: Commit, before: StateSnapshot): void {
+    const view = this.#view;
+    for (const mutation of commit.mutations) {
+      for (const branch of branchesOf(mutation, view.state)) this.reached.add(`branch: ${branch}`);
+      const change = this.#isTraced ? describeChange(mutation, before, view.state) : undefined;
+      if (change !== undefined) this.#note(`  ${change}`);
+    }
+    const hour = Math.floor(this.region.nowMs / HOUR);
+    this.#commits = { hour, count: hour === this.#commits.hour ? this.#commits.count + 1 : 1 };
+    if (this.#commits.count > MAX_COMMITS_PER_HOUR)
+      throw new Violation('evaluations come to rest', 'the servers write in a loop');
+    checkCommit(view, commit, before);
+  }
+
+  didLog(level: 'debug' | 'error', message: string, fields: LogFields = {}): void {
+    const line = `${message} ${JSON.stringify(fields)}`;
+    // A purge overtakes the plans of its job.
+    if (level === 'error' && !line.includes('not found')) throw new Violation('the servers log no errors', line);
+    if (message !== 'plan for node rejected') return;
+    this.reached.add(`branch: ${PLAN_REJECTED}`);
+    this.#note(`  plan rejected by ${String(fields['node_id'])}: ${String(fields['reason'])}`);
+  }
+
+  get #view(): View {
+    return { region: this.region, state: this.region.state, ledger: this.#ledger };
+  }
+
+  /** @returns whether the servers have accepted it */
+  async #step(step: Step): Promise<boolean> {
+    this.#note(JSON.stringify(step));
+    this.#ledger.step = step;
+    const refusal = await this.#operator.perform(step);
+    this.#ledger.step = undefined;
+    if (refusal !== undefined && step.do === 'run') throw new Violation('valid jobs are accepted', refusal);
+    if (refusal !== undefined) this.#note(`  refused: ${refusal.replaceAll(/\s+/g, ' ')}`);
+    return refusal === undefined;
+  }
+
+  async #settle(ms: number): Promise<void> {
+    this.#note(`left alone for ${ms / HOUR} hours`);
+    await this.region.wait(ms);
+    await this.#awaitQuiet();
+    for (const reason of checkRest(this.#view)) this.reached.add(`at rest: ${reason}`);
+    await this.#probe([]);
+  }
+
+  /** Waits for a gap between the rounds of crash loops and periodic jobs. */
+  async #awaitQuiet(): Promise<void> {
+    const { region } = this;
+    for (let minutes = 0; region.time.idleMs < QUIET_MS; minutes += 1) {
+      if (minutes === 600) throw new Violation('evaluations come to rest', 'the servers keep writing');
+      await region.wait(MINUTE);
+    }
+  }
+
+  /** Takes steps that must be invisible, and evaluates every job. */
+  async #probe(steps: readonly Step[]): Promise<void> {
+    const { region } = this;
+    await this.#awaitQuiet();
+    const before = region.state;
+    const hasBatchWork = region.runningTasks.some(({ job }) => isBatch(job));
+    const jobs = jobsIn(before).filter(({ stop }) => !stop);
+    for (const step of steps) await this.#step(step);
+    for (const { id, type } of jobs) if (type !== 'sysbatch') await this.#step({ do: 'evaluate', job: id });
+    await region.wait(10 * SECOND);
+    const isDue = before.rows(EVALUATIONS).some(
+      // Any evaluation of a system job ends the delay after a failure.
+      ({ status, waitUntilMs, type }) =>
+        status === 'pending' && (type === 'system' || waitUntilMs < region.nowMs + 10 * SECOND),
+    );
+    const hasLaunched = jobsIn(region.state).some(({ createIndex }) => createIndex > before.index);
+    if (!hasBatchWork && !isDue && !hasLaunched) this.#compare(before);
+    // These also run on nodes that have become available since, but must repeat nothing.
+    for (const { id, type } of jobs) if (type === 'sysbatch') await this.#step({ do: 'evaluate', job: id });
+  }
+
+  #compare(before: StateSnapshot): void {
+    const old = before.rows(ALLOCATIONS).filter(isLive).map(label);
+    const now = this.region.state
+      .rows(ALLOCATIONS)
+      .filter((each) => isLive(each) || each.createIndex > before.index)
+      .map(label);
+    const changed = [...old, ...now].filter((each) => old.includes(each) !== now.includes(each));
+    if (changed.length > 0) {
+      throw new Violation(
+        'garbage collection, a new leader and an extra evaluation change nothing',
+        changed.join(', '),
+      );
+    }
+  }
+
+  #note(line: string): void {
+    if (this.#isTraced)
+      this.trace.push(`${(this.region.time.clock.monotonic() / SECOND).toFixed(2).padStart(9)} ${line}`);
+  }
+}
