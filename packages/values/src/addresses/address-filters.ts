@@ -37,7 +37,7 @@ export const FILTERS: Readonly<Record<string, Filter>> = {
   },
   limit: (addresses, count = '') => addresses.slice(0, wholeNumber(count)),
   offset: (addresses, count = '') => addresses.slice(wholeNumber(count)),
-  attr: (addresses, name = '') => (addresses[0] === undefined ? '' : attribute(name)(addresses[0])),
+  attr: (addresses, name = '') => addresses.map(attribute(name))[0] ?? '',
   join: (addresses, name = '', separator = '') => joined(addresses, name, separator),
 };
 
