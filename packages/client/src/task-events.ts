@@ -1,5 +1,6 @@
 import type { TaskEvent } from '@steppe/domain';
 import { msToNanoseconds } from '@steppe/domain';
+import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { TaskExit } from './drivers/task-driver.js';
 
@@ -94,6 +95,7 @@ export const RUNNER_EVENTS = {
   rebooted: () => restartSignaled('The node has rebooted'),
   shuttingDown: () => restartSignaled('The node is shutting down'),
   networkReplaced: () => restartSignaled('The network of the group has been replaced'),
+  disconnected: () => event(DISCONNECT_STOP_EVENT, 'No contact with the servers for stop_on_client_after'),
   poststopLimit: (limitMs: number) =>
     event(
       'Killing',

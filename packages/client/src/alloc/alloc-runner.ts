@@ -29,7 +29,7 @@ import { allocTransition } from './alloc-transition.js';
 import { clientStatusOf } from './client-status.js';
 import type { HostedTask } from '../task/hosted-task.js';
 import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
 import { taskKind } from '../task/task-lifecycle.js';
 import { groupOf } from './task-starts.js';
 
@@ -220,6 +220,11 @@ export class AllocRunner {
     return this.#stop({ noShutdownDelay, poststop: withoutPoststop ? 'skip' : 'run' });
   }
 
+  /** Stops all tasks for `stop_on_client_after`. Their events tell the servers that the work is not done. */
+  stopDisconnected(): Promise<void> {
+    return this.#stop({ cause: RUNNER_EVENTS.disconnected(), noShutdownDelay: false, poststop: 'run' });
+  }
+
   /** Stops all tasks, because the servers have deleted the allocation. */
   abandon(): Promise<void> {
     // Servers sign no tokens for a deleted allocation.
@@ -314,7 +319,7 @@ export class AllocRunner {
     if (isServerTerminal(allocation)) void this.stop({ noShutdownDelay });
   }
 
-  #stop(order: Pick<AllocStop, 'noShutdownDelay' | 'poststop'>): Promise<void> {
+  #stop(order: Omit<AllocStop, 'isFailure'>): Promise<void> {
     this.#machine.dispatch({ kind: 'stop', stop: { ...order, isFailure: false } });
     return this.#machine.until(({ phase }) => phase.kind === 'ended' || phase.kind === 'detached');
   }

@@ -47,7 +47,7 @@ export class DisconnectStop {
           alloc_id: runner.id,
         });
         this.#stopped.add(runner);
-        void runner.stop();
+        void runner.stopDisconnected();
       }
     }
     if (nextMs < Number.POSITIVE_INFINITY) this.#timer = clock.setTimer(nextMs, () => this.reconcile());

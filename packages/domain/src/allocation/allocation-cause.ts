@@ -1,6 +1,7 @@
 import type { Allocation } from './allocation.js';
 import type { FailingCheck } from './check-events.js';
 import { CHECK_PASSING, checkOf, failingCheckText, openCheckEvents } from './check-events.js';
+import { hasDisconnectStop } from './disconnect-stop.js';
 import type { TaskEvent, TaskState } from './task-state.js';
 
 export type CauseKind =
@@ -52,7 +53,12 @@ type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
  */
 export function allocationCause(allocation: CauseSource, nowMs: number): AllocationCause | undefined {
   const { clientStatus, clientDescription, desiredStatus, deploymentStatus, taskStates } = allocation;
-  if (clientStatus === 'lost') return ofAllocation('lost', 'The node is down');
+  if (clientStatus === 'lost') {
+    return ofAllocation(
+      'lost',
+      hasDisconnectStop(allocation) ? 'The node had lost contact with the servers' : 'The node is down',
+    );
+  }
   if (clientStatus === 'unknown') return ofAllocation('lost', 'The node is disconnected');
   // A failed task takes its siblings down, so it comes first.
   const tasks = Object.entries(taskStates).toSorted(([, a], [, b]) => Number(b.failed) - Number(a.failed));

@@ -16,6 +16,9 @@ export const isStopDeferrable = (allocation: Allocation): boolean =>
   allocation.desiredTransition?.migrate !== true &&
   (allocation.jobType === 'service' || allocation.jobType === 'system');
 
+export const hasStickyVolume = ({ volumes }: Pick<TaskGroup, 'volumes'>): boolean =>
+  Object.values(volumes).some(({ sticky }) => sticky);
+
 /** Whether the data of an allocation passes to its replacement. `migrate` implies `sticky`. */
 export const hasStickyDisk = (group: Pick<TaskGroup, 'ephemeralDisk'> | undefined): boolean =>
   group?.ephemeralDisk?.sticky === true || group?.ephemeralDisk?.migrate === true;

@@ -20,7 +20,14 @@ export {
   jobContextProblems as surroundingsProblems,
 } from '../job/checks/job-context.js';
 export type { JobContext } from '../job/checks/job-context.js';
-export { hasStickyDisk, isStopDeferrable, STOPPED_FOR_UPDATE, wasSetUp } from '../allocation/handover.js';
+export { DISCONNECT_STOP_EVENT, hasDisconnectStop } from '../allocation/disconnect-stop.js';
+export {
+  hasStickyDisk,
+  hasStickyVolume,
+  isStopDeferrable,
+  STOPPED_FOR_UPDATE,
+  wasSetUp,
+} from '../allocation/handover.js';
 export { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '../allocation/restart-slot.js';
 export type { SlotHolder, SlotReply } from '../allocation/restart-slot.js';
 export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '../allocation/handover.js';
@@ -80,3 +87,4 @@ export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '.
 export { IDENTITY_WIRE } from '../job/identity.js';
 export { decodeNomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
+export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';

@@ -1,8 +1,7 @@
 import type { WireOf } from '../wire/wire-schema.js';
-import { integer, text, wireSchema } from '../wire/wire-schema.js';
+import { integer, optional, text, wireSchema } from '../wire/wire-schema.js';
 
-/** Reserves a volume for a group that requested it with `sticky`, until the job is purged. */
-export const VOLUME_CLAIM_WIRE = wireSchema('VolumeClaim', {
+const FIELDS = {
   /** UUID. */
   id: text('ID'),
   namespace: text('Namespace'),
@@ -14,5 +13,14 @@ export const VOLUME_CLAIM_WIRE = wireSchema('VolumeClaim', {
   volumeName: text('VolumeName'),
   createIndex: integer('CreateIndex'),
   modifyIndex: integer('ModifyIndex'),
-});
+};
+
+/** Reserves a volume for a group that requested it with `sticky`, until the job is purged. */
+export const VOLUME_CLAIM_WIRE = wireSchema('VolumeClaim', FIELDS);
 export type VolumeClaim = WireOf<typeof VOLUME_CLAIM_WIRE>;
+
+export const STORED_VOLUME_CLAIM_WIRE = wireSchema('StoredVolumeClaim', {
+  ...FIELDS,
+  /** The allocation name whose data the volume has. Imported claims and those of earlier releases have none. */
+  allocationName: optional(text('AllocName')),
+});

@@ -1,5 +1,6 @@
 import type { StoredVolume, VolumeClaim } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, text, VOLUME_CLAIM_WIRE, wireSchema } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, text, wireSchema } from '@steppe/domain';
+import { STORED_VOLUME_CLAIM_WIRE } from '@steppe/domain/internal';
 import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
@@ -18,12 +19,12 @@ export const HOST_VOLUMES = defineTable<StoredVolume>({
   indexes: { node: { values: ({ nodeId }) => nodeId } },
 });
 
-/** Claims of task groups on sticky volumes, by id. There is one row per group and volume. */
-export const VOLUME_CLAIMS = defineTable<VolumeClaim>({
+/** Claims of task groups on sticky volumes, by id. There is one row per group and volume, with the name that uses it. */
+export const VOLUME_CLAIMS = defineTable<VolumeClaim & { readonly allocationName?: string | undefined }>({
   name: 'volume_claims',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: schemaCodec(VOLUME_CLAIM_WIRE, 'VolumeClaim'),
+  codec: schemaCodec(STORED_VOLUME_CLAIM_WIRE, 'VolumeClaim'),
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     volume: { values: ({ volumeId }) => volumeId },

@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { hasStickyDisk, hasStickyVolume } from '../../allocation/handover.js';
 import type { TaskIdentity } from '../identity.js';
 import type { Job } from '../job.js';
 import type { Service } from '../service.js';
@@ -19,6 +20,7 @@ export const jobWarnings = (job: Job, options: JobWarningOptions): readonly stri
   ),
   ...job.taskGroups.flatMap(shutdownWarnings),
   ...promotionWarnings(job),
+  ...(job.type === 'service' ? job.taskGroups.flatMap(canaryDataWarnings) : []),
   ...((job.periodic?.spec ?? '') === ''
     ? []
     : ['cron is deprecated and may be removed in a future release. Use crons instead']),
@@ -33,6 +35,22 @@ export function warningText(warnings: readonly string[]): string {
   return `${count}:\n\n${abridged(warnings)
     .map((warning) => `* ${warning.trimEnd()}`)
     .join('\n')}`;
+}
+
+/** A canary runs beside the allocation that has the data. */
+function canaryDataWarnings(group: TaskGroup): readonly string[] {
+  if ((group.update?.canary ?? 0) === 0) return [];
+  const name = goQuote(group.name);
+  if (hasStickyVolume(group)) {
+    return [
+      `group ${name} has a sticky volume, which a canary cannot share: it is updated without canaries, and does not wait for promotion`,
+    ];
+  }
+  return hasStickyDisk(group)
+    ? [
+        `group ${name} has a sticky ephemeral_disk, but canaries start with an empty one, and their promotion stops the allocations that have the data`,
+      ]
+    : [];
 }
 
 /** A task should be deregistered before it is signalled to stop. */
