@@ -3,6 +3,7 @@ import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterAgents } from '../e2e/cluster-agents.js';
+import type { Alloc } from './job-api.js';
 import { block, JobApi } from './job-api.js';
 
 const agents = new ClusterAgents();
@@ -15,18 +16,23 @@ test('stop_on_client_after stops a task whose node has lost its servers', async 
   const host = ownLoopbackHost();
   const settings = 'bootstrap_expect = 1\nmin_heartbeat_ttl = "2s"\nheartbeat_grace = "5m"';
   const client = 'client { options { "alloc_dir.mounts" = "false" } }\nplugin "raw_exec" { config { enabled = true } }';
-  const [server] = await Promise.all([
-    agents.server({ name: 'server', host, seeds: [], region: 'one', server: settings }),
-    agents.worker('worker', ownLoopbackHost(), [host], client),
-  ]);
+  const startServer = () => agents.server({ name: 'server', host, seeds: [], region: 'one', server: settings });
+  const [server] = await Promise.all([startServer(), agents.worker('worker', ownLoopbackHost(), [host], client)]);
   const api = new JobApi(() => server.url);
   await eventually(async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
   const [started, stopped] = [join(agents.folder, 'started'), join(agents.folder, 'stopped')];
   await api.run({
+    job: 'type = "batch"',
     group: block('disconnect', 'stop_on_client_after = "3s"'),
     script: `trap 'touch ${stopped}; exit' INT; touch ${started}; while :; do sleep 0.1; done`,
   });
   await eventually(() => expect(existsSync(started)).toBe(true));
   await agents.end(server, 'SIGKILL');
   await eventually(() => expect(existsSync(stopped)).toBe(true));
+  await startServer();
+  await eventually(async () => {
+    const allocations = await api.get<readonly Alloc[]>('allocations');
+    const [interrupted, ...later] = allocations.toSorted((a, b) => a.CreateIndex - b.CreateIndex);
+    expect([interrupted?.ClientStatus, later.at(-1)?.ClientStatus]).toEqual(['lost', 'running']);
+  });
 });

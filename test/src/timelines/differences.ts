@@ -32,6 +32,14 @@ const RUNNING = 'Deployment is running';
 const NEEDS_PROMOTION = 'Deployment is running but requires manual promotion';
 const SUCCEEDED = 'PlanResult: "Deployment completed successfully"';
 const UPDATED = 'stop web[0]: alloc is being updated due to job update';
+const CANCELLED = `PlanResult: "Cancelled due to newer version of job", "${RUNNING}"`;
+const SECOND_UPDATED = 'place web[1], stop web[1]: alloc is being updated due to job update';
+const SCALED_IN =
+  'stop web[2]: alloc not needed due to job update, stop web[3]: alloc not needed due to job update, update web[0]';
+const MIGRATED = [
+  'AllocationUpdateDesiredStatus: mark web[0] Migrate, new evaluation node-drain',
+  'PlanResult: place web[0], stop web[0]: alloc is being migrated',
+];
 const BACK_TO_0 = 'Failed due to unhealthy allocations - rolling back to job version 0';
 
 const SECOND_LAUNCH = [
@@ -45,6 +53,7 @@ const done = (count: number, more: object = {}) => ({
 });
 const SUCCESSFUL = { Status: 'successful', StatusDescription: 'Deployment completed successfully' };
 const HEALTHY = { name: 'web[0]', DesiredStatus: 'run', ClientStatus: 'running', healthy: true };
+const STOPPED = { ...HEALTHY, DesiredStatus: 'stop', ClientStatus: 'complete' };
 const UNHEALTHY = { name: 'web[0]', DesiredStatus: 'stop', ClientStatus: 'failed', healthy: false };
 
 export const DIFFERENCES: readonly Difference[] = [
@@ -115,6 +124,28 @@ export const DIFFERENCES: readonly Difference[] = [
     ],
   },
   {
+    scenario: 'count-down-while-deploying',
+    step: 3,
+    because: 'an allocation of the cancelled deployment counts against max_parallel until it is healthy',
+    writes: [
+      [`${CANCELLED}, ${SECOND_UPDATED}, ${SCALED_IN}`, [`${CANCELLED}, ${SCALED_IN}`]],
+      [REGISTERED, [REGISTERED, WATCHED, `PlanResult: ${SECOND_UPDATED}`, EVALUATED]],
+    ],
+  },
+  {
+    scenario: 'drain-while-canary',
+    step: 3,
+    because: 'spread puts the canary beside web[0], which it is to replace, so the other node has web[1]',
+    writes: MIGRATED.map((kind) => [kind, [kind.replaceAll('web[0]', 'web[1]')]]),
+    state: { 'allocations.version 0': [HEALTHY, { ...HEALTHY, name: 'web[1]' }, { ...STOPPED, name: 'web[1]' }] },
+  },
+  {
+    scenario: 'drain-while-canary',
+    step: 4,
+    because: 'web[1] was migrated',
+    state: { 'allocations.version 0.1.name': 'web[1]' },
+  },
+  {
     scenario: 'failed-deployment-then-failure',
     step: 3,
     because: 'force replaces the allocation',
@@ -180,10 +211,13 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     scenario: 'preemption',
     step: 6,
-    because: 'what is left to place is only known after the plan',
+    because: 'the purge came earlier, and a version that has been deployed gets no second deployment',
     writes: [
-      [BLOCKED, []],
-      [`PlanResult: "${RUNNING}"`, [`PlanResult: "${RUNNING}"`, BLOCKED]],
+      ['JobDeregistered: new evaluation job-deregister', []],
+      ['EvaluationUpdated: evaluation job-deregister complete, evaluation queued-allocs canceled', []],
+      [REGISTERED, []],
+      [`PlanResult: "${RUNNING}"`, []],
+      ['EvaluationUpdated: evaluation preemption complete', [`${REGISTERED}, evaluation preemption complete`]],
     ],
   },
   {
@@ -204,8 +238,19 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     scenario: 'preemption',
     step: 7,
-    because: 'the progress deadline runs without a placement',
-    state: { 'deployments.1.TaskGroups.web.RequireProgressBySet': true },
+    because: 'a version that has been deployed gets no second deployment',
+    state: { 'deployments.length': 1, 'job.Status': 'pending' },
+  },
+  {
+    scenario: 'preemption',
+    step: 8,
+    because: 'a version that has been deployed gets no second deployment',
+    writes: [
+      [WATCHED, []],
+      [SUCCEEDED, []],
+      [EVALUATED, []],
+    ],
+    state: { 'deployments.length': 1 },
   },
   {
     scenario: 'progress-deadline',

@@ -17,11 +17,10 @@ export const PREPARATIONS: Readonly<
   'new-leader': { 4: async (stage) => stage.stopServer?.(60_000) },
   preemption: {
     5: async (stage) => {
+      // Steppe retries blocked jobs once they may preempt, so the purge that Nomad got later comes first.
+      await stage.request('DELETE', '/v1/job/preemption-high?purge=true', undefined);
       const PreemptionConfig = { SystemSchedulerEnabled: true, ServiceSchedulerEnabled: true };
       await stage.request('PUT', '/v1/operator/scheduler/configuration', { PreemptionConfig });
-    },
-    6: async (stage) => {
-      await stage.request('DELETE', '/v1/job/preemption-high?purge=true', undefined);
     },
   },
 };

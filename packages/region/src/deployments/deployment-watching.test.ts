@@ -120,7 +120,7 @@ describe('failures', () => {
     expect(statusOf(id)).toEqual(['failed', DEPLOYMENT_TEXTS.progressDeadline]);
   });
 
-  test('by a deadline that passed while there was no leader', async () => {
+  test('by a deadline that passed while there was no leader, once nodes have had a minute to report', async () => {
     const { id } = await start();
     region.watcher.stop();
     await region.settle(2 * PROGRESS_MS);
@@ -129,7 +129,9 @@ describe('failures', () => {
     const store = new StateBackedDeploymentStore({ trackedVersions: 6 }, { state, clock, random });
     const next = new DeploymentWatcher({}, { store, clock, logger });
     next.gain();
-    await region.settle(10);
+    await region.settle(59_000);
+    expect(deployment(id)?.status).toBe('running');
+    await region.settle(1_010);
     expect(statusOf(id)).toEqual(['failed', DEPLOYMENT_TEXTS.progressDeadline]);
     next.lose();
   });

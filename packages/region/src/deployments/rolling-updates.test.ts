@@ -117,7 +117,7 @@ describe('a deployment that can place nothing', () => {
     await work(30);
     region.lead(false);
     region.lead(true);
-    await work(25);
+    await work(55);
     expect(deployments()).toEqual(['0 successful', '1 running']);
     await work(20);
     expect(deployments()).toEqual(['0 successful', '1 failed', '2 successful']);

@@ -120,7 +120,7 @@ export class JobRegistry {
   }
 
   /**
-   * Adds or changes a job. An unchanged job keeps its version and is evaluated again.
+   * Adds or changes a job. An unchanged job is evaluated again, and keeps its version unless it is stalled.
    * @throws JOB_INVALID, JOB_INDEX_ENFORCED, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what a transaction throws
    */
   async register(given: Job, options: RegisterOptions): Promise<JobWrite> {
@@ -136,7 +136,12 @@ export class JobRegistry {
       const preserved = withPreserved(admitted, existing, options);
       const { job, warnings: ofRules } = requireAdmitted(reviewSubmission(review, tx, preserved, 'register'));
       const source = submission === undefined ? sourceOf(tx, existing) : undefined;
-      const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
+      const jobModifyIndex = this.#put(tx, job, existing, {
+        author: options,
+        nowMs: stamp.nowMs,
+        source,
+        retries: true,
+      });
       if (submission !== undefined && sourceWarnings.length === 0) putSubmission(tx, job, submission);
       const priority = evalPriority || job.priority;
       return {
@@ -261,7 +266,12 @@ export class JobRegistry {
       const { job: valid } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
       const { job, warnings } = requireAdmitted(review(tx, valid, 'revert'));
       const source = sourceOf(tx, earlier);
-      const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
+      const jobModifyIndex = this.#put(tx, job, existing, {
+        author: options,
+        nowMs: stamp.nowMs,
+        source,
+        retries: true,
+      });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register'));
       return { jobModifyIndex, evaluation, warnings: [...warnings, ...holdWarnings(tx, job)] };
     });

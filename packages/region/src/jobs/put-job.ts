@@ -2,6 +2,7 @@ import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
 import { isUnchanged } from './admit-job.js';
+import { isStalled } from './is-stalled.js';
 import type { JobAuthor } from './store-job.js';
 import { checkJobWrite, storeJob, storeStoppedJob } from './store-job.js';
 
@@ -12,6 +13,8 @@ export interface PutJobOptions {
   readonly trackedVersions: number;
   /** The job file that the version was submitted as, if it is known. */
   readonly source: JobSubmission | undefined;
+  /** Whether an unchanged job gets a new version if it is stalled; default false. */
+  readonly retries?: boolean;
 }
 
 /** Fields that only servers may set. */
@@ -25,9 +28,9 @@ export function putJob(
   tx: StateTransaction,
   job: Job,
   existing: Job | undefined,
-  { author, nowMs, trackedVersions, source }: PutJobOptions,
+  { author, nowMs, trackedVersions, source, retries = false }: PutJobOptions,
 ): number {
-  if (existing !== undefined && isUnchanged(existing, job)) {
+  if (existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
     // The job is evaluated again, and may get a new source.
     checkJobWrite(tx, job, author);
     return existing.jobModifyIndex;

@@ -1,11 +1,4 @@
-import type {
-  Allocation,
-  AllocReport,
-  ClientStatus,
-  Evaluation,
-  EvaluationTrigger,
-  NodeCredentials,
-} from '@steppe/domain';
+import type { Allocation, AllocReport, ClientStatus, Evaluation, NodeCredentials } from '@steppe/domain';
 import {
   errorMessage,
   isClientTerminal,
@@ -14,18 +7,20 @@ import {
   newEvaluation,
   SteppeError,
 } from '@steppe/domain';
+import { hasDisconnectStop } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import { isReplaceable, withHealth } from '@steppe/scheduler';
+import { withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
 import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
-import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js';
+import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
 import { requireNodeSecret } from './node-secrets.js';
+import { triggerOf } from './report-trigger.js';
 
 export interface AllocReportsDeps {
   readonly state: StateStore;
@@ -44,6 +39,7 @@ interface Reported {
 const WINDOW_MS = 50;
 const STATUSES: readonly string[] = ['pending', 'running', 'complete', 'failed', 'unknown'] satisfies ClientStatus[];
 const DEFAULT_PRIORITY = 50;
+const INTERRUPTED = { clientStatus: 'lost', clientDescription: 'Stopped for stop_on_client_after' };
 
 /** Stores the allocation status that client nodes report, and creates evaluations for the jobs affected. */
 export class AllocReports {
@@ -161,6 +157,7 @@ function reportedAllocation(before: Allocation, report: AllocReport, nowMs: numb
   return {
     ...before,
     ...(isRevived ? {} : { clientStatus, clientDescription }),
+    ...(clientStatus === 'complete' && !isServerTerminal(before) && hasDisconnectStop(report) && INTERRUPTED),
     taskStates,
     ...(networkStatus && { networkStatus }),
     ...newHealth(before, health),
@@ -189,29 +186,6 @@ function countHealth(tx: StateTransaction, before: Allocation, after: Allocation
   if (deployment === undefined) return;
   const counted = withHealth(deployment, before, after, nowMs);
   if (counted !== deployment) tx.put(DEPLOYMENTS, counted);
-}
-
-/** The trigger of the evaluation that a changed allocation requires; `undefined` if it requires none. */
-function triggerOf(tx: StateTransaction, before: Allocation, after: Allocation): EvaluationTrigger | undefined {
-  const key = { namespace: after.namespace, id: after.jobId };
-  const isLive = !isClientTerminal(after) && !isServerTerminal(after);
-  if (readJob(tx, key) === undefined) return isLive ? 'job-deregister' : undefined;
-  if (before.clientStatus === 'unknown' && after.clientStatus !== 'unknown') return 'reconnect';
-  if (wasStoppedByNode(tx, before, after)) return 'alloc-failure';
-  if (after.clientStatus !== 'failed' || before.clientStatus === 'failed' || after.followupEvalId !== '')
-    return undefined;
-  if (isServerTerminal(after)) return undefined;
-  const job = jobVersion(tx, key, after.jobModifyIndex);
-  const policy = job?.taskGroups.find(({ name }) => name === after.taskGroup)?.reschedulePolicy;
-  return isReplaceable(after, policy) ? 'alloc-failure' : undefined;
-}
-
-/** A node can apply `stop_on_client_after` in an outage that is too short for the servers to notice. */
-function wasStoppedByNode(tx: StateTransaction, before: Allocation, after: Allocation): boolean {
-  if (after.clientStatus !== 'complete' || isClientTerminal(before) || isServerTerminal(after)) return false;
-  if (after.jobType !== 'service' && after.jobType !== 'system') return false;
-  const group = jobOfAllocation(tx, after)?.taskGroups.find(({ name }) => name === after.taskGroup);
-  return (group?.disconnect?.stopOnClientAfterMs ?? 0) > 0;
 }
 
 const invalid = (message: string): SteppeError => new SteppeError({ code: 'ALLOC_REPORT_INVALID' }, message);

@@ -1,7 +1,7 @@
 import type { CoreLookup } from '@steppe/scheduler/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
-import { allocationsOfJob, evaluationsOfJob, readJob } from './job-rows.js';
+import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, readJob } from './job-rows.js';
 
 /** Presents the indexes of the state to garbage collection. */
 export const coreLookup = (reader: StateReader): CoreLookup => ({
@@ -9,6 +9,7 @@ export const coreLookup = (reader: StateReader): CoreLookup => ({
   allocation: (id) => reader.get(ALLOCATIONS, id),
   evaluationsOfJob: (key) => evaluationsOfJob(reader, key),
   allocationsOfJob: (key) => allocationsOfJob(reader, key),
+  deploymentsOfJob: (key) => deploymentsOfJob(reader, key),
   allocationsOfEvaluation: (id) => reader.find(ALLOCATIONS, 'evaluation', id),
   allocationsOfNode: (id) => reader.find(ALLOCATIONS, 'node', id),
 });

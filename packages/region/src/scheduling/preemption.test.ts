@@ -51,7 +51,7 @@ test('a more important job takes the place of another one, which returns when th
   expect(region.job('low')?.status).not.toBe('dead');
 });
 
-test('an evicted allocation returns with a new deployment of the same version', async () => {
+test('an evicted allocation returns without a second deployment of its version', async () => {
   const deployments = () =>
     region.store
       .state()
@@ -67,17 +67,14 @@ test('an evicted allocation returns with a new deployment of the same version', 
   await region.settle(5_000);
   expect(deployments()).toEqual([['successful', 1, 1, 1]]);
   await register('high', 70);
-  expect(deployments()).toEqual([
-    ['running', 1, 0, 0],
-    ['successful', 1, 1, 1],
-  ]);
+  expect(deployments()).toEqual([['successful', 1, 1, 1]]);
   await region.report(first, 'complete');
   const [high] = region.live('high') as [Allocation];
   await register('high', 70, { Stop: true });
   await region.report(high, 'complete');
   await region.settle();
   expect(region.live('low')).toHaveLength(1);
-  expect(deployments()[0]).toEqual(['running', 1, 1, 0]);
+  expect(deployments()).toHaveLength(1);
 });
 
 test('nothing is evicted for a job that was stopped while it was planned', async () => {

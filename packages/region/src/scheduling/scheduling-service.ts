@@ -1,3 +1,4 @@
+import type { Allocation } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
 import type { SchedulingLeader } from '@steppe/scheduler';
@@ -13,6 +14,7 @@ import {
   SCHEDULER_CONFIGURATION,
   VOLUME_CLAIMS,
 } from '@steppe/state';
+import { jobOfAllocation } from './job-rows.js';
 
 export interface SchedulingServiceDeps {
   readonly leader: SchedulingLeader;
@@ -70,8 +72,7 @@ export class SchedulingService implements Startable {
       return;
     }
     for (const mutation of commit.mutations) this.#onMutation(mutation, snapshot, before);
-    // A group without its claim may be placed on any node.
-    if (commit.mutations.some(({ op, table }) => op === 'delete' && table === VOLUME_CLAIMS.name)) {
+    if (commit.mutations.some(affectsAllNodes)) {
       for (const node of snapshot.rows(NODES)) if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
     }
   }
@@ -99,7 +100,8 @@ export class SchedulingService implements Startable {
         const allocation = (op === 'delete' ? before : snapshot)?.get(ALLOCATIONS, key);
         const node = allocation === undefined ? undefined : snapshot.get(NODES, allocation.nodeId);
         if (allocation === undefined || node === undefined) return;
-        if (op !== 'delete') leader.feed.reported(allocation, node, snapshot.index);
+        if (hasLowerPriority(allocation, before, snapshot)) leader.feed.roomOn(node, snapshot.index);
+        else if (op !== 'delete') leader.feed.reported(allocation, node, snapshot.index);
         else if (!isClientTerminal(allocation)) leader.feed.roomOn(node, snapshot.index);
         return;
       }
@@ -120,4 +122,15 @@ export class SchedulingService implements Startable {
       default:
     }
   }
+}
+
+/** A group without its claim may be placed on any node, and so may one that is now allowed to preempt. */
+const affectsAllNodes = ({ op, table }: Mutation): boolean =>
+  (op === 'delete' && table === VOLUME_CLAIMS.name) || table === SCHEDULER_CONFIGURATION.name;
+
+/** Whether an in-place update may have made an allocation preemptible. */
+function hasLowerPriority(allocation: Allocation, before: StateSnapshot | undefined, after: StateSnapshot): boolean {
+  const old = before?.get(ALLOCATIONS, allocation.id);
+  if (before === undefined || old === undefined || old.jobModifyIndex === allocation.jobModifyIndex) return false;
+  return (jobOfAllocation(after, allocation)?.priority ?? 0) < (jobOfAllocation(before, old)?.priority ?? 0);
 }

@@ -44,11 +44,19 @@ export class SchedulingStateView implements SchedulingState, CoreState {
 
   readonly volumes: VolumeState = {
     isReady: (volumeId) => this.#reader.get(HOST_VOLUMES, volumeId)?.step === 'keep',
-    claimedNodes: (job: JobKey, group, volumeName) =>
-      [...claimsOfJob(this.#reader, job)]
-        .filter((claim) => claim.taskGroup === group && claim.volumeName === volumeName)
-        .flatMap(({ volumeId }) => this.#reader.get(HOST_VOLUMES, volumeId)?.nodeId ?? []),
+    claimedNodes: (...key) => this.#claims(...key).map(({ nodeId }) => nodeId),
+    claims: (...key) => this.#claims(...key),
   };
+
+  #claims(job: JobKey, group: string, volumeName: string): ReturnType<NonNullable<VolumeState['claims']>> {
+    return [...this.#reader.find(VOLUME_CLAIMS, 'job', jobKey(job))]
+      .filter((claim) => claim.taskGroup === group && claim.volumeName === volumeName)
+      .toSorted((a, b) => a.modifyIndex - b.modifyIndex)
+      .flatMap(({ volumeId, allocationId, allocationName }) => {
+        const nodeId = this.#reader.get(HOST_VOLUMES, volumeId)?.nodeId;
+        return nodeId === undefined ? [] : { nodeId, allocationId, allocationName };
+      });
+  }
 
   /** An imported job that must not run is shown as stopped, so that no scheduler or plan places it. */
   job(namespace: string, id: string): Job | undefined {
@@ -109,6 +117,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
   hasTag(job: JobKey): boolean {
     const marks = this.#reader.get(JOBS, jobKey(job))?.marks ?? {};
     return Object.values(marks).some(({ versionTag }) => versionTag !== undefined);
+  }
+
+  hasClaims(job: JobKey): boolean {
+    const [claim] = claimsOfJob(this.#reader, job);
+    return claim !== undefined;
   }
 
   *jobs(): Iterable<Job> {

@@ -81,3 +81,19 @@ test('places nothing on a node that has gone down since the plan was checked', a
   await expect(written).rejects.toMatchObject({ code: 'PLAN_OUTDATED' });
   expect(region.allocations()).toHaveLength(1);
 });
+
+test.each([2, 30])('deletes %i finished allocations only with their job', async (Count) => {
+  const Tasks = [{ Name: 'main', Driver: 'raw_exec', Resources: { CPU: 10, MemoryMB: 10 } }];
+  await region.addNode('n');
+  await region.run({ Type: 'batch' }, { Count, Tasks });
+  await region.settle();
+  for (const each of region.live()) await region.report(each, 'complete');
+  engine.limits.mutations = 20;
+  await region.store.deleteEvaluations(
+    [],
+    region.allocations().map(({ id }) => id),
+  );
+  expect(region.allocations()).toHaveLength(Count);
+  await region.store.deleteJobs([{ namespace: 'default', id: 'web' }]);
+  expect([region.job(), region.allocations()]).toEqual([undefined, []]);
+});

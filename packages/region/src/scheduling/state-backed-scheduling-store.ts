@@ -11,16 +11,17 @@ import {
   planWrites,
   volumeConflicts,
 } from '@steppe/scheduler';
-import { preemptionWrites } from '@steppe/scheduler/internal';
+import { holdsSlot, preemptionWrites } from '@steppe/scheduler/internal';
 import type { PreparedRow, StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, HOST_VOLUMES, jobKey, NODES, prepareRow } from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
+import { collectJobs } from './collect-jobs.js';
 import { batchSizeOf, inBatches } from './in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
-import { deleteJob, deletePurgedVersions, readJob } from './job-rows.js';
+import { deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -153,6 +154,12 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const jobs = new Map<string, JobKey>();
           for (const { table, key } of part) {
             const allocation = table === ALLOCATIONS ? tx.get(ALLOCATIONS, key) : undefined;
+            // These go with their job. An evaluation in between would repeat their work.
+            if (
+              allocation &&
+              holdsSlot(allocation, readJob(tx, { namespace: allocation.namespace, id: allocation.jobId }))
+            )
+              continue;
             tx.delete(table, key);
             if (allocation === undefined) continue;
             deleteServices(tx, key);
@@ -167,17 +174,8 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     );
   }
 
-  async deleteJobs(jobs: readonly JobKey[]): Promise<void> {
-    await inBatches(
-      jobs,
-      async (part) => {
-        const { index } = await this.#state.transact((tx) => {
-          for (const job of part) if (readJob(tx, job)?.status === 'dead') deleteJob(tx, job);
-        });
-        return index;
-      },
-      batchSizeOf(this.#state),
-    );
+  deleteJobs(jobs: readonly JobKey[]): Promise<void> {
+    return collectJobs(this.#state, jobs);
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {

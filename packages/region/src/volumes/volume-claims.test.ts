@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/runtime/simulation';
+import { CoreScheduler, FORCE_GC } from '@steppe/scheduler';
 import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state';
 import { deleteJob } from '../scheduling/job-rows.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
@@ -68,6 +69,26 @@ describe('a group with a sticky volume', () => {
     expect(await settled()).toEqual(['aa', 'bb', 'cc']);
     expect(claims()).toHaveLength(3);
     expect(claims()[0]).toMatchObject({ namespace: 'default', jobId: 'web', taskGroup: 'db', volumeName: 'data' });
+  });
+
+  test.each(['named', 'of an earlier release'])('keeps the volume of each index, with claims %s', async (kind) => {
+    for (const node of ['aa', 'bb', 'cc']) await addNode(node);
+    await run(3);
+    await settled();
+    const home = region.live().find(({ name }) => name === 'web.db[0]')?.nodeId;
+    if (kind !== 'named') {
+      await region.state.transact((tx) =>
+        claims().forEach(({ allocationName: _, ...claim }) => tx.put(VOLUME_CLAIMS, claim)),
+      );
+    }
+    for (let starts = 0; starts < 4; starts += 1) {
+      await region.run({ Stop: true });
+      await region.settle();
+      for (const allocation of region.allocations()) await region.report(allocation, 'complete');
+      if (kind === 'named') await new CoreScheduler({}, region).process({ jobId: FORCE_GC });
+      await run(1);
+      expect(await settled()).toEqual([home]);
+    }
   });
 
   test('returns to its volumes whatever happens to its allocations, until the job is purged', async () => {

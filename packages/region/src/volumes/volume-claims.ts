@@ -14,9 +14,9 @@ export function claimVolumes(tx: StateTransaction, allocations: readonly Allocat
     for (const { source, sticky } of Object.values(groupOf(allocation)?.volumes ?? {})) {
       const volumeId = sticky ? state.node(allocation.nodeId)?.hostVolumes?.[source]?.created?.id : undefined;
       if (volumeId === undefined) continue;
-      const { namespace, jobId, taskGroup, id: allocationId } = allocation;
+      const { namespace, jobId, taskGroup, id: allocationId, name: allocationName } = allocation;
       const claim = { namespace, jobId, taskGroup, volumeId, volumeName: source };
-      tx.put(VOLUME_CLAIMS, { ...claim, id: claimId(claim), allocationId });
+      tx.put(VOLUME_CLAIMS, { ...claim, id: claimId(claim), allocationId, allocationName });
     }
   }
 }

@@ -92,11 +92,12 @@ function volumeCauses(
   return firstUnmet(Object.values(group.volumes), nodes, isRefused).flatMap((request) => {
     const name = volumeName(request, unplaced);
     const refusing = nodes.filter((node) => isRefused(request, node));
-    const byState = grouped(refusing, ({ hostVolumes = {} }) => {
+    const byState = grouped(refusing, ({ id, hostVolumes = {} }) => {
       const volume = Object.hasOwn(hostVolumes, name) ? hostVolumes[name] : undefined;
       if (volume === undefined || !isVisible(volume)) return MISSING;
       if (volume.readOnly && !request.readOnly) return 'is read-only, but requested for writing,';
       if (request.sticky && volume.created === undefined) return 'is not dynamic, which sticky needs,';
+      if (unplaced.claims?.get(request.source)?.(id) === false) return 'is sticky, and not that of this allocation';
       return 'is in use, is not ready, or lacks the requested access mode';
     });
     return [...byState].map(([state, some]) => {

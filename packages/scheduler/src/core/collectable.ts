@@ -1,8 +1,8 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey, Node } from '@steppe/domain';
 import { isActiveDeployment, isClientTerminal, isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain';
-import { isReplaceable } from '../reconcile/reschedule.js';
 import type { CoreLookup } from './core-state.js';
 import { diskDemand } from './disk-demand.js';
+import { awaitsReplacement, holdsSlot, isBackingOff, isDecisive, isJobOver } from './needed-records.js';
 
 /** Latest end times of objects to collect, in Unix milliseconds. */
 export interface Cutoffs {
@@ -36,20 +36,20 @@ export function collectableEvaluation(
   const job = lookup.job({ namespace: evaluation.namespace, id: evaluation.jobId });
   const disks = { job, nowMs: cutoffs.now, allocation: (id: string) => lookup.allocation(id) };
   const allocationIds = idsIfAll(lookup.allocationsOfEvaluation(evaluation.id), (each) => {
-    // Without its allocations on record, a batch job would run again.
-    if (isBatch && isAlive(job) && each.jobModifyIndex >= job.jobModifyIndex) return false;
+    if (holdsSlot(each, job) || isBackingOff(each, job, cutoffs.now) || awaitsReplacement(each, job, lookup))
+      return false;
     // The node deletes a disk once its allocation is collected.
-    return isCollectable(each, job, cutoff) && diskDemand(each, disks) === undefined;
+    return hasEnded(each, cutoff) && diskDemand(each, disks) === undefined;
   });
   return allocationIds && { jobs: [], evaluationIds: [evaluation.id], allocationIds };
 }
 
-/** A dead job with all its evaluations and allocations, if those ended before the cutoff. */
+/** A job that is over, with all its evaluations and allocations, if those ended before the cutoff. */
 export function collectableJob(job: Job, lookup: CoreLookup, { jobs: cutoff }: Cutoffs): Collectable | undefined {
-  if (job.status !== 'dead' || job.submitTimeMs > cutoff) return undefined;
+  if (!isJobOver(job) || job.submitTimeMs > cutoff) return undefined;
   const evaluationIds = idsIfAll(lookup.evaluationsOfJob(job), (each) => isOver(each, cutoff));
   if (evaluationIds === undefined) return undefined;
-  const allocationIds = idsIfAll(lookup.allocationsOfJob(job), (each) => isCollectable(each, job, cutoff));
+  const allocationIds = idsIfAll(lookup.allocationsOfJob(job), (each) => hasEnded(each, cutoff));
   return allocationIds && { jobs: [{ namespace: job.namespace, id: job.id }], evaluationIds, allocationIds };
 }
 
@@ -63,13 +63,13 @@ export const isCollectableNode = (
   statusUpdatedAt * 1_000 <= cutoffs.nodes &&
   idsIfAll(lookup.allocationsOfNode(id), isTerminalAllocation) !== undefined;
 
-/** Whether a deployment ended before the cutoff and has no live allocations. */
+/** Whether a deployment ended before the cutoff, has no live allocations, and decides nothing. */
 export function isCollectableDeployment(deployment: Deployment, lookup: CoreLookup, cutoffs: Cutoffs): boolean {
   if (isActiveDeployment(deployment) || deployment.modifyTimeMs > cutoffs.deployments) return false;
   for (const each of lookup.allocationsOfJob({ namespace: deployment.namespace, id: deployment.jobId })) {
     if (each.deploymentId === deployment.id && !isTerminalAllocation(each)) return false;
   }
-  return true;
+  return !isDecisive(deployment, lookup);
 }
 
 /** The ids of the items; `undefined` as soon as one does not match. */
@@ -88,12 +88,5 @@ function idsIfAll<T extends { readonly id: string }>(
 const isOver = (evaluation: Evaluation, cutoff: number): boolean =>
   isTerminalEvaluation(evaluation) && evaluation.modifyTimeMs <= cutoff;
 
-const isAlive = (job: Job | undefined): job is Job => job !== undefined && !job.stop && job.status !== 'dead';
-
-/** Whether the allocation is terminal on its node as well and no longer affects rescheduling. */
-function isCollectable(allocation: Allocation, job: Job | undefined, cutoff: number): boolean {
-  if (!isClientTerminal(allocation) || allocation.modifyTimeMs > cutoff) return false;
-  if (!isAlive(job) || allocation.desiredStatus !== 'run' || allocation.clientStatus !== 'failed') return true;
-  const policy = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.reschedulePolicy;
-  return !isReplaceable(allocation, policy);
-}
+const hasEnded = (allocation: Allocation, cutoff: number): boolean =>
+  isClientTerminal(allocation) && allocation.modifyTimeMs <= cutoff;

@@ -89,7 +89,11 @@ describe('eval-gc', () => {
         ended('young', ago(HOUR - 1)),
         evaluationOf('open', { modifyTimeMs: ago(HOUR) }),
       ],
-      allocations: [allocation('a', ago(HOUR)), allocation('b', ago(HOUR), { clientStatus: 'lost' })],
+      allocations: [
+        allocation('a', ago(HOUR)),
+        allocation('b', ago(HOUR), { clientStatus: 'lost' }),
+        allocationOf('next', { evalId: 'young' }),
+      ],
       jobs: [jobOf()],
     }));
     expect(deleted).toEqual(['a', 'b', 'e']);
@@ -99,19 +103,25 @@ describe('eval-gc', () => {
     ['is still running', { clientStatus: 'running' }, {}],
     ['was told to stop but is still running', { desiredStatus: 'stop', clientStatus: 'running' }, {}],
     ['failed and may be replaced', { clientStatus: 'failed' }, {}],
+    [
+      'failed and has no attempts left',
+      { clientStatus: 'failed' },
+      { TaskGroups: [groupOf({ ReschedulePolicy: { Attempts: 0 } })] },
+    ],
+    ['is lost and awaits its replacement', { desiredStatus: 'stop', clientStatus: 'lost' }, {}],
     ['has just ended', { modifyTimeMs: Number.MAX_SAFE_INTEGER }, {}],
   ])('keeps an evaluation if one of its allocations %s', async (_name, changes, job) => {
     const { deleted } = await collect('eval-gc', (ago) => ({
       evaluations: [ended('e', ago(HOUR))],
-      allocations: [allocation('a', ago(HOUR)), allocation('b', ago(HOUR), changes)],
+      allocations: [allocation('a', ago(HOUR), { desiredStatus: 'stop' }), allocation('b', ago(HOUR), changes)],
       jobs: [jobOf(job)],
     }));
     expect(deleted).toEqual([]);
   });
 
   test.each<[string, Partial<Allocation>, readonly Job[]]>([
-    ['has been replaced', { nextAllocation: 'x' }, [jobOf()]],
-    ['is not to be replaced', {}, [jobOf({ TaskGroups: [groupOf({ ReschedulePolicy: { Attempts: 0 } })] })]],
+    ['has been replaced', { desiredStatus: 'stop', nextAllocation: 'x' }, [jobOf()]],
+    ['belongs to a group with a count of 0', {}, [jobOf({ TaskGroups: [groupOf({ Count: 0 })] })]],
     ['belongs to a stopped job', {}, [{ ...jobOf(), stop: true }]],
     ['belongs to a purged job', {}, []],
   ])('deletes an evaluation whose failed allocation %s', async (_name, changes, jobs) => {
@@ -140,7 +150,7 @@ describe('eval-gc', () => {
 });
 
 describe('job-gc', () => {
-  const dead = (id: string): Job => ({ ...jobOf({ ID: id }), status: 'dead' });
+  const dead = (id: string): Job => ({ ...jobOf({ ID: id }), status: 'dead', stop: true });
 
   test('deletes dead jobs with everything they have, unless something is still in use', async () => {
     const { deleted } = await collect('job-gc', (ago) => ({
@@ -149,6 +159,13 @@ describe('job-gc', () => {
       allocations: [allocation('a', ago(4 * HOUR))],
     }));
     expect(deleted).toEqual(['a', 'e', 'web']);
+  });
+
+  test('keeps a service that nobody has stopped', async () => {
+    const { deleted } = await collect('job-gc', () => ({
+      jobs: ['service', 'batch'].map((type) => ({ ...dead(type), type, stop: false })),
+    }));
+    expect(deleted).toEqual(['batch']);
   });
 
   test('keeps jobs with a tagged version', async () => {
@@ -176,7 +193,7 @@ describe('node-gc', () => {
 
 test('force-gc deletes everything that has ended, at any time, and nodes last', async () => {
   const { deleted } = await collect('force-gc', (ago) => ({
-    jobs: [{ ...jobOf(), status: 'dead' }],
+    jobs: [{ ...jobOf(), status: 'dead', stop: true }],
     evaluations: [ended('e', ago(0)), ended('other', ago(0), { jobId: 'gone' })],
     allocations: [allocation('a', ago(0))],
     nodes: [nodeOf('down', { status: 'down', statusUpdatedAt: 0 })],

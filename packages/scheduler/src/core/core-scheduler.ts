@@ -1,4 +1,4 @@
-import type { Evaluation, JobKey } from '@steppe/domain';
+import type { Evaluation, Job, JobKey } from '@steppe/domain';
 import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
@@ -60,6 +60,10 @@ export function coreEvaluation(
   const job = { namespace: CORE_NAMESPACE, id: jobId, type: '_core', priority: CORE_PRIORITY, jobModifyIndex: 0 };
   return newEvaluation(job, { id: random.uuid(), triggeredBy: 'scheduled', modifyIndex: index, nowMs: 0 });
 }
+
+/** Claims lead a job back to its data when it runs again, which a launched job never does. */
+const isKept = (job: Job, state: CoreState): boolean =>
+  state.hasTag?.(job) === true || (job.status === 'dead' && job.parentId === '' && state.hasClaims?.(job) === true);
 
 /** Garbage collector: deletes evaluations, allocations, jobs, deployments and nodes that are no longer needed. */
 export class CoreScheduler implements SchedulerContribution {
@@ -129,7 +133,7 @@ export class CoreScheduler implements SchedulerContribution {
   #jobs(cutoffs: Cutoffs): Promise<void> {
     return this.#sweep(
       (state) => state.jobs(),
-      (job, lookup, state) => (state.hasTag?.(job) === true ? undefined : collectableJob(job, lookup, cutoffs)),
+      (job, lookup, state) => (isKept(job, state) ? undefined : collectableJob(job, lookup, cutoffs)),
       (found) => this.#delete(found),
     );
   }

@@ -11,6 +11,8 @@ export interface CoreState {
   deployments?(): Iterable<Deployment>;
   /** Whether a version of the job has a tag, for which the job is kept; default: no. */
   hasTag?(job: JobKey): boolean;
+  /** Whether the job has claimed sticky volumes, for which it is kept; default: no. */
+  hasClaims?(job: JobKey): boolean;
   /** Default: built in each run, from all jobs, evaluations and allocations. */
   lookup?(): CoreLookup;
 }
@@ -23,6 +25,8 @@ export interface CoreLookup {
   allocationsOfJob(key: JobKey): Iterable<Allocation>;
   allocationsOfEvaluation(id: string): Iterable<Allocation>;
   allocationsOfNode(id: string): Iterable<Allocation>;
+  /** Default: none. */
+  deploymentsOfJob?(key: JobKey): Iterable<Deployment>;
 }
 
 /** The lookup of a state, or one that is built in slices if it has none. */
@@ -34,7 +38,9 @@ export async function lookupOf(state: CoreState, turns: TimeSlicer): Promise<Cor
   const byJob = await groupedBy(state.allocations(), jobKeyOf, turns);
   const byEvaluation = await groupedBy(state.allocations(), ({ evalId }) => evalId, turns);
   const byNode = await groupedBy(state.allocations(), ({ nodeId }) => nodeId, turns);
+  const deployments = await groupedBy(state.deployments?.() ?? [], jobKeyOf, turns);
   return {
+    deploymentsOfJob: (key) => deployments.get(keyOf(key)) ?? [],
     job: (key) => jobs.get(keyOf(key))?.[0],
     allocation: (id) => byId.get(id)?.[0],
     evaluationsOfJob: (key) => evaluations.get(keyOf(key)) ?? [],
@@ -46,7 +52,8 @@ export async function lookupOf(state: CoreState, turns: TimeSlicer): Promise<Cor
 
 const keyOf = ({ namespace, id }: JobKey): string => `${namespace}\0${id}`;
 
-const jobKeyOf = ({ namespace, jobId }: Allocation | Evaluation): string => keyOf({ namespace, id: jobId });
+const jobKeyOf = ({ namespace, jobId }: Allocation | Evaluation | Deployment): string =>
+  keyOf({ namespace, id: jobId });
 
 async function groupedBy<T>(
   items: Iterable<T>,

@@ -7,15 +7,18 @@ import { isOfCurrentJob } from './deployment-store.js';
 import { lateGroups, progressDeadline, withStartedDeadlines } from './progress-deadline.js';
 import { automaticPromotion } from './promotion.js';
 
-/** A change that is not batched, such as failing or promoting a deployment; `undefined` if none is due. */
-export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
+/**
+ * A change that is not batched, such as failing or promoting a deployment; `undefined` if none is due.
+ * @param graceEndMs - no progress deadline is enforced before this time
+ */
+export function urgentStep(view: DeploymentView, nowMs: number, graceEndMs = 0): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
   const hopeless = unhealthyAllocations(view).filter((each) => !mayBeReplaced(view, each));
   if (hopeless.length > 0) {
     const groups = hopeless.map(({ taskGroup }) => taskGroup);
     return failedDeployment(view, { text: DEPLOYMENT_TEXTS.unhealthyAllocations, groups });
   }
-  const late = lateGroups(view.deployment, nowMs);
+  const late = nowMs < graceEndMs ? [] : lateGroups(view.deployment, nowMs);
   if (late.length > 0) return failedDeployment(view, { text: DEPLOYMENT_TEXTS.progressDeadline, groups: late });
   // Earlier releases wrote no deadline before the first placement.
   const started = withStartedDeadlines(view.deployment, nowMs);

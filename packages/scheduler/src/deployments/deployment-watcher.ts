@@ -19,6 +19,8 @@ const COALESCE_MS = 1_000;
 /** Window in which the evaluations of all deployments are batched into one write, in milliseconds. */
 const BATCH_MS = 250;
 const RETRY_MS = 5_000;
+/** Nodes cannot report health while there is no leader, and need this long to find the new one. */
+const FAILOVER_GRACE_MS = 60_000;
 
 /** In-memory state of an active deployment. The next leader does not need it. */
 interface Watched {
@@ -26,6 +28,8 @@ interface Watched {
   coalescing?: Timer | undefined;
   /** Fires at the next deadline, or to retry a failed write. */
   next?: Timer | undefined;
+  /** Set for a deployment that an earlier leader began, in Unix milliseconds. */
+  readonly graceEndMs?: number;
 }
 
 /**
@@ -54,7 +58,11 @@ export class DeploymentWatcher {
   start(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    for (const id of this.#deps.store.activeDeployments()) this.deploymentChanged(id);
+    const graceEndMs = this.#deps.clock.now() + FAILOVER_GRACE_MS;
+    for (const id of this.#deps.store.activeDeployments()) {
+      this.#watched.set(id, { graceEndMs });
+      this.deploymentChanged(id);
+    }
   }
 
   stop(): void {
@@ -107,15 +115,17 @@ export class DeploymentWatcher {
       return;
     }
     const nowMs = clock.now();
-    if (urgentStep(view, nowMs) !== undefined) {
-      void this.#write([id], (newest) => urgentStep(newest, nowMs));
+    const { graceEndMs = 0 } = watched;
+    if (urgentStep(view, nowMs, graceEndMs) !== undefined) {
+      void this.#write([id], (newest) => urgentStep(newest, nowMs, graceEndMs));
       return;
     }
     // Finding the next step reads all allocations of the job, which is needless while one is scheduled.
     if (watched.coalescing === undefined && nextStep(view) !== undefined) {
       watched.coalescing = clock.setTimer(COALESCE_MS, () => this.#collect(id));
     }
-    this.#reconcileAt(id, nextReconcileMs(view));
+    const dueMs = nextReconcileMs(view);
+    this.#reconcileAt(id, dueMs && Math.max(dueMs, graceEndMs));
   }
 
   /** Schedules the next reconciliation of a deployment, replacing any earlier schedule. */

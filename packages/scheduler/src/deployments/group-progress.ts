@@ -1,7 +1,8 @@
 import type { Allocation, GroupDeployment, Job, TaskGroup, UpdateStrategy } from '@steppe/domain';
-import { isCanarying, isServerTerminal } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isServerTerminal } from '@steppe/domain';
+import { hasStickyVolume } from '@steppe/domain/internal';
 import type { JobDeployments } from './job-deployments.js';
-import { isHalted } from './job-deployments.js';
+import { isHalted, isProven } from './job-deployments.js';
 
 /** Progress of groups by name. */
 export type GroupDeployments = Readonly<Record<string, GroupDeployment>>;
@@ -11,6 +12,8 @@ export function rollingUpdate({ type }: Job, { update }: TaskGroup): UpdateStrat
   const isDeployed = type === 'service' || type === 'system';
   return isDeployed && update !== undefined && update.maxParallel > 0 ? update : undefined;
 }
+
+type Desired = Pick<GroupDeployment, 'desiredTotal' | 'desiredCanaries'>;
 
 export interface GroupWork {
   readonly job: Job;
@@ -28,18 +31,35 @@ export interface GroupWork {
  * Whether a group takes part in the deployment from this plan on. It does if its version is new or something is updated.
  * Replacing lost, failed or migrating allocations needs no deployment.
  */
-export function joinsDeployment({ job, group, deployments, allocations, updates, missing }: GroupWork): boolean {
+function joinsDeployment({ job, group, deployments, allocations, updates, missing }: GroupWork): boolean {
   const { current } = deployments;
   if (rollingUpdate(job, group) === undefined || current?.taskGroups[group.name] !== undefined) return false;
   if (current !== undefined && isHalted(current)) return false;
   const isWanted = (each: Allocation): boolean => !isServerTerminal(each) && each.jobModifyIndex === job.jobModifyIndex;
-  return updates > 0 || (missing > 0 && !allocations.some(isWanted));
+  return updates > 0 || (missing > 0 && !isProven(job, deployments) && !allocations.some(isWanted));
+}
+
+/** The `canary` setting that applies. A version is promoted only once, and a canary cannot share a sticky volume. */
+export function canaryCount({ job, group, deployments }: Pick<GroupWork, 'job' | 'group' | 'deployments'>): number {
+  if (isProven(job, deployments) || (job.type === 'service' && hasStickyVolume(group))) return 0;
+  return rollingUpdate(job, group)?.canary ?? 0;
+}
+
+/** A group's part of the deployment after a plan; `undefined` if it has none. */
+export function progressAfter(work: GroupWork, desired: Desired): GroupDeployment | undefined {
+  const { current } = work.deployments;
+  const known = current?.taskGroups[work.group.name];
+  const strategy = rollingUpdate(work.job, work.group);
+  if (strategy !== undefined && joinsDeployment(work)) return newProgress(strategy, desired);
+  const { desiredCanaries } = desired;
+  const isFirst = known?.desiredCanaries === 0 && !known.promoted && desiredCanaries > 0;
+  return isFirst && current !== undefined && isActiveDeployment(current) ? { ...known, desiredCanaries } : known;
 }
 
 /** Progress of a group that has just joined a deployment. */
 export const newProgress = (
   { autoRevert, autoPromote, progressDeadlineMs }: UpdateStrategy,
-  desired: Pick<GroupDeployment, 'desiredTotal' | 'desiredCanaries'>,
+  desired: Desired,
 ): GroupDeployment => ({
   autoRevert,
   autoPromote,

@@ -24,3 +24,7 @@ export function jobDeployments(job: Job | undefined, all: readonly Deployment[])
 /** Whether a deployment neither replaces allocations nor adds new ones, because it is paused or has failed. */
 export const isHalted = (deployment: Deployment | undefined): boolean =>
   deployment !== undefined && (deployment.status === 'paused' || !isActiveDeployment(deployment));
+
+/** Whether a deployment of the job's current version has succeeded before. */
+export const isProven = (job: Job, { earlier }: JobDeployments): boolean =>
+  earlier.some(({ status, jobModifyIndex }) => status === 'successful' && jobModifyIndex === job.jobModifyIndex);

@@ -1,5 +1,5 @@
 import type { Allocation, Deployment } from '@steppe/domain';
-import { isCanarying, isTerminalAllocation } from '@steppe/domain';
+import { isCanarying, isServerTerminal, isTerminalAllocation } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
 import { withResetDeadline } from './progress-deadline.js';
 import { runningText } from './running-deployment.js';
@@ -22,11 +22,12 @@ export function promotion(
   for (const [name, group] of Object.entries(deployment.taskGroups)) {
     if (groups !== 'all' && !groups.includes(name)) continue;
     const placed = new Set(group.placedCanaries);
-    const healthy = allocations.filter((each) => placed.has(each.id) && isHealthy(each));
+    const own = allocations.filter((each) => placed.has(each.id) && !isServerTerminal(each));
+    const healthy = own.filter(isHealthy);
     if (healthy.length < group.desiredCanaries) {
       problems.push(`Task group "${name}" has ${healthy.length}/${group.desiredCanaries} healthy allocations`);
     }
-    canaries.push(...healthy.filter(({ deploymentStatus }) => deploymentStatus?.canary === true));
+    canaries.push(...own.filter(({ deploymentStatus }) => deploymentStatus?.canary === true));
     taskGroups[name] = { ...withResetDeadline(group, nowMs), promoted: true };
   }
   const promoted = { ...deployment, taskGroups };
@@ -52,8 +53,11 @@ export function automaticPromotion(view: DeploymentView, nowMs: number): Deploym
   return problems.length === 0 ? change : undefined;
 }
 
+/** Health is decided once, so it says nothing about a canary whose node is disconnected. */
 const isHealthy = (allocation: Allocation): boolean =>
-  allocation.deploymentStatus?.healthy === true && !isTerminalAllocation(allocation);
+  allocation.deploymentStatus?.healthy === true &&
+  !isTerminalAllocation(allocation) &&
+  allocation.clientStatus !== 'unknown';
 
 const asOrdinary = (canary: Allocation): Allocation => ({
   ...canary,

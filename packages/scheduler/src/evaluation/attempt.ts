@@ -1,5 +1,14 @@
-import type { Allocation, Deployment, DeploymentUpdate, Evaluation, Job, PlanResult, TaskGroup } from '@steppe/domain';
-import { isActiveDeployment, isNoOp } from '@steppe/domain';
+import type {
+  Allocation,
+  Deployment,
+  DeploymentUpdate,
+  Evaluation,
+  Job,
+  Node,
+  PlanResult,
+  TaskGroup,
+} from '@steppe/domain';
+import { isActiveDeployment, isNoOp, isServerTerminal } from '@steppe/domain';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { jobDeployments } from '../deployments/job-deployments.js';
@@ -41,6 +50,8 @@ export class Attempt {
   readonly deployments: JobDeployments;
   /** By the index of the job's version. */
   readonly #stacks = new Map<number, NodeStack>();
+  /** Separate, because a node that an allocation cannot stay on may still suit those that are blocked. */
+  #inPlaceStack: NodeStack | undefined;
   /** The deployment that the plan creates or updates. */
   #deployment: Deployment | undefined;
   #deploymentUpdates: readonly DeploymentUpdate[] = [];
@@ -75,15 +86,17 @@ export class Attempt {
 
   /** Returns the placement stack for a version of a job that has not been purged. */
   stack(job: Job): NodeStack {
-    const known = this.#stacks.get(job.jobModifyIndex);
-    if (known !== undefined) return known;
+    const stack = this.#stacks.get(job.jobModifyIndex) ?? this.#newStack(job);
+    this.#stacks.set(job.jobModifyIndex, stack);
+    return stack;
+  }
+
+  #newStack(job: Job): NodeStack {
     const { state, evaluation, rules } = this.options;
-    const stack = new NodeStack(
+    return new NodeStack(
       { job, candidates: candidateNodes(state, job) },
       { context: this.context, random: new EvaluationRandom(evaluation.id, state.index), rules },
     );
-    this.#stacks.set(job.jobModifyIndex, stack);
-    return stack;
   }
 
   /** The deployment of the job's current version with the plan applied. */
@@ -124,9 +137,17 @@ export class Attempt {
   canStay(allocation: Allocation, group: TaskGroup): boolean {
     const node = this.options.state.node(allocation.nodeId);
     if (node === undefined || this.job === undefined || !isNodeOf(node, this.job)) return false;
-    this.context.stop(allocation, { desiredDescription: DESCRIPTIONS.inPlace });
-    const found = this.stack(this.job).selectOn(node, group, allocation.name);
-    this.context.unstop(allocation);
+    if (this.#fitsWithout([allocation], node, group, this.job)) return true;
+    // It may have been placed on the resources of allocations that are still shutting down.
+    const stopping = this.context.proposedOn(node.id).allocations.filter(isServerTerminal);
+    return stopping.length > 0 && this.#fitsWithout([allocation, ...stopping], node, group, this.job);
+  }
+
+  #fitsWithout(ignored: readonly [own: Allocation, ...Allocation[]], node: Node, group: TaskGroup, job: Job): boolean {
+    for (const each of ignored) this.context.stop(each, { desiredDescription: DESCRIPTIONS.inPlace });
+    this.#inPlaceStack ??= this.#newStack(job);
+    const found = this.#inPlaceStack.selectOn(node, group, ignored[0].name);
+    for (const each of ignored) this.context.unstop(each);
     return found.node !== undefined;
   }
 

@@ -14,23 +14,19 @@ const SYSTEM: readonly EvaluationTrigger[] = [
   'queued-allocs',
   'job-scaling',
   'reconnect',
-];
-/** Differs from Nomad: disconnect windows apply to system jobs as well, and an evaluation handles their expiry. */
-const WINDOWS: readonly EvaluationTrigger[] = ['max-disconnect-timeout'];
-const GENERIC: readonly EvaluationTrigger[] = [
-  ...SYSTEM,
-  ...WINDOWS,
-  'periodic-job',
+  // Differs from Nomad, where system jobs have no disconnect windows, and are not retried.
+  'max-disconnect-timeout',
   'alloc-failure',
   'alloc-reschedule',
   'max-plan-attempts',
 ];
 
+const GENERIC: readonly EvaluationTrigger[] = [...SYSTEM, 'periodic-job'];
 const ACCEPTED: Readonly<Record<string, readonly string[]>> = {
   service: GENERIC,
   batch: GENERIC,
-  system: [...SYSTEM, ...WINDOWS],
-  sysbatch: [...SYSTEM, ...WINDOWS, 'periodic-job'],
+  system: SYSTEM,
+  sysbatch: GENERIC,
 };
 
 /** Fails an evaluation whose trigger its scheduler cannot process. @returns whether it was failed */

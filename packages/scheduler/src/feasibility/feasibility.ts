@@ -90,6 +90,21 @@ export class Feasibility {
     return this.#jobClasses.get(node.computedClass) ?? this.#classesOf(group).get(node.computedClass);
   }
 
+  /** Whether a node fails a constraint. Those that keep allocations apart do not count. */
+  failsConstraint(node: Node, group: TaskGroup): boolean {
+    const conditions = [this.#jobScope, this.#scopeOf(group)].flatMap(({ shared, escaped }) => [...shared, ...escaped]);
+    return this.#conditionProblem(node, conditions) !== undefined;
+  }
+
+  /** Whether a node has the drivers, networks and volumes of a group, in use or not. */
+  isEquipped(node: Node, group: TaskGroup): boolean {
+    const candidate = { node, job: this.#job, group };
+    return (
+      [DRIVERS, NETWORK, HOST_NETWORKS].every((rule) => problemOf(rule, candidate) === undefined) &&
+      Object.values(group.volumes).every(({ source }) => Object.hasOwn(node.hostVolumes ?? {}, source))
+    );
+  }
+
   /** Whether the plan can change what a node may run without changing the node itself. */
   isVolatile(group: TaskGroup): boolean {
     const distinct = [...this.#jobScope.distinct, ...this.#scopeOf(group).distinct];

@@ -1,4 +1,4 @@
-import type { Allocation, HostVolume, Job, JobKey, Node, TaskGroup, VolumeRequest } from '@steppe/domain';
+import type { Allocation, HostVolume, JobKey, Node, TaskGroup, VolumeRequest } from '@steppe/domain';
 import { isTerminalAllocation, volumeName } from '@steppe/domain';
 import type { PlacementContext } from '../placement/placement-context.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -10,27 +10,40 @@ export interface VolumeUser {
   /** Name of the allocation, which has volumes of its own with `per_alloc`. */
   readonly name: string;
   /** Limits the choice of nodes; by default, the allocation may claim any volume. */
-  readonly claims?: FreeClaims | undefined;
+  readonly claims?: ClaimRules | undefined;
 }
 
-/** Ids of the nodes whose volumes a group has claimed but does not use at the moment, by name of the volume. */
-export type FreeClaims = ReadonlyMap<string, ReadonlySet<string>>;
+/** By name of a sticky volume: whether an allocation may use the one on a node. */
+export type ClaimRules = ReadonlyMap<string, (nodeId: string) => boolean>;
 
-/** Claims that the next allocation of a group must reuse, so that it gets the data of an earlier one. */
-export function freeClaims(job: JobKey, { name, volumes }: TaskGroup, context: PlacementContext): FreeClaims {
-  const free = new Map<string, ReadonlySet<string>>();
-  for (const { source, sticky } of Object.values(volumes)) {
-    if (!sticky) continue;
-    const claimed = context.state.volumes?.claimedNodes(job, name, source) ?? [];
-    const isUsed = (nodeId: string): boolean =>
-      context.proposedOn(nodeId).allocations.some(
-        // The replacement of an allocation whose node is disconnected needs its data as well.
-        (each) => isOfGroup(each, job, name) && !isTerminalAllocation(each) && each.clientStatus !== 'unknown',
-      );
-    const unused = claimed.filter((nodeId) => !isUsed(nodeId));
-    if (unused.length > 0) free.set(source, new Set(unused));
+/** Leads an allocation to the volumes that its name has claimed, and keeps it from those of other names. */
+export function claimRules(user: VolumeUser, context: PlacementContext): ClaimRules {
+  const sticky = Object.values(user.group.volumes).filter((request) => request.sticky);
+  return new Map(sticky.map(({ source }) => [source, claimRule(user, source, context)]));
+}
+
+function claimRule(
+  { job, group, name }: VolumeUser,
+  source: string,
+  context: PlacementContext,
+): (nodeId: string) => boolean {
+  const { volumes } = context.state;
+  const claimed = volumes?.claimedNodes(job, group.name, source) ?? [];
+  const owners = new Map<string, string>();
+  for (const { nodeId, allocationId, allocationName } of volumes?.claims?.(job, group.name, source) ?? []) {
+    const owner = allocationName ?? context.nameOf(allocationId);
+    if (owner !== undefined) owners.set(owner, nodeId);
   }
-  return free;
+  if (owners.has(name)) return (nodeId) => nodeId === owners.get(name);
+  const owned = new Set(owners.values());
+  const isUsed = (nodeId: string): boolean =>
+    context.proposedOn(nodeId).allocations.some(
+      // The replacement of an allocation whose node is disconnected needs its data as well.
+      (each) => isOfGroup(each, job, group.name) && !isTerminalAllocation(each) && each.clientStatus !== 'unknown',
+    );
+  // Imported claims and those of earlier releases have no name. Their data comes before an empty volume.
+  const unowned = new Set(claimed.filter((nodeId) => !owned.has(nodeId) && !isUsed(nodeId)));
+  return (nodeId) => (unowned.size > 0 ? unowned.has(nodeId) : !owned.has(nodeId));
 }
 
 export const isOfGroup = ({ namespace, jobId, taskGroup }: Allocation, job: JobKey, group: string): boolean =>
@@ -51,7 +64,7 @@ export function volumeProblem(node: Node, user: VolumeUser, context: PlacementCo
   /** Only dynamic host volumes can be claimed, each by one allocation of a group. */
   const isClaimable = ({ created }: HostVolume, { source }: VolumeRequest): boolean =>
     created !== undefined &&
-    claims?.get(source)?.has(node.id) !== false &&
+    claims?.get(source)?.(node.id) !== false &&
     !context.proposedOn(node.id).allocations.some((other) => isOfGroup(other, job, group.name));
   return requests.filter(({ type }) => type === 'host').every(isOffered)
     ? undefined
@@ -89,23 +102,28 @@ function isAllowed(
   );
   if (!isCapable || created.namespace !== namespace) return false;
   if (access === 'single-node-reader-only') return readOnly;
-  if (access === 'single-node-writer') return !readOnly;
-  if (access !== 'single-node-single-writer' || readOnly) return true;
-  const volume = volumeName(request, { name });
-  return !context.proposedOn(node.id).allocations.some((other) => writesTo(other, { namespace, volume }, context));
+  if (readOnly) return access !== 'single-node-writer';
+  return !hasRivalWriter({ namespace, name }, request, context.proposedOn(node.id).allocations, context.state);
 }
 
-/** Whether an allocation may write to a volume of its node. */
-function writesTo(
-  allocation: Allocation,
-  { namespace, volume }: { readonly namespace: string; readonly volume: string },
-  { state }: PlacementContext,
+/** Whether another allocation on the node writes to a requested volume, and one of the two must be its only writer. */
+export function hasRivalWriter(
+  user: Pick<Allocation, 'namespace' | 'name'>,
+  request: VolumeRequest,
+  others: readonly Allocation[],
+  state: SchedulingState,
 ): boolean {
-  if (allocation.namespace !== namespace) return false;
-  const { jobId, jobModifyIndex, taskGroup } = allocation;
-  const job: Job | undefined = state.jobVersion(namespace, jobId, jobModifyIndex) ?? state.job(namespace, jobId);
-  const group = job?.taskGroups.find(({ name }) => name === taskGroup);
-  return Object.values(group?.volumes ?? {}).some(
-    (request) => request.type === 'host' && !request.readOnly && volumeName(request, allocation) === volume,
-  );
+  const volume = volumeName(request, user);
+  return others.some((other) => {
+    const { namespace, jobId, jobModifyIndex, taskGroup } = other;
+    if (namespace !== user.namespace) return false;
+    const job = state.jobVersion(namespace, jobId, jobModifyIndex) ?? state.job(namespace, jobId);
+    return Object.values(job?.taskGroups.find(({ name }) => name === taskGroup)?.volumes ?? {}).some(
+      (rival) =>
+        rival.type === 'host' &&
+        !rival.readOnly &&
+        volumeName(rival, other) === volume &&
+        [request, rival].some(({ accessMode }) => accessMode === 'single-node-single-writer'),
+    );
+  });
 }

@@ -1,7 +1,7 @@
-import type { Allocation, Job, Node } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
 import type { FailedMetric } from '@steppe/domain/internal';
-import { hasStickyDisk } from '@steppe/domain/internal';
+import { hasStickyDisk, hasStickyVolume } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import type { AttemptOptions } from '../evaluation/attempt.js';
@@ -17,6 +17,8 @@ export class GenericAttempt {
   readonly books: Attempt;
   readonly #random: Random;
   readonly #failures = new Map<string, FailedMetric>();
+  /** By version of a group. */
+  readonly #failedSearches = new Map<TaskGroup, number>();
 
   /** Reconciles the job's allocations and finds nodes for the missing ones. */
   constructor(options: AttemptOptions, { random }: { readonly random: Random }) {
@@ -37,7 +39,7 @@ export class GenericAttempt {
     const { books } = this;
     const { state, evaluation, nowMs, followUps } = books.options;
     const { job, context } = books;
-    const { stops, notes, inPlace, wanted, deployed, deploymentUpdates } = reconcile({
+    const { stops, notes, inPlace, wanted, deployed, deploymentUpdates, success } = reconcile({
       job,
       allocations: books.allocations,
       deployments: books.deployments,
@@ -57,7 +59,20 @@ export class GenericAttempt {
       books.deploy(job, deployed, () => ({ id: this.#random.uuid(), evalPriority: evaluation.priority }));
     }
     for (const { allocation, group } of inPlace) books.updateInPlace(allocation, group, job);
-    for (const each of wanted) this.#place(each, job);
+    const canaries = wanted.filter(({ isCanary }) => isCanary);
+    for (const each of wanted) if (each.isCanary !== true) this.#place(each, job);
+    if (canaries.length > 0) this.#supersede(canaries, job);
+    for (const each of canaries) this.#place(each, job);
+    if (this.#failures.size === 0) books.endDeployments(success);
+  }
+
+  /** Canaries are spread for the time after their promotion, when the old allocations with their names are gone. */
+  #supersede(canaries: readonly Wanted[], { jobModifyIndex }: Job): void {
+    const live = this.books.allocations.filter((each) => !isTerminalAllocation(each));
+    const current = live.filter((each) => each.jobModifyIndex === jobModifyIndex);
+    const names = new Set([...canaries, ...current].map(({ name }) => name));
+    for (const each of live)
+      if (each.jobModifyIndex !== jobModifyIndex && names.has(each.name)) this.books.context.supersede(each);
   }
 
   #place(wanted: Wanted, current: Job): void {
@@ -65,11 +80,8 @@ export class GenericAttempt {
     const job = version?.job ?? current;
     const { context, options } = this.books;
     this.books.want(group);
-    const failed = this.#failures.get(group.name);
-    if (failed !== undefined) {
-      this.#failures.set(group.name, { ...failed, coalescedFailures: failed.coalescedFailures + 1 });
-      return;
-    }
+    const failedSearches = this.#failedSearches.get(group) ?? 0;
+    if (failedSearches >= (hasOwnChance(wanted) ? MAX_FAILED_SEARCHES : 1)) return this.#coalesceFailure(group);
     const ending = previous === undefined || isServerTerminal(previous) ? undefined : previousStop;
     if (previous !== undefined && ending !== undefined) context.stop(previous, ending);
     const stack = this.books.stack(job);
@@ -80,11 +92,15 @@ export class GenericAttempt {
     };
     const found = stack.select(group, selection);
     if (found.node === undefined) {
-      const isExplained = this.#failures.size < MAX_EXPLAINED_GROUPS;
-      this.#failures.set(group.name, {
-        ...found.metric,
-        ...(isExplained && { causes: stack.explain(group, selection) }),
-      });
+      if (this.#failures.has(group.name)) this.#coalesceFailure(group);
+      else {
+        const isExplained = this.#failures.size < MAX_EXPLAINED_GROUPS;
+        this.#failures.set(group.name, {
+          ...found.metric,
+          ...(isExplained && { causes: stack.explain(group, selection) }),
+        });
+      }
+      this.#failedSearches.set(group, failedSearches + 1);
       if (previous !== undefined && ending !== undefined) context.unstop(previous);
       if (previous?.clientStatus === 'failed' && wanted.isReschedule) this.#noteNoPlacement(previous);
       return;
@@ -99,9 +115,14 @@ export class GenericAttempt {
     });
   }
 
+  #coalesceFailure({ name }: TaskGroup): void {
+    const failed = this.#failures.get(name);
+    if (failed !== undefined) this.#failures.set(name, { ...failed, coalescedFailures: failed.coalescedFailures + 1 });
+  }
+
   /** The previous node, if the group's disk or one of its volumes is sticky. */
   #preferredNode({ group, previous }: Wanted, job: Job): Node | undefined {
-    const isSticky = hasStickyDisk(group) || Object.values(group.volumes).some(({ sticky }) => sticky);
+    const isSticky = hasStickyDisk(group) || hasStickyVolume(group);
     if (previous === undefined || !isSticky) return undefined;
     const node = this.books.options.state.node(previous.nodeId);
     return node !== undefined && isReady(node) && isNodeOf(node, job) ? node : undefined;
@@ -116,6 +137,13 @@ export class GenericAttempt {
 }
 
 const NO_PLACEMENT = 'no placement';
+/** A failed search visits every node. */
+const MAX_FAILED_SEARCHES = 100;
+
+/** Whether an allocation may fit where another of its group did not: on its own volume, or in its predecessor's place. */
+const hasOwnChance = ({ group, previous, previousStop }: Wanted): boolean =>
+  Object.values(group.volumes).some(({ sticky, perAlloc }) => sticky || perAlloc) ||
+  (previous !== undefined && previousStop !== undefined && !isTerminalAllocation(previous));
 
 function penaltyNodes({ previous, isReschedule }: Wanted): ReadonlySet<string> {
   if (!isReschedule || previous === undefined) return new Set();

@@ -65,7 +65,13 @@ export class GenericScheduler implements SchedulerContribution {
       deploymentId,
     };
     const hasFailed = Object.keys(failures).length > 0;
-    if (hasFailed && !isExhausted && evaluation.status === 'blocked') {
+    // One that was blocked by conflicts would go on being retried every minute.
+    if (
+      hasFailed &&
+      !isExhausted &&
+      evaluation.status === 'blocked' &&
+      evaluation.triggeredBy !== 'max-plan-attempts'
+    ) {
       await planner.reblockEval({ ...evaluation, ...outcome, ...learnt(findings) });
       return;
     }

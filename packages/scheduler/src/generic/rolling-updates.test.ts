@@ -154,8 +154,9 @@ describe('a destructive update', () => {
       status: 'cancelled',
       statusDescription: 'Cancelled due to newer version of job',
     });
-    expect(newest).toMatchObject({ jobVersion: 2, taskGroups: { front: { desiredTotal: 2, placedAllocs: 2 } } });
-    expect(ofVersion(harness, 2).map(({ id }) => id)).toContain(first?.id);
+    expect(newest).toMatchObject({ jobVersion: 2, taskGroups: { front: { desiredTotal: 2, placedAllocs: 1 } } });
+    // It is not healthy yet, so the other one must keep running.
+    expect(ofVersion(harness, 2).map(({ id }) => id)).toEqual([first?.id]);
     expect(harness.live()).toHaveLength(2);
   });
 
@@ -303,10 +304,12 @@ describe('while a deployment', () => {
     harness.report([migrating], { desiredTransition: MIGRATE });
     harness.node(lost.nodeId, { status: 'down' });
     await harness.process({ triggeredBy: 'node-update' });
-    expect(harness.live()).toHaveLength(3);
+    expect(versions(harness)).toBe('0 0 1');
     harness.change({ status: 'running' });
-    harness.judge(ofVersion(harness, 1).filter(({ deploymentStatus }) => deploymentStatus === undefined));
-    await next(harness);
+    for (let round = 0; round < 3; round += 1) {
+      harness.judge(ofVersion(harness, 1).filter(({ deploymentStatus }) => deploymentStatus === undefined));
+      await next(harness);
+    }
     expect(harness.deployment()?.status).toBe('successful');
   });
 

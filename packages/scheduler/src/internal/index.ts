@@ -7,3 +7,5 @@ export type { CoreLookup } from '../core/core-state.js';
 export { missingNodes } from '../causes/missing-nodes.js';
 export { diskDemand } from '../core/disk-demand.js';
 export { obsoletedBy } from '../leader/eval-feed.js';
+export { holdsSlot, isJobOver } from '../core/needed-records.js';
+export { DESCRIPTIONS } from '../reconcile/descriptions.js';

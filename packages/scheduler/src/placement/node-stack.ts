@@ -1,13 +1,14 @@
 import type { AllocatedResources, Allocation, AllocMetric, Job, Node, TaskGroup } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
+import { unplaceableReason } from '@steppe/domain/internal';
 import type { Unplaced } from '../causes/filter-causes.js';
 import type { FilteredNode } from '../causes/placement-causes.js';
 import { placementCauses } from '../causes/placement-causes.js';
 import type { FullNode } from '../causes/shortages.js';
 import type { ClassFindings } from '../feasibility/feasibility.js';
 import { Feasibility } from '../feasibility/feasibility.js';
-import type { FreeClaims } from '../feasibility/volumes.js';
-import { freeClaims } from '../feasibility/volumes.js';
+import type { ClaimRules } from '../feasibility/volumes.js';
+import { claimRules } from '../feasibility/volumes.js';
 import { LimitSelector } from '../rank/limit-selector.js';
 import { affinitiesOf, meanScore } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
@@ -54,7 +55,7 @@ export interface SelectOptions {
 interface Search {
   readonly group: TaskGroup;
   readonly name: string;
-  readonly claims?: FreeClaims;
+  readonly claims?: ClaimRules;
   readonly penaltyNodes: ReadonlySet<string>;
   readonly antiAffinity: boolean;
   /** Whether allocations with a lower priority may be preempted. */
@@ -86,7 +87,8 @@ export class NodeStack {
   readonly #preemptor: Preemptor;
   readonly #nodes: LazyShuffle<Node>;
   readonly #known = new NodeCache();
-  readonly #counts: CandidateNodes['counts'];
+  readonly #candidates: CandidateNodes;
+  readonly #runnable = new Map<TaskGroup, boolean>();
   /** Start of the next search, so that searches do not always begin with the same nodes. */
   #offset = 0;
 
@@ -100,7 +102,7 @@ export class NodeStack {
     this.#verdicts = rules.length === 0 ? undefined : new RuleVerdicts(job, rules);
     this.#scorer = new NodeScorer(job, { context, random, verdicts: this.#verdicts });
     this.#preemptor = new Preemptor(job, { context, scorer: this.#scorer, random });
-    this.#counts = candidates.counts;
+    this.#candidates = candidates;
     this.#nodes = new LazyShuffle(candidates.nodes, random.fork());
   }
 
@@ -112,7 +114,11 @@ export class NodeStack {
    * Selects the best of a few feasible nodes. If all are exhausted, it may preempt allocations with a lower priority.
    */
   select(group: TaskGroup, { preferredNode, ...selection }: SelectOptions = {}): Placement | NoPlacement {
-    const options = { ...selection, claims: freeClaims(this.#job, group, this.#context), antiAffinity: true };
+    const options = {
+      ...selection,
+      claims: claimRules({ job: this.#job, group, name: selection.name ?? '' }, this.#context),
+      antiAffinity: true,
+    };
     const search = this.#search(group, options);
     const preferred = preferredNode === undefined ? undefined : this.#check(preferredNode, search);
     const found = preferred ?? this.#best(search);
@@ -136,9 +142,29 @@ export class NodeStack {
     return this.#selectOn(node, group, { mayPreempt: this.#preemptor.isAllowed });
   }
 
+  /**
+   * Whether a group of a system job has no place on a node. If no node at all is equipped for it, the job is more likely
+   * wrong than the node, and its old allocations stay.
+   */
+  excludes(node: Node, group: TaskGroup): boolean {
+    const feasibility = this.#feasibility;
+    if (unplaceableReason(this.#job, group) !== undefined) return false;
+    if (feasibility.failsConstraint(node, group)) return true;
+    if (feasibility.isEquipped(node, group)) return false;
+    const isRunnable =
+      this.#runnable.get(group) ?? this.#candidates.nodes.some((each) => feasibility.isEquipped(each, group));
+    this.#runnable.set(group, isRunnable);
+    return isRunnable;
+  }
+
   /** Explains why {@link select} has just found no node. */
   explain(group: TaskGroup, { name = '', penaltyNodes = NO_NODES }: SelectOptions = {}): readonly PlacementCause[] {
-    const unplaced = { job: this.#job, group, name, claims: freeClaims(this.#job, group, this.#context) };
+    const unplaced = {
+      job: this.#job,
+      group,
+      name,
+      claims: claimRules({ job: this.#job, group, name }, this.#context),
+    };
     const full: FullNode[] = [];
     const filtered: FilteredNode[] = [];
     for (let at = 0; at < this.#nodes.length; at += 1) {
@@ -202,7 +228,7 @@ export class NodeStack {
       penaltyNodes,
       isVolatile: this.#feasibility.isVolatile(group),
       spreads: new SpreadScore(this.#job, group, this.#context),
-      metric: new PlacementMetric(this.#counts),
+      metric: new PlacementMetric(this.#candidates.counts),
     };
   }
 

@@ -1,5 +1,5 @@
 import type { Allocation, AllocationStop, Job } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
 import { usedBy } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -30,6 +30,9 @@ export class PlacementContext {
   /** Cached results by node id, dropped when the plan changes the node. */
   readonly #proposed = new Map<string, ProposedOnNode>();
   readonly #ofJob: OwnAllocations;
+  /** Allocations that end when their canaries are promoted. */
+  readonly #superseded: OwnAllocations;
+  #names: ReadonlyMap<string, string> | undefined;
   readonly #changedNodes: string[] = [];
 
   /** @param job - the job that is planned, or what is known of a purged one */
@@ -37,6 +40,7 @@ export class PlacementContext {
     this.state = state;
     this.#job = job;
     this.#ofJob = new OwnAllocations((id) => state.node(id));
+    this.#superseded = new OwnAllocations((id) => state.node(id));
     for (const known of state.allocationsOfJob(job.namespace, job.id)) {
       if (!isTerminalAllocation(known)) this.#ofJob.put(known);
     }
@@ -70,7 +74,7 @@ export class PlacementContext {
   place(allocation: Allocation): void {
     if (allocation.createIndex === 0) this.#preempt(allocation.preemptedAllocations ?? [], allocation);
     append(this.#placed, allocation.nodeId, allocation);
-    this.#ofJob.put(allocation);
+    if (!isTerminalAllocation(allocation)) this.#ofJob.put(allocation);
     this.#didChange(allocation.nodeId);
   }
 
@@ -95,6 +99,29 @@ export class PlacementContext {
     return this.#ofJob.countsBy(target, group);
   }
 
+  /** Leaves an allocation out of {@link spreadBy}, because a canary is to replace it. */
+  supersede(allocation: Allocation): void {
+    if (!this.#stoppedIds.has(allocation.id)) this.#superseded.put(allocation);
+  }
+
+  /** Like {@link countsBy}, as it will be after a promotion. */
+  spreadBy(target: string, group: string): ReadonlyMap<string, number> {
+    const [all, superseded] = [this.countsBy(target, group), this.#superseded.countsBy(target, group)];
+    if (superseded.size === 0) return all;
+    const left = [...all].map(([value, count]) => [value, count - (superseded.get(value) ?? 0)] as const);
+    return new Map(left.filter(([, count]) => count > 0));
+  }
+
+  /** The name that an allocation of the job holds or has held. A canary holds none before its promotion. */
+  nameOf(allocationId: string): string | undefined {
+    this.#names ??= new Map(
+      this.state
+        .allocationsOfJob(this.#job.namespace, this.#job.id)
+        .flatMap(({ id, name, deploymentStatus }) => (deploymentStatus?.canary === true ? [] : [[id, name]])),
+    );
+    return this.#names.get(allocationId);
+  }
+
   plan(): DraftPlan {
     const nodePreemptions = this.preemptions.byNode;
     return {
@@ -112,7 +139,7 @@ export class PlacementContext {
     const placed = this.#placed.get(nodeId) ?? [];
     const placedIds = new Set(placed.map(({ id }) => id));
     const staying = before.allocations.filter(({ id }) => !this.#stoppedIds.has(id) && !placedIds.has(id));
-    const allocations = [...staying, ...placed];
+    const allocations = [...staying, ...placed.filter((each) => !isClientTerminal(each))];
     return { allocations, used: usedBy(allocations) };
   }
 

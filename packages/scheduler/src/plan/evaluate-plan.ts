@@ -1,5 +1,6 @@
 import type { Allocation, Node, Plan, PlanResult } from '@steppe/domain';
 import { isClientTerminal, isNoOp, isTerminalAllocation } from '@steppe/domain';
+import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { duplicateAllocations } from './duplicate-allocations.js';
@@ -24,13 +25,11 @@ export function evaluatePlan(
   refused: ReadonlyMap<string, string> = refusedNodes(state, plan),
 ): EvaluatedPlan {
   const refusals = new Map([...volumeConflicts(state, plan), ...refused]);
-  // Rejecting one node may keep an allocation that the plan was to replace on another.
-  for (
-    let duplicates = duplicateAllocations(state, plan, refusals);
-    duplicates.size > 0;
-    duplicates = duplicateAllocations(state, plan, refusals)
-  ) {
-    for (const [nodeId, reason] of duplicates) refusals.set(nodeId, reason);
+  // A replacement and the stop of its predecessor may be on different nodes, and neither is committed without the other.
+  for (let size = -1; size < refusals.size; ) {
+    ({ size } = refusals);
+    for (const nodeId of nodesOfPredecessors(plan, refusals)) refusals.set(nodeId, 'a replacement was rejected');
+    for (const [nodeId, reason] of duplicateAllocations(state, plan, refusals)) refusals.set(nodeId, reason);
   }
   const isNothingLeft = plan.allAtOnce && refusals.size > 0;
   const kept = <T>(byNode: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
@@ -53,6 +52,24 @@ export function evaluatePlan(
       allocIndex: 0,
     },
   };
+}
+
+/** Stops that a plan makes only because it has found a node for the replacement. */
+const CONDITIONAL_STOPS: ReadonlySet<string> = new Set([DESCRIPTIONS.updating, DESCRIPTIONS.rescheduled]);
+
+/** The other nodes on which the plan stops an allocation in favour of one that is rejected. */
+function nodesOfPredecessors(
+  { nodeAllocation, nodeUpdate }: Plan,
+  refused: ReadonlyMap<string, string>,
+): readonly string[] {
+  const rejected = [...refused.keys()].flatMap((nodeId) => nodeAllocation[nodeId] ?? []);
+  const ids = new Set(rejected.map(({ previousAllocation }) => previousAllocation));
+  if (ids.size === 0) return [];
+  return Object.keys(nodeUpdate).filter(
+    (nodeId) =>
+      !refused.has(nodeId) &&
+      nodeUpdate[nodeId]?.some((stop) => ids.has(stop.allocationId) && CONDITIONAL_STOPS.has(stop.desiredDescription)),
+  );
 }
 
 function refusedNodes(state: SchedulingState, plan: Plan): ReadonlyMap<string, string> {
@@ -99,9 +116,9 @@ export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string):
 function isForDownNode(state: SchedulingState, allocation: Allocation): boolean {
   if (allocation.clientStatus === 'lost') return true;
   const { namespace, jobId, jobModifyIndex, taskGroup, clientStatus } = allocation;
-  const job = state.jobVersion(namespace, jobId, jobModifyIndex) ?? state.job(namespace, jobId);
-  const group = job?.taskGroups.find(({ name }) => name === taskGroup);
-  return clientStatus === 'unknown' && group?.disconnect?.replace === false;
+  const versions = [state.jobVersion(namespace, jobId, jobModifyIndex), state.job(namespace, jobId)];
+  const groups = versions.map((job) => job?.taskGroups.find(({ name }) => name === taskGroup));
+  return clientStatus === 'unknown' && groups.some((group) => group?.disconnect?.replace === false);
 }
 
 function readyNodeProblem(
@@ -111,16 +128,16 @@ function readyNodeProblem(
   placed: readonly Allocation[],
 ): string | undefined {
   const live = known.filter((allocation) => !isTerminalAllocation(allocation));
-  const placedIds = new Set(placed.map(({ id }) => id));
-  // These allocations already have their resources.
-  if (live.filter(({ id }) => placedIds.has(id)).length === placedIds.size) return undefined;
+  const knownIds = new Set(known.map(({ id }) => id));
+  // The others already have their resources.
+  const added = placed.filter(({ id }) => !knownIds.has(id));
+  if (added.length === 0) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
-  const gone = new Set([
-    ...[...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])].map(
-      ({ allocationId }) => allocationId,
-    ),
-    ...placedIds,
-  ]);
-  const staying = live.filter(({ id }) => !gone.has(id));
-  return fitProblem(node, [...staying, ...placed.filter((allocation) => !isTerminalAllocation(allocation))]);
+  const stops = [...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])];
+  const gone = new Set(stops.map(({ allocationId }) => allocationId));
+  return fitProblem(
+    node,
+    added.filter((each) => !isTerminalAllocation(each)),
+    live.filter(({ id }) => !gone.has(id)),
+  );
 }

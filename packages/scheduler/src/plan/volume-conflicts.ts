@@ -1,6 +1,6 @@
 import type { Allocation, Job, Plan, TaskGroup } from '@steppe/domain';
 import { isClientTerminal, volumeName } from '@steppe/domain';
-import { isOfGroup, usableVolume } from '../feasibility/volumes.js';
+import { hasRivalWriter, isOfGroup, usableVolume } from '../feasibility/volumes.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 /**
@@ -24,16 +24,15 @@ export function volumeConflicts(
         (request) => node !== undefined && usableVolume(node, volumeName(request, each), state) !== undefined,
       );
       if (!isUsable) conflicts.set(nodeId, `a volume of allocation "${each.name}" is not available`);
-      if (!requests.some(({ sticky }) => sticky)) continue;
-      const gone = new Set((nodeUpdate[nodeId] ?? []).map(({ allocationId }) => allocationId));
-      const others = new Map([...state.allocationsOfNode(nodeId), ...placed].map((other) => [other.id, other]));
-      const isShared = [...others.values()].some(
-        (other) =>
-          other.id !== each.id &&
-          isOfGroup(other, job, each.taskGroup) &&
-          !isClientTerminal(other) &&
-          !gone.has(other.id),
+      const gone = new Set([each.id, ...(nodeUpdate[nodeId] ?? []).map(({ allocationId }) => allocationId)]);
+      const others = [...state.allocationsOfNode(nodeId), ...placed].filter(
+        (other) => !isClientTerminal(other) && !gone.has(other.id),
       );
+      const isShared = requests.some((request) => {
+        if (request.sticky && others.some((other) => isOfGroup(other, job, each.taskGroup))) return true;
+        const isDynamic = node?.hostVolumes?.[volumeName(request, each)]?.created !== undefined;
+        return isDynamic && !request.readOnly && hasRivalWriter(each, request, others, state);
+      });
       if (isShared) conflicts.set(nodeId, `another allocation uses the volume of allocation "${each.name}"`);
     }
   }

@@ -39,7 +39,7 @@ export class SpreadScore {
     const total = spreads.reduce((sum, { weight }) => sum + weight, 0);
     this.#count = group.count ?? 1;
     this.#distributions = spreads.map((spread) => {
-      const used = context.countsBy(spread.attribute, group.name);
+      const used = context.spreadBy(spread.attribute, group.name);
       let least = Number.POSITIVE_INFINITY;
       let most = Number.NEGATIVE_INFINITY;
       for (const count of used.values()) {

@@ -1,6 +1,6 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { isActiveDeployment, isCanarying, isServerTerminal } from '@steppe/domain';
-import { rollingUpdate } from '../deployments/group-progress.js';
+import { canaryCount } from '../deployments/group-progress.js';
 import { NameIndex } from './name-index.js';
 import type { GroupInput, StoppedAllocation, Wanted } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
@@ -60,17 +60,12 @@ const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>
  * @param canaries - those that await promotion
  * @param outdated - number of allocations that have to be replaced because the job has changed
  */
-export function lackingCanaries(
-  { job, group, deployments }: GroupInput,
-  canaries: ClassifiedAllocations,
-  outdated: number,
-): number {
-  const strategy = rollingUpdate(job, group);
-  const progress = deployments.current?.taskGroups[group.name];
-  if (strategy === undefined || progress?.promoted === true) return 0;
+export function lackingCanaries(input: GroupInput, canaries: ClassifiedAllocations, outdated: number): number {
+  const progress = input.deployments.current?.taskGroups[input.group.name];
+  if (progress?.promoted === true) return 0;
   // Once there are canaries, the promotion needs all of them, even if nothing of the old version is left.
   if (outdated === 0 && !isCanarying(progress)) return 0;
-  return Math.max(0, strategy.canary - canaries.kept.length - failedOf(canaries).length);
+  return Math.max(0, canaryCount(input) - canaries.kept.length - failedOf(canaries).length);
 }
 
 /** Replaces failed canaries. */
@@ -85,7 +80,7 @@ export const replacedCanaries = ({ group }: GroupInput, canaries: ClassifiedAllo
 
 /**
  * Adds canaries. They get the names of the allocations that they are to replace, lowest index first, and then free ones.
- * @param outdated - the allocations to replace, by index
+ * @param outdated - names of the allocations to replace
  * @param others - names of the group's other allocations
  */
 export function newCanaries(
@@ -97,13 +92,13 @@ export function newCanaries(
     others,
   }: {
     readonly canaries: ClassifiedAllocations;
-    readonly outdated: readonly Allocation[];
+    readonly outdated: readonly string[];
     readonly others: NameIndex;
   },
 ): readonly Wanted[] {
   if (count <= 0) return [];
   const taken = new Set([...canaries.kept, ...failedOf(canaries)].map(({ name }) => name));
-  const names = new Set(outdated.map(({ name }) => name).filter((name) => !taken.has(name)));
+  const names = new Set(outdated.filter((name) => !taken.has(name)));
   const free = new NameIndex(job.id, group.name, [...taken, ...others.all]);
   while (names.size < count) names.add(free.takeLowest());
   return [...names].slice(0, count).map((name) => ({ group, name, isReschedule: false, isCanary: true }));

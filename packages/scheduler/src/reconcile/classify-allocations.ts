@@ -26,8 +26,6 @@ export interface ClassifiedAllocations {
    * `stop_on_client_after` has not passed.
    */
   readonly reserved: readonly Allocation[];
-  /** Other allocations that servers have stopped. */
-  readonly stopped: readonly Allocation[];
   readonly leaving: readonly Leaving[];
   /** Allocations on disconnected nodes, replaced until the nodes return; `note` is the update for a new disconnect. */
   readonly away: readonly { readonly allocation: Allocation; readonly note: Allocation | undefined }[];
@@ -47,7 +45,6 @@ export function classifyAllocations(allocations: readonly Allocation[], input: G
   const sorted: Classification = {
     kept: [],
     reserved: [],
-    stopped: [],
     leaving: [],
     away: [],
     delayed: [],
@@ -71,7 +68,12 @@ function classifyTerminal(allocation: Allocation, input: GroupInput, sorted: Cla
     if (isBatch) sorted.kept.push(allocation);
     return;
   }
-  if (allocation.clientStatus === 'lost' || input.history.isReplaced(allocation)) return;
+  if (allocation.clientStatus === 'lost') return;
+  if (input.history.isReplaced(allocation)) {
+    // It failed while it was disconnected, and must not get its slot back when the replacement ends.
+    sorted.stops.push({ allocation, stop: { desiredDescription: DESCRIPTIONS.reconnected } });
+    return;
+  }
   const decision = failureDecision({ ...allocation, nextAllocation: '' }, input);
   if (decision.kind === 'now') {
     sorted.leaving.push({ allocation, reason: 'has failed' });
@@ -90,7 +92,7 @@ function classifyStopped(
   const isPending = clientStatus === 'lost' && nextAllocation === '' && followupEvalId !== evalId;
   const followUp = isPending ? evaluation(followupEvalId) : undefined;
   const isStopping = followUp?.triggeredBy === 'alloc-failure' && followUp.waitUntilMs > nowMs;
-  (isStopping || hasGivenUp(allocation, job) ? sorted.reserved : sorted.stopped).push(allocation);
+  if (isStopping || hasGivenUp(allocation, job)) sorted.reserved.push(allocation);
 }
 
 function classifyLive(allocation: Allocation, input: GroupInput, sorted: Classification): void {

@@ -1,4 +1,4 @@
-import type { Allocation } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
 import { isActiveDeployment } from '@steppe/domain';
 import type { GroupInput } from './reconciliation.js';
 import type { RescheduleDecision } from './reschedule.js';
@@ -9,8 +9,8 @@ type FailureContext = Pick<GroupInput, 'group' | 'deployments' | 'evalId' | 'now
 const NEVER: RescheduleDecision = { kind: 'never' };
 
 /**
- * Decides whether and when a failed allocation is rescheduled. Besides the policy, its deployment has a say: an active
- * one must have marked the allocation first, and after a failed one only a new version replaces it.
+ * Decides whether and when a failed allocation is rescheduled. If the failure counts against the version, an active
+ * deployment must have marked the allocation first, and after a failed one only a new version replaces it.
  */
 export function failureDecision(
   allocation: Allocation,
@@ -19,12 +19,12 @@ export function failureDecision(
   const decision = rescheduleDecision(allocation, group.reschedulePolicy, context);
   const { current } = deployments;
   const { forceReschedule = false, reschedule = false } = allocation.desiredTransition ?? {};
-  if (decision.kind === 'never' || forceReschedule || current === undefined) return decision;
-  if (isActiveDeployment(current)) {
-    // A failure after it became healthy says nothing about the version, so the deployment does not mark it.
-    const isIndependent = allocation.deploymentId !== current.id || allocation.deploymentStatus?.healthy === true;
-    return isIndependent || reschedule ? decision : NEVER;
-  }
-  const isOfFailed = allocation.jobModifyIndex === current.jobModifyIndex;
-  return isOfFailed && decision.kind === 'now' ? NEVER : decision;
+  if (forceReschedule || current === undefined || !countsAgainst(allocation, current)) return decision;
+  return (isActiveDeployment(current) ? reschedule : decision.kind === 'later') ? decision : NEVER;
 }
+
+/** Whether an allocation has failed before the deployment found it healthy. Other failures say nothing about the version. */
+export const countsAgainst = (allocation: Allocation, deployment: Deployment | undefined): boolean =>
+  allocation.clientStatus === 'failed' &&
+  allocation.deploymentId === deployment?.id &&
+  allocation.deploymentStatus?.healthy !== true;

@@ -1,6 +1,6 @@
 import type { Deployment, GroupDeployment } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS, isActiveDeployment, isCanarying } from '@steppe/domain';
-import { joinsDeployment, newProgress, rollingUpdate } from '../deployments/group-progress.js';
+import { DEPLOYMENT_TEXTS, isCanarying } from '@steppe/domain';
+import { canaryCount, progressAfter, rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';
 import type { GroupInput } from './reconciliation.js';
 
@@ -11,8 +11,8 @@ export interface GroupStep {
   /** Whether canaries await promotion. Everything else stays at the old version meanwhile. */
   readonly isCanarying: boolean;
   /**
-   * Whether only lost allocations may be replaced, because canaries await promotion or the deployment is paused or
-   * failed.
+   * Whether the group keeps its size and each slot its version, because canaries await promotion or the deployment is
+   * paused or failed.
    */
   readonly isHeld: boolean;
 }
@@ -24,34 +24,25 @@ export interface GroupNeeds {
   readonly missing: number;
   /** Number of canaries to place. */
   readonly lacking: number;
+  /** Whether an earlier version has slots, also ones that await a replacement. */
+  readonly hasOldVersion: boolean;
 }
 
 export function groupStep(input: GroupInput, needs: GroupNeeds): GroupStep {
-  const progress = progressAfter(input, needs);
+  const { updates, missing, lacking } = needs;
+  const desired = { desiredTotal: updates + missing, desiredCanaries: lacking > 0 ? canaryCount(input) : 0 };
+  const progress = progressAfter({ ...input, updates, missing }, desired);
   const waits = progress !== undefined && isCanarying(progress);
   const isDeployed = rollingUpdate(input.job, input.group) !== undefined;
   const { current } = input.deployments;
-  const isStopped = isDeployed && isHalted(current) && !(needs.updates === 0 && isUntried(current, progress));
+  const isStopped = isDeployed && isHalted(current) && (needs.hasOldVersion || !hasOnlyTimedOut(current, progress));
   return { progress, isCanarying: waits, isHeld: waits || isStopped };
 }
 
 /**
- * Whether a deployment missed its deadline before the group had any placement. That says nothing about the version, so
+ * Whether a deployment missed its deadline without an unhealthy allocation. That says nothing about the version, so
  * a group without an older one is still placed once there is capacity.
  */
-const isUntried = (deployment: Deployment | undefined, progress: GroupDeployment | undefined): boolean =>
-  progress?.placedAllocs === 0 && deployment?.statusDescription.startsWith(DEPLOYMENT_TEXTS.progressDeadline) === true;
-
-function progressAfter(input: GroupInput, { updates, missing, lacking }: GroupNeeds): GroupDeployment | undefined {
-  const { job, group, deployments } = input;
-  const { current } = deployments;
-  const known = current?.taskGroups[group.name];
-  const strategy = rollingUpdate(job, group);
-  if (strategy === undefined) return known;
-  const desiredCanaries = lacking > 0 ? strategy.canary : 0;
-  if (joinsDeployment({ ...input, updates, missing })) {
-    return newProgress(strategy, { desiredTotal: updates + missing, desiredCanaries });
-  }
-  const isFirst = known?.desiredCanaries === 0 && desiredCanaries > 0;
-  return isFirst && current !== undefined && isActiveDeployment(current) ? { ...known, desiredCanaries } : known;
-}
+const hasOnlyTimedOut = (deployment: Deployment | undefined, progress: GroupDeployment | undefined): boolean =>
+  progress?.unhealthyAllocs === 0 &&
+  deployment?.statusDescription.startsWith(DEPLOYMENT_TEXTS.progressDeadline) === true;

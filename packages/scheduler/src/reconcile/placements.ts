@@ -1,13 +1,14 @@
-import type { Allocation, GroupDeployment } from '@steppe/domain';
+import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';
 import { lackingCanaries, newCanaries, replacedCanaries } from './canaries.js';
 import { groupStep } from './group-step.js';
 import { NameIndex } from './name-index.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
-import { newVersions, replaced, replacements, unreplaced } from './replacements.js';
+import { newVersions, replaced, replacements } from './replacements.js';
 import type { ClassifiedAllocations } from './classify-allocations.js';
-import { updateLimit } from './update-limit.js';
+import { brokenFirst, updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 
 /** A group's allocations after the surplus has been stopped. */
@@ -20,8 +21,6 @@ export interface Present {
   readonly kept: readonly Allocation[];
   /** What has to change in those that are kept. */
   readonly versions: VersionChanges;
-  /** Number of allocations that the group should have, besides canaries. */
-  readonly room: number;
 }
 
 export interface Placements {
@@ -36,41 +35,54 @@ export interface Placements {
 
 /** Decides what to place in a group: new versions of its allocations, replacements, missing ones and canaries. */
 export function placements(input: GroupInput, present: Present): Placements {
-  const { job, group, deployments, allocations } = input;
-  const { canaries, others, kept, versions, room } = present;
+  const { job, group, deployments } = input;
+  const { canaries, others, kept, versions } = present;
   const { current } = deployments;
   const outdated = versions.destructive;
-  const missing = room - kept.length;
+  const missing = Math.max(0, (group.count ?? 1) - others.reserved.length - kept.length);
   const updates = versions.inPlace.length + outdated.length;
-  const lacking = lackingCanaries(input, canaries, outdated.length);
-  const { progress, isCanarying, isHeld } = groupStep(input, { updates, missing, lacking });
-
-  const owed = isHeld && current !== undefined ? unreplaced(others.stopped, current.createIndex) : [];
-  const leaving = replaced([...others.leaving, ...owed], missing);
-  const added = isHeld ? 0 : missing - leaving.length;
-  const placed = added + leaving.filter(({ reason }) => reason !== 'migrates').length;
-  const limit = isCanarying ? 0 : updateLimit(rollingUpdate(job, group), current, allocations) - placed;
-  // One plan places no more than the count. The next one continues once these are healthy.
-  const triedOut = isHalted(current) ? 0 : Math.min(lacking, (group.count ?? 1) - placed);
-
+  const lacking = lackingCanaries(input, canaries, outdated.length - versions.retries);
   const names = new NameIndex(
     job.id,
     group.name,
     [...kept, ...others.reserved].map(({ name }) => name),
   );
-  const replacing = replacements(leaving, { names, isOldVersion: isCanarying }, input);
-  const adding = Array.from({ length: added }, (): Wanted => {
-    const name = names.takeLowest();
-    const previous = input.history.displaced(name, job);
-    return { group, name, isReschedule: false, ...(previous && { previous }) };
-  });
-  const updating = newVersions(outdated.slice(0, Math.max(0, limit)), { kept, names }, input);
+  const leaving = replaced(others.leaving, { missing, names }, input);
+  const hasOldVersion = [...kept, ...leaving.map(({ allocation }) => allocation)].some((each) =>
+    predates(each, current),
+  );
+  const { progress, isCanarying, isHeld } = groupStep(input, { updates, missing, lacking, hasOldVersion });
+  const added = isHeld ? 0 : missing - leaving.length;
+  const placed = added + leaving.filter(({ reason }) => reason !== 'migrates').length;
+  const holders = [
+    ...kept,
+    ...leaving.flatMap(({ allocation, reason }) =>
+      reason === 'migrates' || reason === 'has failed' ? allocation : [],
+    ),
+  ];
+  const limit = isCanarying ? 0 : updateLimit(rollingUpdate(job, group), current, holders, versions.inPlace) - placed;
+  // One plan places no more than the count. The next one continues once these are healthy.
+  const triedOut = isHalted(current) ? 0 : Math.min(lacking, group.count ?? 1);
+
+  const replacing = replacements(leaving, { names, isHeld }, input);
+  const adding = Array.from(
+    { length: added },
+    (): Wanted => ({ group, name: names.takeLowest(), isReschedule: false }),
+  );
+  const updating = newVersions(brokenFirst(outdated).slice(0, Math.max(0, limit)), { kept, names }, input);
+  const oldNames = [...outdated, ...replacing.filter(({ version }) => version !== undefined)].map(({ name }) => name);
   const wanted = [
     ...updating,
     ...replacing,
     ...adding,
     ...replacedCanaries(input, canaries),
-    ...newCanaries(input, triedOut, { canaries, outdated, others: names }),
+    ...newCanaries(input, triedOut, { canaries, outdated: oldNames, others: names }),
   ];
   return { wanted, names, progress, isDone: wanted.length + updates + lacking + missing === 0 };
 }
+
+/** Whether an allocation of an earlier version still had its slot when the deployment began. */
+const predates = (allocation: Allocation, deployment: Deployment | undefined): boolean =>
+  deployment !== undefined &&
+  allocation.jobModifyIndex < deployment.jobModifyIndex &&
+  (!isServerTerminal(allocation) || allocation.allocModifyIndex > deployment.createIndex);

@@ -28,17 +28,28 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const canaries = withoutExtraCanaries(classifyAllocations(split.canaries, input), input);
   const others = classifyAllocations(split.others, input);
   const single = withoutReturned(others.kept, input);
-  const room = Math.max(0, count - others.reserved.length);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
-  const { kept, stops: surplus } = withoutSurplus(single.kept, { room, migrating }, { node });
+  const { kept, stops: surplus } = withoutSurplus(single.kept, { room: count, migrating }, input);
   const versions = withOwnNames(versionChanges(kept, input), kept);
-  const { wanted, names, progress, isDone } = placements(input, { canaries, others, kept, versions, room });
+  const { wanted, names, progress, isDone } = placements(input, { canaries, others, kept, versions });
 
   const away = awayAllocations(others.away, names, input);
   const replaced = new Set(wanted.map(({ previous }) => previous));
   const staying = new Set([...kept, ...canaries.kept].filter((each) => !replaced.has(each)));
   const delayed = [...others.delayed, ...canaries.delayed].filter(({ allocation }) => staying.has(allocation));
-  const stops = [...split.stops, ...canaries.stops, ...others.stops, ...single.stops, ...surplus, ...away.stops];
+  // Otherwise they would be rescheduled whenever the count is raised again.
+  const dropped = others.leaving
+    .filter(({ allocation, reason }) => reason === 'has failed' && !replaced.has(allocation))
+    .map(({ allocation }) => ({ allocation, stop: endOf(allocation, node) }));
+  const stops = [
+    ...split.stops,
+    ...canaries.stops,
+    ...others.stops,
+    ...single.stops,
+    ...surplus,
+    ...away.stops,
+    ...dropped,
+  ];
   // A plan writes each allocation at most once.
   const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace, ...replaced]);
   return {

@@ -29,10 +29,9 @@ export function reconcile(input: ReconcileInput): Reconciliation {
     notes: changes.flatMap(({ notes }) => notes),
     wanted: changes.flatMap(({ wanted }) => wanted),
     deployed: Object.fromEntries(deployed),
-    deploymentUpdates: [
-      ...cancellations(job, deployments),
-      ...(changes.every(({ isDone }) => isDone) ? success(current) : []),
-    ],
+    deploymentUpdates: cancellations(job, deployments),
+    // No evaluation follows the placements of a group outside the deployment, so it cannot wait for those.
+    success: changes.every(({ isDone, progress }) => isDone || progress === undefined) ? success(current) : [],
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Allocation, AllocationStop, DeploymentUpdate, Job, Node, TaskGroup } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';
@@ -53,8 +54,10 @@ export interface AllocationChanges {
 export interface Reconciliation extends AllocationChanges {
   /** Groups that join the deployment, or whose part of it changes. */
   readonly deployed: GroupDeployments;
-  /** Deployments that end. */
+  /** Deployments that are cancelled. */
   readonly deploymentUpdates: readonly DeploymentUpdate[];
+  /** The deployment that succeeds if all wanted allocations are placed. */
+  readonly success: readonly DeploymentUpdate[];
 }
 
 /** The fields that identify an allocation's job version. */
@@ -85,11 +88,11 @@ export interface GroupInput extends ReconcileInput {
 
 /** How to stop an allocation that is no longer needed. If its node is gone, the allocation is lost. */
 export function endOf(
-  { nodeId }: Allocation,
+  allocation: Allocation,
   node: ReconcileInput['node'],
   desiredDescription: string = DESCRIPTIONS.notNeeded,
 ): Stop {
-  const { status } = node(nodeId) ?? {};
-  const isGone = status === undefined || status === 'down';
+  const { status } = node(allocation.nodeId) ?? {};
+  const isGone = (status === undefined || status === 'down') && !isClientTerminal(allocation);
   return isGone ? { desiredDescription: DESCRIPTIONS.lost, clientStatus: 'lost' } : { desiredDescription };
 }

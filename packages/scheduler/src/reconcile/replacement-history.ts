@@ -23,15 +23,19 @@ export class ReplacementHistory {
   }
 
   /**
-   * The last holder of a name, if it lost its slot without being replaced in the same plan: it was preempted, or its
-   * replacement could not be placed. The next allocation with that name waits for it and inherits its disk.
+   * For each name, the last allocation that lost its slot without being replaced in the same plan: it was preempted, or
+   * its replacement could not be placed. If the name is free, its next holder waits for that one and inherits its disk.
    */
-  displaced(name: string, job: Job): Allocation | undefined {
-    const { byId, newest } = this.#indexed;
-    const last = newest.get(name);
-    if (last === undefined || last.jobModifyIndex < job.createIndex || !isDisplaced(last)) return undefined;
-    const next = byId.get(last.nextAllocation);
-    return next === undefined || hasLostReconnect(next) ? last : undefined;
+  displaced(job: Job): readonly Allocation[] {
+    const isUnlinked = ({ nextAllocation }: Allocation): boolean => nextAllocation === '';
+    const candidates = this.#allocations
+      .filter(
+        (each) => isDisplaced(each) && each.jobModifyIndex >= job.createIndex && each.deploymentStatus?.canary !== true,
+      )
+      // One that was once disconnected may have outlived its replacement.
+      .filter((each) => isUnlinked(each) || each.allocStates.length > 0)
+      .toSorted((a, b) => Number(isUnlinked(a)) - Number(isUnlinked(b)) || a.allocModifyIndex - b.allocModifyIndex);
+    return [...new Map(candidates.map((each) => [each.name, each])).values()];
   }
 
   get #indexed(): Index {
@@ -61,6 +65,7 @@ export const hasLostReconnect = ({ desiredDescription }: Allocation): boolean =>
 /** Whether an allocation has lost its slot although its job still needs it. */
 export const isDisplaced = ({ desiredStatus, desiredDescription, clientStatus, jobType }: Allocation): boolean =>
   desiredStatus === 'evict' ||
+  clientStatus === 'lost' ||
   desiredDescription === DESCRIPTIONS.lost ||
   desiredDescription === DESCRIPTIONS.migrating ||
   (desiredStatus === 'run' && clientStatus === 'complete' && jobType === 'service');

@@ -1,38 +1,56 @@
 import type { Allocation } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import { allocationIndex } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 import { grouped } from './grouped.js';
 import type { NameIndex } from './name-index.js';
-import { oldVersionFor } from './old-version.js';
+import { oldVersion } from './old-version.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
 import type { Leaving } from './classify-allocations.js';
-import { byIndex } from './surplus.js';
+import { byIndex, sortedByIndex } from './surplus.js';
 
-/** Chooses the allocations that get a replacement: those that migrate first, then those with the lowest indexes. */
-export function replaced(leaving: readonly Leaving[], room: number): readonly Leaving[] {
+/**
+ * Chooses the allocations that get a replacement: those that migrate first, then the others that leave now, and then
+ * those that an earlier plan could not replace.
+ * @param names - names in use
+ */
+export function replaced(
+  leaving: readonly Leaving[],
+  { missing, names }: { readonly missing: number; readonly names: NameIndex },
+  input: GroupInput,
+): readonly Leaving[] {
   const rank = ({ reason }: Leaving): number => (reason === 'migrates' ? 0 : 1);
-  return leaving.toSorted((a, b) => rank(a) - rank(b) || byIndex(a.allocation, b.allocation)).slice(0, room);
+  const first = leaving.toSorted((a, b) => rank(a) - rank(b) || byIndex(a.allocation, b.allocation));
+  if (first.length >= missing) return first.slice(0, missing);
+  const leavingNames = new Set(leaving.map(({ allocation }) => allocation.name));
+  const displaced = sortedByIndex(input.history.displaced(input.job))
+    .filter((each) => !names.has(each.name) && !leavingNames.has(each.name) && !isScaledAway(each, input))
+    .toSorted((a, b) => b.jobModifyIndex - a.jobModifyIndex)
+    .map((allocation): Leaving => ({ allocation, reason: 'is lost' }));
+  return [...first, ...displaced].slice(0, missing);
+}
+
+/** Whether the count has dropped below an allocation's index since it last ran. */
+function isScaledAway(allocation: Allocation, input: GroupInput): boolean {
+  const { count = 1 } = input.group;
+  return allocationIndex(allocation) >= count && (oldVersion(allocation, input)?.group.count ?? count) > count;
 }
 
 /**
  * Replaces allocations that vacate their slot.
- * @param isOldVersion - whether the replacements stay at the old version of the job
+ * @param isHeld - whether each replacement has the version of its predecessor
  */
 export function replacements(
   leaving: readonly Leaving[],
-  { names, isOldVersion }: { readonly names: NameIndex; readonly isOldVersion: boolean },
+  { names, isHeld }: { readonly names: NameIndex; readonly isHeld: boolean },
   input: GroupInput,
 ): readonly Wanted[] {
-  return leaving.map(({ allocation, reason }) => {
-    const version = isOldVersion ? oldVersionFor(allocation, input) : undefined;
-    return {
-      group: version?.job.taskGroups.find(({ name }) => name === input.group.name) ?? input.group,
-      name: names.take(allocation.name) ? allocation.name : names.takeLowest(),
-      previous: allocation,
-      ...endOfFailed(reason),
-      ...(version === undefined ? {} : { version }),
-    };
-  });
+  return leaving.map(({ allocation, reason }) => ({
+    group: input.group,
+    name: names.take(allocation.name) ? allocation.name : names.takeLowest(),
+    previous: allocation,
+    ...endOfFailed(reason),
+    ...(isHeld && oldVersion(allocation, input)),
+  }));
 }
 
 /** How an allocation is marked when it is replaced. Failed ones are stopped only then, and unknown ones stay. */
@@ -59,18 +77,3 @@ export function newVersions(
     return { group, name, previous, previousStop: { desiredDescription: DESCRIPTIONS.updating }, isReschedule: false };
   });
 }
-
-/**
- * Finds allocations that were lost or migrated since a deployment was created, and whose replacement could not be
- * placed.
- */
-export const unreplaced = (allocations: readonly Allocation[], sinceIndex: number): readonly Leaving[] =>
-  allocations
-    .filter(
-      (each) =>
-        isServerTerminal(each) &&
-        each.nextAllocation === '' &&
-        each.allocModifyIndex >= sinceIndex &&
-        (each.clientStatus === 'lost' || each.desiredDescription === DESCRIPTIONS.migrating),
-    )
-    .map((allocation) => ({ allocation, reason: 'is lost' }));

@@ -55,6 +55,16 @@ export function isReplaceable(allocation: Allocation, policy: ReschedulePolicy |
   return rescheduleDecision(allocation, policy, context).kind !== 'never';
 }
 
+/** System jobs have no `reschedule` block. They back off as services do by default. */
+export const SYSTEM_RESCHEDULE: ReschedulePolicy = {
+  unlimited: true,
+  attempts: 0,
+  intervalMs: 0,
+  delayMs: 30_000,
+  delayFunction: 'exponential',
+  maxDelayMs: 3_600_000,
+};
+
 function isEligible(allocation: Allocation, { unlimited, attempts, intervalMs }: ReschedulePolicy): boolean {
   if (unlimited) return true;
   const endedMs = endedAtMs(allocation);

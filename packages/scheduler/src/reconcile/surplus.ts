@@ -1,26 +1,40 @@
-import type { Allocation } from '@steppe/domain';
-import { allocationIndex, isClientTerminal } from '@steppe/domain';
+import type { Allocation, TaskGroup } from '@steppe/domain';
+import { allocationIndex } from '@steppe/domain';
 import { grouped } from './grouped.js';
 import type { GroupInput, StoppedAllocation } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
+import { isReplaceable } from './reschedule.js';
 
 /**
- * Stops surplus allocations: first the old ones whose name a promoted canary has, then those with the highest indexes.
+ * Stops surplus allocations: first the old ones whose name a promoted canary has, then those that do not work,
+ * then those with the highest indexes.
  * @param room - number of allocations that the group may have
  * @param migrating - number of other allocations that move to another node; they are stopped before those that stay
  */
 export function withoutSurplus(
   kept: readonly Allocation[],
   { room, migrating }: { readonly room: number; readonly migrating: number },
-  { node }: Pick<GroupInput, 'node'>,
+  { node, group }: Pick<GroupInput, 'node' | 'group'>,
 ): { readonly kept: readonly Allocation[]; readonly stops: readonly StoppedAllocation[] } {
   const replaced = replacedByCanaries(kept).slice(0, Math.max(0, kept.length + migrating - room));
   const gone = new Set(replaced);
   const rest = sortedByIndex(kept.filter((each) => !gone.has(each)));
-  const stops = [...replaced, ...rest.slice(room)]
-    .filter((each) => !isClientTerminal(each))
+  const extra = new Set(
+    rest.length > room ? rest.toSorted((a, b) => trouble(a, group) - trouble(b, group)).slice(room) : [],
+  );
+  const stops = [...replaced, ...extra]
+    .filter(({ clientStatus }) => clientStatus !== 'complete')
     .map((allocation) => ({ allocation, stop: endOf(allocation, node) }));
-  return { kept: rest.slice(0, room), stops };
+  return { kept: rest.filter((each) => !extra.has(each)), stops };
+}
+
+function trouble(allocation: Allocation, { disconnect, reschedulePolicy }: TaskGroup): number {
+  const { clientStatus, deploymentStatus } = allocation;
+  if (clientStatus === 'failed') return 3;
+  // One that must have no second copy keeps its name, since it may still run.
+  if (clientStatus === 'unknown')
+    return disconnect?.replace !== false && isReplaceable(allocation, reschedulePolicy) ? 2 : 0;
+  return deploymentStatus?.healthy === false ? 1 : 0;
 }
 
 /** Parses each name once, not in every comparison. */

@@ -1,14 +1,20 @@
 import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
 import { allocationIndex, allocationName, isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import { rollingUpdate } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import { isLostWhileStopping, nodeVerdict, unknownFrom } from './disconnect.js';
+import { countsAgainst } from './failed-allocations.js';
 import type { FollowUps } from './follow-ups.js';
-import type { Stop, StoppedAllocation, VersionKey } from './reconciliation.js';
+import { oldVersion } from './old-version.js';
+import type { PlacedVersion, Stop, StoppedAllocation, VersionKey } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
+import type { RescheduleContext } from './reschedule.js';
+import { rescheduleDecision, SYSTEM_RESCHEDULE } from './reschedule.js';
 import type { SystemUpdateStep } from './system-updates.js';
 import { systemUpdateStep } from './system-updates.js';
+import { brokenFirst } from './update-limit.js';
 import { versionChanges } from './version-changes.js';
 
 /** An allocation to place on one specific node. */
@@ -20,6 +26,8 @@ export interface WantedOnNode {
   readonly previous: Allocation | undefined;
   /** How to stop the previous allocation if the new one fits; absent if it has ended. */
   readonly previousStop: Stop | undefined;
+  /** The version of the job that is placed; default: the current one. */
+  readonly version?: PlacedVersion;
 }
 
 /** Changes to the allocations that a group already has. */
@@ -28,7 +36,7 @@ export interface SystemGroupChanges extends SystemUpdateStep {
   readonly inPlace: readonly Allocation[];
   /** Destructive updates. Only some of them are placed now, see `limit`. */
   readonly outdated: readonly WantedOnNode[];
-  /** Number of allocations that already have the current version. */
+  /** Number of allocations that already belong to the deployment. */
   readonly upToDate: number;
 }
 
@@ -43,17 +51,20 @@ export interface SystemReconciliation {
   readonly running: Set<string>;
 }
 
-export interface SystemInput {
+export interface SystemInput extends RescheduleContext {
+  /** Whether a user has asked for the evaluation, which ends the backoff after failures. */
+  readonly isRequested: boolean;
   /** `undefined` once the job is purged. */
   readonly job: Job | undefined;
   /** All allocations of the job, including terminal ones. */
   readonly allocations: readonly Allocation[];
   readonly deployments: JobDeployments;
-  readonly nowMs: number;
   readonly nodes: Iterable<Node>;
   readonly node: (id: string) => Node | undefined;
   readonly jobOf: (allocation: VersionKey) => Job | undefined;
   readonly canStay: (allocation: Allocation, group: TaskGroup) => boolean;
+  /** Whether the current version of a group rules out a node, however much room it has. */
+  readonly excludes: (node: Node, group: TaskGroup) => boolean;
   readonly followUps: FollowUps;
 }
 
@@ -73,7 +84,10 @@ export function reconcileSystem(input: SystemInput): SystemReconciliation {
     }
     const group = job?.taskGroups.find(({ name }) => name === allocation.taskGroup);
     if (isTerminalAllocation(allocation)) {
-      if (job !== undefined && keepsSlot(allocation, job, input.deployments))
+      if (
+        job !== undefined &&
+        (keepsSlot(allocation, job, input.deployments) || backsOff(allocation, job, input, result))
+      )
         taken.set(placeOf(allocation), allocation);
       continue;
     }
@@ -94,14 +108,29 @@ const placeOf = ({ nodeId, name }: Allocation): string => `${nodeId}\0${name}`;
 
 /** Whether an allocation that has ended is not replaced on its node. */
 function keepsSlot(allocation: Allocation, job: Job, { current }: JobDeployments): boolean {
-  const { clientStatus, desiredTransition, jobModifyIndex, deploymentId, deploymentStatus } = allocation;
+  const { clientStatus, desiredTransition, jobModifyIndex } = allocation;
   if (isServerTerminal(allocation) || jobModifyIndex !== job.jobModifyIndex) return false;
   if (desiredTransition?.forceReschedule === true) return false;
   // Finished sysbatch allocations run again only if their job changes.
   if (job.type === 'sysbatch') return clientStatus === 'complete' || clientStatus === 'failed';
   // A failure fails the deployment, and only a new version replaces its failed allocations.
-  const isJudged = deploymentId !== '' && deploymentId === current?.id && deploymentStatus?.healthy !== true;
-  return clientStatus === 'failed' && isJudged;
+  return countsAgainst(allocation, current);
+}
+
+/** Whether a failed allocation of a system job keeps its slot for now. Schedules its replacement if so. */
+function backsOff(failed: Allocation, job: Job, input: SystemInput, result: SystemReconciliation): boolean {
+  const getsNewVersion = failed.jobModifyIndex !== job.jobModifyIndex && input.deployments.current?.status !== 'failed';
+  if (job.type !== 'system' || input.isRequested || isServerTerminal(failed) || getsNewVersion) return false;
+  // The follow-up may be that of an earlier disconnect.
+  const isScheduled = input.evaluation(failed.followupEvalId)?.triggeredBy === 'alloc-reschedule';
+  const decision = rescheduleDecision(
+    isScheduled ? failed : { ...failed, followupEvalId: '' },
+    SYSTEM_RESCHEDULE,
+    input,
+  );
+  if (decision.kind !== 'later') return false;
+  if (!isScheduled) result.notes.push({ ...failed, followupEvalId: input.followUps.reschedule(decision.dueMs) });
+  return true;
 }
 
 /** @returns whether the allocation has an outdated version to update; `undefined` if it stops */
@@ -109,7 +138,7 @@ function examine(
   allocation: Allocation,
   group: TaskGroup | undefined,
   job: Job | undefined,
-  { node, nowMs, followUps }: SystemInput,
+  { node, nowMs, followUps, excludes }: SystemInput,
   result: SystemReconciliation,
 ): boolean | undefined {
   const stop = (reason: Stop): undefined => void result.stops.push({ allocation, stop: reason });
@@ -136,16 +165,20 @@ function examine(
       break;
   }
   if (home === undefined || !isNodeOf(home, job)) return stop(endOf(allocation, node));
+  if (allocation.jobModifyIndex === job.jobModifyIndex) return false;
+  if (excludes(home, group)) return stop(endOf(allocation, node));
   // A node that is not ready gets no new allocations, so an old version is kept there.
-  return isReady(home) && allocation.jobModifyIndex !== job.jobModifyIndex;
+  return isReady(home);
 }
 
 /** Allocations that are missing on nodes. */
 function missingAllocations(
   job: Job,
   taken: ReadonlyMap<string, Allocation>,
-  { allocations, nodes }: SystemInput,
+  input: SystemInput,
 ): readonly WantedOnNode[] {
+  const { allocations, nodes, excludes } = input;
+  const fallbacks = new Map(job.taskGroups.map((group) => [group, fallbackOf(job, group, input)]));
   // The last allocation in each slot. If the slot is free now, it is terminal or this plan stops it.
   const last = new Map(
     allocations.toSorted((a, b) => a.createIndex - b.createIndex).map((each) => [placeOf(each), each]),
@@ -154,15 +187,28 @@ function missingAllocations(
   for (const node of nodes) {
     if (!isReady(node) || !isNodeOf(node, job)) continue;
     for (const group of job.taskGroups) {
+      const fallback = fallbacks.get(group);
+      if (fallback !== undefined && excludes(node, group)) continue;
       for (let index = 0; index < (group.count ?? 1); index += 1) {
         const name = allocationName(job.id, group.name, index);
         const place = `${node.id}\0${name}`;
         if (taken.has(place)) continue;
-        wanted.push({ node, group, name, previous: last.get(place), previousStop: undefined });
+        wanted.push({ node, group, name, previous: last.get(place), previousStop: undefined, ...fallback });
       }
     }
   }
   return wanted;
+}
+
+/** After a failed deployment, new allocations get the last version that was deployed, or else the oldest that runs. */
+function fallbackOf(job: Job, group: TaskGroup, input: SystemInput): ReturnType<typeof oldVersion> {
+  const { current, earlier } = input.deployments;
+  if (current?.status !== 'failed' || rollingUpdate(job, group) === undefined) return undefined;
+  const running = input.allocations.filter((each) => each.taskGroup === group.name && !isTerminalAllocation(each));
+  const source =
+    earlier.find(({ status, taskGroups }) => status === 'successful' && group.name in taskGroups) ??
+    running.toSorted((a, b) => a.jobModifyIndex - b.jobModifyIndex)[0];
+  return source && oldVersion({ jobModifyIndex: source.jobModifyIndex, deploymentId: '' }, { ...input, job, group });
 }
 
 interface GroupParts {
@@ -177,24 +223,25 @@ interface GroupParts {
 
 function groupChanges({ job, group, known, outdated, wanted }: GroupParts, input: SystemInput): SystemGroupChanges {
   const isOwn = ({ taskGroup }: Allocation): boolean => taskGroup === group.name;
-  const { inPlace, destructive } = versionChanges(outdated.filter(isOwn), { ...input, job, group });
+  const changes = versionChanges(outdated.filter(isOwn), { ...input, job, group });
+  const { inPlace, destructive } = changes;
   const updates = inPlace.length + destructive.length;
   const missing = wanted.filter((each) => each.group === group).length;
-  const allocations = input.allocations.filter(isOwn);
+  const allocations = known.filter(isOwn);
   const { deployments } = input;
-  const step = systemUpdateStep({ job, group, deployments, allocations, updates, missing }, destructive.length);
+  const step = systemUpdateStep({ job, group, deployments, allocations, updates, missing }, changes);
   const previousStop: Stop = { desiredDescription: DESCRIPTIONS.updating };
   return {
     ...step,
     group,
     inPlace,
-    outdated: destructive.flatMap((previous) => {
+    outdated: brokenFirst(destructive).flatMap((previous) => {
       const home = input.node(previous.nodeId);
       return home === undefined ? [] : { node: home, group, name: previous.name, previous, previousStop };
     }),
     // An allocation on a disconnected node cannot report its health.
-    upToDate: known.filter(
-      (each) => isOwn(each) && each.jobModifyIndex === job.jobModifyIndex && each.clientStatus !== 'unknown',
+    upToDate: allocations.filter(
+      (each) => each.deploymentId === deployments.current?.id && each.clientStatus !== 'unknown',
     ).length,
   };
 }

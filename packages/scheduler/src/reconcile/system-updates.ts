@@ -1,8 +1,9 @@
 import type { Allocation, GroupDeployment } from '@steppe/domain';
 import { isCanarying, isTerminalAllocation } from '@steppe/domain';
 import type { GroupWork } from '../deployments/group-progress.js';
-import { joinsDeployment, newProgress, rollingUpdate } from '../deployments/group-progress.js';
+import { canaryCount, progressAfter, rollingUpdate } from '../deployments/group-progress.js';
 import { updateLimit } from './update-limit.js';
+import type { VersionChanges } from './version-changes.js';
 
 /** How many allocations of a system job's group may be replaced now because the job has changed. */
 export interface SystemUpdateStep {
@@ -13,21 +14,17 @@ export interface SystemUpdateStep {
   readonly progress: GroupDeployment | undefined;
 }
 
-/** @param outdated - number of allocations to replace */
-export function systemUpdateStep(work: GroupWork, outdated: number): SystemUpdateStep {
+export function systemUpdateStep(work: GroupWork, { inPlace, destructive }: VersionChanges): SystemUpdateStep {
   const { job, group, deployments, allocations } = work;
   const { current } = deployments;
   const strategy = rollingUpdate(job, group);
-  const known = current?.taskGroups[group.name];
-  const progress =
-    strategy !== undefined && joinsDeployment(work)
-      ? newProgress(strategy, {
-          desiredTotal: 0,
-          // The number of canaries is a percentage of the nodes.
-          desiredCanaries: Math.min(strategy.maxParallel, Math.ceil((strategy.canary * outdated) / 100)),
-        })
-      : known;
-  const limit = updateLimit(strategy, current, allocations);
+  // The number of canaries is a percentage of the nodes.
+  const desiredCanaries = Math.min(
+    strategy?.maxParallel ?? 0,
+    Math.ceil((canaryCount(work) * destructive.length) / 100),
+  );
+  const progress = progressAfter(work, { desiredTotal: 0, desiredCanaries });
+  const limit = updateLimit(strategy, current, allocations, inPlace);
   if (progress === undefined || !isCanarying(progress)) return { limit, isCanarying: false, progress };
   const lacking = progress.desiredCanaries - liveCanaries(progress, allocations);
   return { limit: Math.max(0, Math.min(limit, lacking)), isCanarying: true, progress };

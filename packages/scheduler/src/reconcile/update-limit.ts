@@ -1,5 +1,4 @@
 import type { Allocation, Deployment, UpdateStrategy } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
 import { isHalted } from '../deployments/job-deployments.js';
 
 /**
@@ -7,27 +6,34 @@ import { isHalted } from '../deployments/job-deployments.js';
  * replaced before must have become healthy first.
  * @param strategy - `undefined` if the group is updated without a deployment
  * @param current - the deployment of the job's current version; `undefined` if it is still being created
- * @param allocations - all allocations of the group
+ * @param holders - the allocations of the group that have a slot
+ * @param inPlace - those that join the deployment now
  */
 export function updateLimit(
   strategy: UpdateStrategy | undefined,
   current: Deployment | undefined,
-  allocations: readonly Allocation[],
+  holders: readonly Allocation[],
+  inPlace: readonly Allocation[],
 ): number {
   if (strategy === undefined) return Infinity;
-  if (current === undefined) return strategy.maxParallel;
+  const limit = Math.max(0, strategy.maxParallel - inPlace.filter(isUnproven).length);
+  if (current === undefined) return limit;
   if (isHalted(current)) return 0;
-  // Those that have completed are replaced like any missing allocation.
-  const own = allocations.filter(
-    (each) => each.deploymentId === current.id && !isServerTerminal(each) && each.clientStatus !== 'complete',
-  );
+  const own = holders.filter(({ deploymentId }) => deploymentId === current.id);
   if (own.some(hasFailed)) return 0;
-  return Math.max(
-    0,
-    strategy.maxParallel - own.filter(({ deploymentStatus }) => deploymentStatus?.healthy !== true).length,
-  );
+  return Math.max(0, limit - own.filter(isUnproven).length);
 }
 
+/** The order of updates: replacing an allocation that does not work costs no capacity. */
+export function brokenFirst(outdated: readonly Allocation[]): readonly Allocation[] {
+  const isBroken = (each: Allocation): boolean => each.clientStatus === 'failed' || isUnproven(each);
+  return [...outdated.filter(isBroken), ...outdated.filter((each) => !isBroken(each))];
+}
+
+/** Whether its deployment is still waiting for an allocation, or has found it unhealthy. */
+const isUnproven = ({ deploymentId, deploymentStatus }: Allocation): boolean =>
+  deploymentId !== '' && deploymentStatus?.healthy !== true;
+
 /** Whether an allocation is unhealthy, or failed before it reported its health. */
-const hasFailed = ({ deploymentStatus, clientStatus, nextAllocation }: Allocation): boolean =>
-  nextAllocation === '' && !(deploymentStatus?.healthy ?? clientStatus !== 'failed');
+const hasFailed = ({ deploymentStatus, clientStatus }: Allocation): boolean =>
+  !(deploymentStatus?.healthy ?? clientStatus !== 'failed');

@@ -1,5 +1,7 @@
 import type { Allocation } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain';
+import { rollingUpdate } from '../deployments/group-progress.js';
+import { isHalted } from '../deployments/job-deployments.js';
 import { needsReplacement } from './needs-replacement.js';
 import type { GroupInput } from './reconciliation.js';
 import { sortedByIndex } from './surplus.js';
@@ -9,6 +11,8 @@ export interface VersionChanges {
   readonly inPlace: readonly Allocation[];
   /** Allocations whose tasks would start with different settings. */
   readonly destructive: readonly Allocation[];
+  /** How many of those are replaced only because they have failed. That needs no canaries. */
+  readonly retries: number;
 }
 
 /** Compares the versions of allocations with the current one. */
@@ -28,16 +32,19 @@ export function versionChanges(
     compared.set(jobModifyIndex, differs);
     return differs;
   };
-  const failed = new Set(deployments.earlier.filter(({ status }) => status === 'failed').map(({ id }) => id));
+  let retries = 0;
   for (const allocation of kept) {
     if (allocation.jobModifyIndex === job.jobModifyIndex || allocation.clientStatus === 'unknown') continue;
-    if (isClientTerminal(allocation)) {
-      // Differs from Nomad: a version that follows a failed deployment also replaces its failed allocations.
-      if (failed.has(allocation.deploymentId) || isDifferent(allocation)) destructive.push(allocation);
-    } else if (!isDifferent(allocation) && canStay(allocation, group)) inPlace.push(allocation);
-    else destructive.push(allocation);
+    if (isDifferent(allocation)) destructive.push(allocation);
+    else if (!isClientTerminal(allocation)) (canStay(allocation, group) ? inPlace : destructive).push(allocation);
+    else {
+      // Differs from Nomad: any new version replaces failed allocations, whatever their reschedule policy says.
+      destructive.push(allocation);
+      retries += 1;
+    }
   }
-  return { inPlace, destructive };
+  const isFrozen = isHalted(deployments.current) && rollingUpdate(job, group) !== undefined;
+  return { inPlace: isFrozen ? [] : inPlace, destructive, retries };
 }
 
 /**
@@ -45,8 +52,9 @@ export function versionChanges(
  * version was replaced again next to it. The new allocations get other names.
  * @param kept - all allocations of the group that keep their slot
  */
-export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: readonly Allocation[]): VersionChanges {
-  if (inPlace.length === 0) return { inPlace, destructive };
+export function withOwnNames(changes: VersionChanges, kept: readonly Allocation[]): VersionChanges {
+  const { inPlace, destructive, retries } = changes;
+  if (inPlace.length === 0) return changes;
   const changing = new Set([...inPlace, ...destructive]);
   const names = new Set(kept.filter((each) => !changing.has(each)).map(({ name }) => name));
   const duplicates = inPlace.filter(({ name }) => {
@@ -54,10 +62,11 @@ export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: rea
     names.add(name);
     return isTaken;
   });
-  if (duplicates.length === 0) return { inPlace, destructive };
+  if (duplicates.length === 0) return changes;
   const renamed = new Set(duplicates);
   return {
     inPlace: inPlace.filter((each) => !renamed.has(each)),
     destructive: sortedByIndex([...destructive, ...duplicates]),
+    retries,
   };
 }

@@ -118,15 +118,25 @@ export function exceededLimit(node: Node, used: Usage, capacity: Capacity): stri
   return exhaustedDimension(used, capacity) ?? (isCoreLeft(node, used) ? undefined : 'cores');
 }
 
-/** Why allocations do not fit on a node together; `undefined` if they do. */
-export function fitProblem(node: Node, allocations: readonly Allocation[]): string | undefined {
+/**
+ * Why allocations do not fit on a node together; `undefined` if they do.
+ * @param present - others that it runs already. Their own collisions, as with a port that was reserved later, do not count
+ */
+export function fitProblem(
+  node: Node,
+  allocations: readonly Allocation[],
+  present: readonly Allocation[] = [],
+): string | undefined {
   const ports = new PortSet(node);
   const cores = new CoreSet();
-  for (const allocation of allocations) {
+  const all = [...present, ...allocations];
+  for (const [at, allocation] of all.entries()) {
     if (allocation.allocatedResources === undefined || !demandOf(allocation.allocatedResources).isExclusive) continue;
     const collision = ports.takeOf(allocation);
+    const hasCores = cores.takeOf(allocation);
+    if (at < present.length) continue;
     if (collision !== undefined) return `reserved alloc port collision: ${collision}`;
-    if (!cores.takeOf(allocation)) return 'cores';
+    if (!hasCores) return 'cores';
   }
-  return exceededLimit(node, usedBy(allocations), capacityOf(node));
+  return exceededLimit(node, usedBy(all), capacityOf(node));
 }

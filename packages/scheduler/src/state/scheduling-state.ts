@@ -32,4 +32,14 @@ export interface VolumeState {
   isReady(volumeId: string): boolean;
   /** Ids of the nodes on which a group has claimed a `sticky` volume. */
   claimedNodes(job: JobKey, group: string, volumeName: string): readonly string[];
+  /** The same claims with their last users, the oldest first. Default: any allocation may use any claim of its group. */
+  claims?(
+    job: JobKey,
+    group: string,
+    volumeName: string,
+  ): readonly {
+    readonly nodeId: string;
+    readonly allocationId: string;
+    readonly allocationName?: string | undefined;
+  }[];
 }

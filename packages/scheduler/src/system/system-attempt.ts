@@ -14,6 +14,7 @@ import { candidateNodes } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import { append } from '../placement/placement-context.js';
 import { mergedMetric } from '../placement/placement-metric.js';
+import { SYSTEM_RESCHEDULE, trackerOfReplacement } from '../reconcile/reschedule.js';
 import type { SystemGroupChanges, WantedOnNode } from '../reconcile/system-reconcile.js';
 import { reconcileSystem } from '../reconcile/system-reconcile.js';
 
@@ -88,17 +89,21 @@ export class SystemAttempt {
 
   #make(): void {
     const { books } = this;
-    const { state, nowMs, followUps } = books.options;
+    const { state, evaluation, nowMs, followUps } = books.options;
     const { job, context, deployments } = books;
     const { stops, notes, groups, wanted, running } = reconcileSystem({
       job,
       allocations: books.allocations,
       deployments,
       nowMs,
+      evalId: evaluation.id,
+      isRequested: evaluation.triggeredBy === 'job-register',
+      evaluation: (id) => state.evaluation(id),
       nodes: job === undefined ? [] : candidateNodes(state, job).nodes,
       node: (id) => state.node(id),
       jobOf: (allocation) => books.jobOf(allocation),
       canStay: (allocation, group) => books.canStay(allocation, group),
+      excludes: (node, group) => job !== undefined && books.stack(job).excludes(node, group),
       followUps,
     });
     for (const group of running) this.#present.add(group);
@@ -108,7 +113,7 @@ export class SystemAttempt {
     if (job === undefined) return;
     for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
     for (const each of groups) this.#update(each, job);
-    for (const each of wanted) if (this.#place(each, job)) this.#change(each.group);
+    for (const each of wanted) if (this.#place(each, each.version?.job ?? job)) this.#change(each.group);
     this.#count(job);
     if (!this.#isChanging) books.endDeployments(success(books.deployment));
   }
@@ -207,10 +212,12 @@ export class SystemAttempt {
     this.#present.add(group.name);
     this.#join(group, job);
     const fresh = { id: this.#random.uuid(), name, evalId: options.evaluation.id, group, found };
+    const isRetry = previous?.clientStatus === 'failed' && previous.jobModifyIndex === job.jobModifyIndex;
     books.place({
       ...newAllocation(fresh, job),
       ...books.deployed(group, { isCanary }),
       previousAllocation: previous?.id ?? '',
+      ...(isRetry && { rescheduleTracker: trackerOfReplacement(previous, SYSTEM_RESCHEDULE, options.nowMs) }),
     });
     return true;
   }

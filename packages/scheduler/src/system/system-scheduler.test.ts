@@ -24,6 +24,38 @@ describe('SystemScheduler', () => {
     expect(new Set(harness.live().map(({ name }) => name))).toEqual(new Set(['web.front[0]', 'web.front[1]']));
   });
 
+  test.each<[string, object, object, readonly string[]]>([
+    [
+      'a constraint',
+      { Constraints: [{ LTarget: '${node.unique.name}', Operand: '=', RTarget: 'node-0' }] },
+      {},
+      ['node-0'],
+    ],
+    ['a driver', {}, { Driver: 'exec' }, ['node-0']],
+    ['a driver that no node has', {}, { Driver: 'typo' }, ['node-0', 'node-1', 'node-2']],
+  ])('leaves the nodes that a new version excludes: %s', async (_, group, task, left) => {
+    const harness = await running();
+    const driver = { attributes: {}, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 };
+    harness.node('node-0', { drivers: { exec: driver, raw_exec: driver }, computedClass: 'v1:exec' });
+    harness.node('node-2', { schedulingEligibility: 'ineligible' });
+    harness.job(systemJob(group, {}, task));
+    await harness.process({ type: 'system' });
+    expect(nodesOf(harness.live())).toEqual(left);
+  });
+
+  test('replaces a failed allocation after a delay, or at once on request', async () => {
+    const harness = await running(systemJob(), 1);
+    harness.report(harness.live(), { clientStatus: 'failed', modifyTimeMs: harness.clock.now() });
+    await harness.process({ type: 'system', triggeredBy: 'alloc-failure' });
+    await harness.process({ type: 'system', triggeredBy: 'node-update' });
+    expect(harness.live()).toEqual([]);
+    expect(harness.created).toMatchObject([
+      { triggeredBy: 'alloc-reschedule', waitUntilMs: harness.clock.now() + 30_000 },
+    ]);
+    await harness.process({ type: 'system', triggeredBy: 'job-register' });
+    expect(harness.live()).toHaveLength(1);
+  });
+
   test('treats one unsuitable node as no failure', async () => {
     const harness = new SchedulerHarness({ nodes: 2 });
     harness.node('bare', { drivers: {}, computedClass: 'v1:bare' });
@@ -200,7 +232,7 @@ describe('SystemScheduler', () => {
     expect(harness.plans).toHaveLength(plans);
   });
 
-  test('fails an evaluation whose plans have no effect, without creating another', async () => {
+  test('fails an evaluation whose plans have no effect, and retries it later', async () => {
     const harness = new SchedulerHarness({ nodes: 1 });
     harness.job(systemJob({}, { Type: 'sysbatch' }));
     harness.answer = () => ({ nodeUpdate: {}, nodeAllocation: {}, rejectedNodes: [], refreshIndex: 0, allocIndex: 0 });
@@ -209,12 +241,12 @@ describe('SystemScheduler', () => {
       statusDescription: 'maximum attempts reached (2)',
     });
     expect(harness.plans).toHaveLength(2);
-    expect(harness.created).toEqual([]);
+    expect(harness.created).toMatchObject([{ triggeredBy: 'max-plan-attempts', status: 'blocked' }]);
   });
 
   test.each([
     ['system', 'periodic-job', 'failed'],
-    ['system', 'alloc-failure', 'failed'],
+    ['system', 'alloc-failure', 'complete'],
     ['sysbatch', 'periodic-job', 'complete'],
     ['system', 'queued-allocs', 'complete'],
   ] as const)('ends a %s evaluation triggered by %s as %s', async (type, triggeredBy, status) => {

@@ -49,7 +49,16 @@ export class SystemScheduler implements SchedulerContribution {
     };
     if (isExhausted) {
       const statusDescription = `maximum attempts reached (${limit})`;
-      await planner.updateEval({ ...evaluation, ...outcome, status: 'failed', statusDescription });
+      const { findings } = attempt.books;
+      const retry = blockedEvalOf(evaluation, random, { findings, failures: {}, queued, byConflicts: true });
+      await planner.createEval(retry);
+      await planner.updateEval({
+        ...evaluation,
+        ...outcome,
+        status: 'failed',
+        statusDescription,
+        blockedEval: retry.id,
+      });
       return;
     }
     await this.#finish({ ...evaluation, ...outcome }, attempt, planner);

@@ -1,6 +1,6 @@
 import type { Job, Node, TaskGroup } from '@steppe/domain';
 import { Feasibility } from '../feasibility/feasibility.js';
-import { freeClaims } from '../feasibility/volumes.js';
+import { claimRules } from '../feasibility/volumes.js';
 import type { CandidateNodes } from '../placement/candidate-nodes.js';
 import { NodeScorer } from '../placement/node-scorer.js';
 import type { SelectOptions } from '../placement/node-stack.js';
@@ -68,7 +68,7 @@ export class PlainSelection {
     const context = this.#context;
     const scorer = new NodeScorer(this.#job, { context, random: new EvaluationRandom('', 0) });
     const spreads = new SpreadScore(this.#job, group, context);
-    const claims = freeClaims(this.#job, group, context);
+    const claims = claimRules({ job: this.#job, group, name: '' }, context);
     return (node: Node): Scored | undefined => {
       metric.evaluate();
       const { nodeClass } = node;

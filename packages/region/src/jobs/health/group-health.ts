@@ -1,8 +1,9 @@
 import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { allocationCause, causeMessage } from '@steppe/domain/internal';
+import { DESCRIPTIONS } from '@steppe/scheduler/internal';
 import type { Example, GroupTally } from './group-tally.js';
-import { isOnEveryNode, newer } from './group-tally.js';
+import { isInterrupted, isOnEveryNode, newer } from './group-tally.js';
 import type { JobHealth } from './health.js';
 import { quoted } from './health.js';
 
@@ -67,8 +68,11 @@ export function releaseFailure(
 }
 
 function endOf(allocation: Allocation): Example {
-  const { task = '', reason = 'The allocation has failed' } =
-    allocationCause(allocation, allocation.modifyTimeMs) ?? {};
+  const why = allocation.desiredDescription === DESCRIPTIONS.tainted ? 'a drain' : 'a stop of its allocation';
+  const {
+    task = '',
+    reason = isInterrupted(allocation) ? `The work was interrupted by ${why}` : 'The allocation has failed',
+  } = allocationCause(allocation, allocation.modifyTimeMs) ?? {};
   const sinceMs = allocation.taskStates[task]?.finishedAtMs || allocation.modifyTimeMs;
   return { allocation, condition: { state: 'down', reason, task, sinceMs } };
 }

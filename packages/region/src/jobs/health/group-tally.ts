@@ -1,6 +1,7 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isServerTerminal } from '@steppe/domain';
 import { allocationCause, hasTimedOut } from '@steppe/domain/internal';
+import { DESCRIPTIONS } from '@steppe/scheduler/internal';
 import type { Condition } from './allocation-condition.js';
 import { conditionOf } from './allocation-condition.js';
 
@@ -51,7 +52,7 @@ export class GroupTally {
     return Object.values(this.counts).reduce((sum, count) => sum + count);
   }
 
-  /** Failed or timed-out allocations of the current version that nothing has replaced. */
+  /** Failed, interrupted or timed-out allocations of the current version that nothing has replaced. */
   get openFailures(): readonly Allocation[] {
     this.#openFailures ??= newestInSlots(this.#failed, this.#inSlots);
     return this.#openFailures;
@@ -64,10 +65,13 @@ export class GroupTally {
     const isCurrent = jobModifyIndex === this.#job.jobModifyIndex;
     this.#openFailures = undefined;
     if (isCurrent && isOnEveryNode(this.#job)) this.#inSlots.push(allocation);
-    if (clientStatus === 'failed' || clientStatus === 'lost') {
+    if (isCurrent && isInterrupted(allocation)) this.#failed.push(allocation);
+    else if (clientStatus === 'failed' || clientStatus === 'lost') {
       this.lastFailed = newer(allocation, this.lastFailed);
-      // A system job has no slot on a node that is down or drained.
-      const isWanted = !isOnEveryNode(this.#job) || (clientStatus === 'failed' && !isServerTerminal(allocation));
+      // A system job has no slot on a node that is down or drained, and a lost canary is not linked to the next one.
+      const isSlotless =
+        isOnEveryNode(this.#job) || (clientStatus === 'lost' && allocation.deploymentStatus?.canary === true);
+      const isWanted = !isSlotless || (clientStatus === 'failed' && !isServerTerminal(allocation));
       if (isCurrent && isWanted && nextAllocation === '') this.#failed.push(allocation);
     } else if (clientStatus === 'complete') {
       if ((type === 'batch' || type === 'sysbatch') && isCurrent && !isServerTerminal(allocation))
@@ -104,6 +108,13 @@ export class GroupTally {
 }
 
 export const isOnEveryNode = ({ type }: Job): boolean => type === 'system' || type === 'sysbatch';
+
+/** Whether batch work was cut short, and is not placed elsewhere. */
+export const isInterrupted = (allocation: Allocation): boolean =>
+  allocation.nextAllocation === '' &&
+  (allocation.jobType === 'sysbatch'
+    ? isServerTerminal(allocation)
+    : allocation.jobType === 'batch' && allocation.desiredDescription === DESCRIPTIONS.tainted);
 
 const slotOf = ({ nodeId, name }: Allocation): string => `${nodeId} ${name}`;
 

@@ -5,7 +5,7 @@ import { TimeSlicer } from '@steppe/runtime';
 import type { SchedulerContribution } from '@steppe/scheduler';
 import { desiredUpdates } from '@steppe/scheduler';
 import { missingNodes } from '@steppe/scheduler/internal';
-import type { StateStore } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { holdWarnings } from '../../import/job-holds.js';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
@@ -15,6 +15,7 @@ import { withReview } from '../admission/job-admissions.js';
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
+import { isStalled } from '../is-stalled.js';
 import type { JobSettings } from '../job-settings.js';
 import type { JobAuthor } from '../store-job.js';
 import { isOnEveryNode } from '../health/group-tally.js';
@@ -77,7 +78,7 @@ export class JobPlans {
     );
     if (turns.isOver) await turns.next({ signal });
     const existing = readJob(snapshot, admitted);
-    const planned = plannedJob(admitted, existing, snapshot.index + 1);
+    const planned = plannedJob(admitted, existing, snapshot);
     const id = random.uuid();
     const details = { id, triggeredBy: 'job-register', annotatePlan: true, nowMs: clock.now() } as const;
     const evaluation = newEvaluation(planned, details);
@@ -130,11 +131,12 @@ async function diffInTurns(
   }
 }
 
-/** The job with the fields that servers would set. @param index - index of the write that would register it */
-function plannedJob(job: Job, existing: Job | undefined, index: number): Job {
+/** The job with the fields that servers would set. */
+function plannedJob(job: Job, existing: Job | undefined, reader: StateReader): Job {
+  const index = reader.index + 1;
   if (existing === undefined)
     return { ...job, version: 0, createIndex: index, modifyIndex: index, jobModifyIndex: index };
-  if (isUnchanged(existing, job)) return existing;
+  if (isUnchanged(existing, job) && !isStalled(reader, existing)) return existing;
   const version = existing.version + 1;
   return { ...job, version, createIndex: existing.createIndex, modifyIndex: index, jobModifyIndex: index };
 }

@@ -1,0 +1,38 @@
+import type { Job, JobKey } from '@steppe/domain';
+import { isJobOver } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { storeStoppedJob } from '../jobs/store-job.js';
+import { deleteAllocations } from './allocation-deletes.js';
+import { batchSizeOf, inBatches } from './in-batches.js';
+import { allocationsOfJob, deleteJob, readJob } from './job-rows.js';
+
+/** A job with more allocations is not deleted in one transaction. */
+const MAX_ALLOCATIONS_AT_ONCE = 16;
+
+/** Deletes those of the jobs that are still over. If that is interrupted, no finished work runs again. */
+export async function collectJobs(state: StateStore, keys: readonly JobKey[]): Promise<void> {
+  const writeAll = <T>(
+    items: readonly T[],
+    write: (tx: StateTransaction, batch: readonly T[]) => void,
+  ): Promise<number> =>
+    inBatches(items, async (batch) => (await state.transact((tx) => write(tx, batch))).index, batchSizeOf(state));
+  for (const key of keys) {
+    const allocations = [...allocationsOfJob(state.snapshot(), key)];
+    if (allocations.length <= MAX_ALLOCATIONS_AT_ONCE) continue;
+    await state.transact((tx) => {
+      const job = jobIfOver(tx, key);
+      if (job?.stop === false) storeStoppedJob(tx, job, { keep: Infinity });
+    });
+    await writeAll(allocations, (tx, batch) => {
+      if (jobIfOver(tx, key)?.stop === true) deleteAllocations(tx, batch);
+    });
+  }
+  await writeAll(keys, (tx, batch) => {
+    for (const key of batch) if (jobIfOver(tx, key) !== undefined) deleteJob(tx, key);
+  });
+}
+
+function jobIfOver(reader: StateReader, key: JobKey): Job | undefined {
+  const job = readJob(reader, key);
+  return job !== undefined && isJobOver(job) ? job : undefined;
+}
