@@ -32,7 +32,7 @@ const dir = join(root, 'examples');
 const examples = dir.includes(',') ? [] : [`-meta=examples=${dir}`];
 
 /** Tasks that print only the output of their program, because users may redirect it to a file. */
-const PROGRAMS = new Set(['start', 'steppe', 'bench', 'compare', 'fuzz', 'example:shop']);
+const PROGRAMS = new Set(['start', 'steppe', 'bench', 'compare', 'fuzz', 'simulate', 'example:shop']);
 
 const force = args.includes('--force') ? ['--force'] : [];
 
@@ -56,6 +56,7 @@ const tasks = {
   format: () => run(join(bin, 'biome'), 'format', '--write', '.'),
   bench,
   fuzz,
+  simulate,
   chaos,
   compare,
   pack: () => {
@@ -182,6 +183,12 @@ async function bench() {
 async function fuzz() {
   await build('build', '--filter=@steppe/test');
   run(process.execPath, '--expose-gc', join(root, 'test', 'dist', 'fuzz', 'main.js'), ...args);
+}
+
+/** Runs regions in virtual time, and checks the scheduler's promises. */
+async function simulate() {
+  await build('build', '--filter=@steppe/test');
+  runProgram(join(root, 'test', 'dist', 'simulation', 'main.js'), args);
 }
 
 /** Compares the command line with that of Nomad. */

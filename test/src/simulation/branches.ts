@@ -1,6 +1,6 @@
 import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
 import type { Mutation, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, VOLUME_CLAIMS } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { isCanary, jobIn } from './rows.js';
 
@@ -42,12 +42,14 @@ const OF_DELETIONS: Readonly<Record<string, string>> = {
   [RESTART_SLOTS.name]: 'restart slot freed',
 };
 
+const VOLUME_CLAIMED = 'sticky volume claimed';
 export const PLAN_REJECTED = 'plan rejected by a node';
 
 /** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
 export const BRANCHES: readonly string[] = [
   ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS].map(([branch]) => branch),
   ...Object.values(OF_DELETIONS),
+  VOLUME_CLAIMED,
   PLAN_REJECTED,
 ];
 
@@ -56,6 +58,7 @@ export function branchesOf({ op, table, key }: Mutation, state: StateSnapshot): 
   const shown = <Row>(signs: Signs<Row>, row: Row | undefined): readonly string[] =>
     signs.filter(([, shows]) => row !== undefined && shows(row, state)).map(([branch]) => branch);
   if (op === 'delete') return [OF_DELETIONS[table] ?? []].flat();
+  if (table === VOLUME_CLAIMS.name) return [VOLUME_CLAIMED];
   if (table === ALLOCATIONS.name) return shown(OF_ALLOCATIONS, state.get(ALLOCATIONS, key));
   if (table === DEPLOYMENTS.name) return shown(OF_DEPLOYMENTS, state.get(DEPLOYMENTS, key));
   return table === EVALUATIONS.name ? shown(OF_EVALUATIONS, state.get(EVALUATIONS, key)) : [];

@@ -24,6 +24,7 @@ export const FEATURES = [
   'scaling',
   'stops',
   'reverts',
+  'policy-changes',
   'deployment-commands',
   'drains',
   'node-changes',
@@ -38,6 +39,17 @@ export const FEATURES = [
 ] as const;
 
 type Feature = (typeof FEATURES)[number];
+
+/** Features that share code or data. Chance alone would rarely turn on all of a set. */
+const THEMES: readonly (readonly Feature[])[] = [
+  ['canaries', 'disconnect', 'lost-nodes'],
+  ['canaries', 'volumes', 'spread', 'scaling', 'stops'],
+  ['canaries', 'system', 'drains', 'constraints'],
+  ['crashes', 'reschedule', 'scaling'],
+  ['bad-releases', 'auto-revert', 'deployment-commands', 'drains', 'lost-nodes'],
+  ['batch', 'sysbatch', 'disconnect', 'new-leaders', 'forced-gc'],
+  ['ports', 'node-changes', 'scarcity', 'priorities'],
+];
 
 /** From races, through heartbeats and deadlines, to the thresholds of garbage collection. */
 const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5_000, 20_000];
@@ -59,8 +71,9 @@ class Generator {
 
   constructor(seed: number) {
     this.#random = new SeededRandom(~seed);
-    const share = this.#pick([0.25, 0.4, 0.6]);
-    this.features = FEATURES.filter(() => this.#chance(share));
+    const share = this.#pick([0.1, 0.25, 0.4, 0.6]);
+    const theme = this.#pick(THEMES);
+    this.features = FEATURES.filter((feature) => this.#chance(share) || theme.includes(feature));
     this.#nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, this.#pick([1, 2, 2, 3, 3, 4, 5]));
     this.#jobs = ['a', 'b', 'c', 'd'].slice(0, this.#pick([1, 1, 2, 2, 3, 4])).map((id) => [id, this.#file()]);
   }
@@ -123,6 +136,7 @@ class Generator {
     if (step.do === 'disconnect') this.#later.push({ do: 'reconnect', node });
     if (step.do === 'drain' || step.do === 'disable') this.#later.push({ do: 'enable', node });
     if (step.do === 'stop' || step.do === 'purge') this.#later.push({ do: 'resubmit', job });
+    if (step.do === 'crash') this.#later.push(...this.#with('scaling', { do: 'scale', job, count: 1 }));
     if (step.do === 'pause') this.#later.push({ do: 'resume', job });
     if (step === update && file.canary !== undefined) this.#later.push({ do: 'promote', job });
     return step;
@@ -196,7 +210,17 @@ class Generator {
         : { killTimeout: 5 + release }),
       ...(!isOnEveryNode(file) && this.#maybe('scaling', { count: this.#pick([1, 2, 4]) }, 0.3)),
       ...this.#demands(0.3),
+      ...this.#maybe('policy-changes', this.#policies(file), 0.5),
     };
+  }
+
+  #policies(file: JobFile): JobFile {
+    return this.#pick<JobFile>([
+      { maxParallel: this.#pick([0, 1, 3]) },
+      { canary: this.#pick([0, 1, 2]) },
+      { disconnect: this.#pick(['replace', 'wait']) },
+      isOnEveryNode(file) ? { port: 'static' } : { reschedule: this.#pick(['never', 'slowly']) },
+    ]);
   }
 
   #machine(): Machine {

@@ -1,5 +1,6 @@
 import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
 import { isSteppeError, Secret } from '@steppe/domain';
+import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
@@ -164,7 +165,8 @@ export class ModelNode {
   }
 
   #stopDisconnected(): void {
-    for (const task of this.tasks.values()) if (task.group.disconnect?.stopOnClientAfterMs) task.stop();
+    for (const task of this.tasks.values())
+      if (task.group.disconnect?.stopOnClientAfterMs) task.stop({ type: DISCONNECT_STOP_EVENT });
   }
 
   #taskChanged(task: ModelTask): void {
@@ -207,7 +209,7 @@ export class ModelNode {
       nodePool: 'default',
       httpAddress: '',
       tlsEnabled: false,
-      attributes: { 'kernel.name': 'linux', 'nomad.version': '2.0.6' },
+      attributes: { 'kernel.name': 'linux', 'nomad.version': '2.0.6', 'plugins.host_volume.mkdir.version': '0.0.1' },
       meta: { rack },
       drivers: { raw_exec: DRIVER },
       hostVolumes: Object.fromEntries(volumes),

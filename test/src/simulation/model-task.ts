@@ -93,7 +93,6 @@ export class ModelTask {
   crash(): void {
     if (this.status !== 'running' || this.#isStopping) return;
     this.#addEvent({ type: 'Terminated', details: { exit_code: '1' } });
-    if (!isBatch(this.job)) this.#decideHealth(false);
     this.#end('failed');
   }
 
@@ -104,6 +103,7 @@ export class ModelTask {
 
   #end(status: ClientStatus): void {
     this.#cancelTimers();
+    if (!isBatch(this.job)) this.#decideHealth(false);
     this.status = status;
     this.restart = undefined;
     this.#finishedAtMs = this.#clock.now();

@@ -19,6 +19,7 @@ export class Region implements Network {
   readonly time = new RegionTime();
   readonly nodes = new Map<string, ModelNode>();
   leader: Server | undefined;
+  electedAtMs = 0;
   maxCommitMs = 4;
   readonly #random: SeededRandom;
   readonly #observer: RegionObserver;
@@ -73,6 +74,7 @@ export class Region implements Network {
   }
 
   async start(): Promise<void> {
+    this.electedAtMs = this.nowMs;
     let before = this.state;
     this.#server.get(EngineStateStore).onDidCommit((commit) => {
       if (commit !== undefined) this.#didCommit(commit, before);

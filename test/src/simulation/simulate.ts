@@ -140,7 +140,7 @@ class Run implements RegionObserver {
     for (const { id, type } of jobs) if (type !== 'sysbatch') await this.#step({ do: 'evaluate', job: id });
     await region.wait(10 * SECOND);
     const isDue = before.rows(EVALUATIONS).some(
-      // Any evaluation of a system job ends the delay after a failure.
+      // `job eval` ends the backoff of a system job.
       ({ status, waitUntilMs, type }) =>
         status === 'pending' && (type === 'system' || waitUntilMs < region.nowMs + 10 * SECOND),
     );
@@ -151,12 +151,11 @@ class Run implements RegionObserver {
   }
 
   #compare(before: StateSnapshot): void {
-    const old = before.rows(ALLOCATIONS).filter(isLive).map(label);
-    const now = this.region.state
-      .rows(ALLOCATIONS)
-      .filter((each) => isLive(each) || each.createIndex > before.index)
+    const old = before.rows(ALLOCATIONS).filter(isLive);
+    const now = this.region.state.rows(ALLOCATIONS).filter((each) => isLive(each) || each.createIndex > before.index);
+    const changed = [...old, ...now]
+      .filter(({ id }) => ![old, now].every((all) => all.some((each) => each.id === id)))
       .map(label);
-    const changed = [...old, ...now].filter((each) => old.includes(each) !== now.includes(each));
     if (changed.length > 0) {
       throw new Violation(
         'garbage collection, a new leader and an extra evaluation change nothing',

@@ -1,13 +1,14 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import type { Commit, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { isBatch } from '../job-file.js';
-import { allocationsOf, groupIn, isCanary, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
+import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
+import { MINUTE } from '../time.js';
 import { checkDisruption, checkPromotion, checkRestarts } from './disruptions.js';
 import type { View } from './ledger.js';
-import { groupKey, versionKey, Violation, workKey } from './ledger.js';
+import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey } from './ledger.js';
 import { checkPlacement } from './placements.js';
 import { specOf } from './room.js';
 
@@ -79,8 +80,10 @@ function forget(byName: Map<string, unknown>, job: Job): void {
 function allocationChanged(view: View, old: Allocation, allocation: Allocation): void {
   const { ledger, region, state } = view;
   const { job, group } = specOf(view, allocation);
+  if (allocation.deploymentStatus?.healthy === true) ledger.wasHealthy.add(allocation.id);
   checkDisruption(view, old, allocation);
   if (!isLive(old) || isLive(allocation)) return;
+  if (allocation.clientStatus !== 'failed') ledger.stoppedAtMs.set(allocation.id, region.nowMs);
   if (isBatch(job) && allocation.desiredStatus === 'run' && allocation.clientStatus === 'complete') {
     const task = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id);
     if (task?.isFinished !== true)
@@ -107,10 +110,12 @@ function recordCount({ state, ledger }: View, { jobId, taskGroup }: Allocation):
   ledger.established.set(key, Math.max(ledger.established.get(key) ?? 0, Math.min(names.size, group.count ?? 1)));
 }
 
-function deploymentChanged({ ledger, region, state }: View, deployment: Deployment): void {
+function deploymentChanged(view: View, deployment: Deployment): void {
+  const { ledger, region, state } = view;
   const key = versionKey(deployment);
   if (deployment.status === 'successful') ledger.deployed.add(key);
   if (deployment.status !== 'failed') return;
+  if (deployment.statusDescription.includes('deadline')) checkMissedDeadline(view, deployment);
   if (!ledger.deployed.has(key)) ledger.rejectedAtMs.set(key, region.nowMs);
   else if (
     allocationsOf(state, deployment.jobId).every(
@@ -119,4 +124,23 @@ function deploymentChanged({ ledger, region, state }: View, deployment: Deployme
   ) {
     throw new Violation('an unchanged job does not fail to deploy', key);
   }
+}
+
+/** A failed deployment excuses much, so it must have a cause outside the servers. */
+function checkMissedDeadline({ state, region }: View, deployment: Deployment): void {
+  if (region.nowMs - region.electedAtMs < PLAN_AGE_MS)
+    throw new Violation('a new leader fails no deployment', versionKey(deployment));
+  const isWaiting = state
+    .rows(EVALUATIONS)
+    .some(({ jobId, status }) => jobId === deployment.jobId && status === 'blocked');
+  const isTroubled = allocationsOf(state, deployment.jobId).some(
+    (each) =>
+      region.nowMs - each.modifyTimeMs < 2 * MINUTE ||
+      (each.deploymentId === deployment.id &&
+        each.desiredStatus === 'run' &&
+        each.nextAllocation === '' &&
+        !isHealthy(each)) ||
+      (isLive(each) && each.clientStatus === 'unknown' && each.nextAllocation === ''),
+  );
+  if (!isWaiting && !isTroubled) throw new Violation('a deployment of a good version goes on', versionKey(deployment));
 }

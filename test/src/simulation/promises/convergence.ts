@@ -11,7 +11,7 @@ import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specO
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
-  'no room': /cannot be placed|No node|No ready|no node|nodes? (is|are)/,
+  'no room': /cannot be placed|No (client )?node/,
   'failed task': /Task "main"|has failed|keep failing|not healthy|nhealthy/,
   'disconnected node': /disconnected/,
   'interrupted work': /drain|lost|node is down|interrupted/,

@@ -3,16 +3,13 @@ import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
 import type { View } from './ledger.js';
-import { hasJustChanged, PLAN_AGE_MS, Violation } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, versionKey, Violation } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
-
-const isStoppedForUpdate = (allocation: Allocation | undefined): boolean =>
-  allocation?.desiredDescription === 'alloc is being updated due to job update';
 
 export function checkDisruption(view: View, before: Allocation, after: Allocation): void {
   if (!isRunning(before)) return;
   if (after.desiredStatus === 'evict') checkEviction(view, after);
-  else if (isStoppedForUpdate(after)) checkUpdate(view, after);
+  else if (after.desiredDescription === 'alloc is being updated due to job update') checkUpdate(view, after);
   else if (after.desiredDescription === 'alloc not needed due to job update') checkScaleIn(view, after);
   else if (after.desiredTransition?.migrate && !before.desiredTransition?.migrate) checkDrain(view, after);
 }
@@ -32,6 +29,7 @@ function checkUpdate(view: View, stopped: Allocation): void {
     if (jobIn(state, stopped.jobId)?.stop !== false) return;
     throw new Violation('an update stops only what it replaces', label(stopped));
   }
+  view.ledger.updates.add(next.id);
   const { job, group } = specOf(view, next);
   const { maxParallel = 0, canary = 0 } = group.update ?? {};
   if (maxParallel === 0) return;
@@ -40,13 +38,13 @@ function checkUpdate(view: View, stopped: Allocation): void {
       each.jobModifyIndex === job.jobModifyIndex &&
       isLive(each) &&
       each.clientStatus !== 'unknown' &&
-      each.deploymentStatus?.healthy !== true &&
-      isStoppedForUpdate(state.get(ALLOCATIONS, each.previousAllocation)),
+      !view.ledger.wasHealthy.has(each.id) &&
+      view.ledger.updates.has(each.id),
   );
   if (unproven.length > maxParallel)
     throw new Violation('an update respects max_parallel', unproven.map(label).join(', '));
   const progress = state.get(DEPLOYMENTS, next.deploymentId)?.taskGroups[group.name];
-  const isGated = canary > 0 && !hasStickyVolume(group) && progress?.desiredCanaries !== 0;
+  const isGated = canary > 0 && !hasStickyVolume(group) && !view.ledger.deployed.has(versionKey(job));
   if (isGated && !isCanary(next) && progress?.promoted !== true)
     throw new Violation('an update waits for promotion', label(stopped));
 }
@@ -56,9 +54,12 @@ function checkScaleIn(view: View, stopped: Allocation): void {
   const count = groupIn(job, stopped.taskGroup)?.count ?? 0;
   if (job?.type !== 'service' || job.stop || isCanary(stopped)) return;
   const others = allocationsOf(view.state, job.id, stopped.taskGroup).filter((each) => each.desiredStatus === 'run');
+  if (others.some((each) => each.name === stopped.name && isRunning(each))) return;
   const isRecent = (timeMs: number): boolean => view.region.nowMs - timeMs < PLAN_AGE_MS;
+  const { disconnect, reschedulePolicy } = specOf(view, stopped).group;
+  const awaitsNodes = disconnect?.replace === false || reschedulePolicy?.unlimited !== true;
   const working = others.filter(
-    (each) => (isLive(each) && each.clientStatus !== 'unknown') || isRecent(each.modifyTimeMs),
+    (each) => (isLive(each) && (each.clientStatus !== 'unknown' || awaitsNodes)) || isRecent(each.modifyTimeMs),
   );
   const versions = [...view.ledger.versions.values()].filter(
     ({ id, submitTimeMs }) => id === job.id && isRecent(submitTimeMs),

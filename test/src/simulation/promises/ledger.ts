@@ -28,6 +28,12 @@ export class Ledger {
   readonly deployed = new Set<string>();
   /** By {@link workKey}: batch work whose success the servers have accepted. */
   readonly finished = new Set<string>();
+  /** Ids of allocations. An in-place update resets their health, but does not interrupt them. */
+  readonly wasHealthy = new Set<string>();
+  /** By the id of an allocation: when it gave up its slot. */
+  readonly stoppedAtMs = new Map<string, number>();
+  /** Ids of allocations for which an update has stopped a running one. */
+  readonly updates = new Set<string>();
   /** By the id of a node or job. */
   readonly changedAtMs = new Map<string, number>();
   /** By allocation name: the node with its sticky volume. */

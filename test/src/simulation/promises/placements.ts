@@ -53,9 +53,10 @@ function checkRejection(view: View, placed: Allocation): void {
   if (region.nowMs - rejectedAtMs < PLAN_AGE_MS || group.update?.maxParallel === 0) return;
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
   if (previous?.jobModifyIndex === placed.jobModifyIndex && !isCanary(placed)) return;
+  const hadSlot = (ledger.stoppedAtMs.get(placed.previousAllocation) ?? Infinity) > job.submitTimeMs + PLAN_AGE_MS;
   const rivals = [
     ...allocationsOf(state, job.id, group.name).filter(isLive),
-    ...(previous && !isOnEveryNode(job) ? [previous] : []),
+    ...(previous && hadSlot && !isOnEveryNode(job) ? [previous] : []),
   ];
   const older = rivals.find(
     (each) => each.jobModifyIndex < placed.jobModifyIndex && groupIn(versionOf(state, each), group.name),
