@@ -81,7 +81,7 @@ export const SERVER_SECTIONS: readonly Section[] = [
     opening: 'The leader deletes finished objects once they are older than their threshold.',
     keys: {
       job_gc_interval: 'Interval between collections of jobs.',
-      job_gc_threshold: 'Threshold for dead jobs.',
+      job_gc_threshold: 'Threshold for stopped jobs, and batch jobs that have ended.',
       eval_gc_threshold: 'Threshold for terminal evaluations and their allocations.',
       batch_eval_gc_threshold: 'The same for batch jobs.',
       deployment_gc_threshold: 'Threshold for finished deployments.',
