@@ -1,6 +1,7 @@
 import type { Node, NodeRegistration } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { HOST_VOLUMES } from '@steppe/state';
+import { formerEligibility } from './admission/former-nodes.js';
 
 /** Initial values of the fields that only servers set. */
 const NEW_NODE = {
@@ -30,7 +31,7 @@ export function registeredNode(
   }: Partial<Node> = known ?? {};
   return {
     ...NEW_NODE,
-    schedulingEligibility: defaultIneligible ? 'ineligible' : 'eligible',
+    schedulingEligibility: formerEligibility(reader, id) || (defaultIneligible ? 'ineligible' : 'eligible'),
     ...stored,
     id,
     datacenter,

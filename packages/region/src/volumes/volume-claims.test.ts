@@ -78,7 +78,7 @@ describe('a group with a sticky volume', () => {
     const home = region.live().find(({ name }) => name === 'web.db[0]')?.nodeId;
     if (kind !== 'named') {
       await region.state.transact((tx) =>
-        claims().forEach(({ allocationName: _, ...claim }) => tx.put(VOLUME_CLAIMS, claim)),
+        claims().forEach((claim) => tx.put(VOLUME_CLAIMS, { ...claim, allocationName: undefined })),
       );
     }
     for (let starts = 0; starts < 4; starts += 1) {

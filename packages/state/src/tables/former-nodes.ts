@@ -1,3 +1,4 @@
+import type { SchedulingEligibility } from '@steppe/domain';
 import { decimal, text, wireSchema } from '@steppe/domain';
 import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable, orderedNumber } from '../table/table.js';
@@ -15,6 +16,8 @@ export interface FormerNode {
   readonly leftAtMs: number;
   /** Its last purge, which it may have returned from since; 0 if there was none. */
   readonly purgedAtMs: number;
+  /** Its eligibility when it was collected. Earlier releases did not record it. */
+  readonly schedulingEligibility?: SchedulingEligibility;
   readonly createIndex: number;
   readonly modifyIndex: number;
 }
@@ -26,7 +29,7 @@ export const FORMER_NODES = defineTable<FormerNode>({
   key: ({ nodeId }) => nodeId,
   codec: checkedJsonCodec(
     wireSchema({
-      ...fieldsOf(text, 'nodeId', 'name', 'introducedAs', 'nodePool', 'digest'),
+      ...fieldsOf(text, 'nodeId', 'name', 'introducedAs', 'nodePool', 'digest', 'schedulingEligibility'),
       ...fieldsOf(decimal, 'leftAtMs', 'purgedAtMs'),
     }),
     ['nodeId', 'leftAtMs', 'purgedAtMs'],

@@ -13,12 +13,13 @@ interface Removal {
 
 /** Deletes a node, and records whether it may return. */
 export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }: Removal): void {
-  const { id: nodeId, name, nodePool } = node;
+  const { id: nodeId, name, nodePool, schedulingEligibility } = node;
   const earlier = tx.get(FORMER_NODES, nodeId);
   tx.put(FORMER_NODES, {
     nodeId,
     name,
     nodePool,
+    schedulingEligibility,
     introducedAs: node.introducedAs ?? earlier?.introducedAs ?? '',
     digest: isPurge ? '' : (tx.get(NODE_SECRETS, nodeId)?.digest ?? ''),
     leftAtMs: nowMs,
@@ -35,6 +36,12 @@ export function purgeCollectedNode(tx: StateTransaction, nodeId: string, nowMs: 
   if (former === undefined || former.digest === '') return false;
   tx.put(FORMER_NODES, { ...former, digest: '', leftAtMs: nowMs, purgedAtMs: nowMs });
   return true;
+}
+
+/** The eligibility with which a collected node returns; `undefined` for a new or purged one. */
+export function formerEligibility(reader: StateReader, nodeId: string): Node['schedulingEligibility'] | undefined {
+  const former = reader.get(FORMER_NODES, nodeId);
+  return former?.digest === '' ? undefined : former?.schedulingEligibility;
 }
 
 /** When a node with this ID or name was last purged, Unix milliseconds; 0 if none was. */
