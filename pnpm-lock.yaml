@@ -1625,6 +1625,9 @@ importers:
       publint:
         specifier: 0.3.25
         version: 0.3.25
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
       ws:
         specifier: 8.23.4
         version: 8.23.4

@@ -1,35 +1,53 @@
-import type { JobFile } from './job-file.js';
+import { errorMessage } from '@steppe/domain';
+import * as v from 'valibot';
+import { AMOUNT, JOB_FILE } from './job-file.js';
 
 /** The settings of a machine. Absent ones have defaults, so that shrinking can remove them. */
-export interface Machine {
-  readonly datacenter?: string;
-  readonly rack?: string;
-  readonly memory?: number;
-  readonly reservesPort?: boolean;
-  readonly hasVolume?: boolean;
+const MACHINE = v.strictObject({
+  datacenter: v.exactOptional(v.string()),
+  rack: v.exactOptional(v.string()),
+  memory: v.exactOptional(AMOUNT),
+  reservesPort: v.exactOptional(v.boolean()),
+  hasVolume: v.exactOptional(v.boolean()),
   /** Longest delay of its reports and of its view of the state, in seconds. */
-  readonly lag?: number;
-}
+  lag: v.exactOptional(AMOUNT),
+});
 
-type JobCommand = 'stop' | 'purge' | 'resubmit' | 'evaluate' | 'force-reschedule' | 'launch' | 'rotate-secret';
-type DeploymentCommand = 'promote' | 'fail' | 'pause' | 'resume';
-type NodeCommand = 'enable' | 'disable' | 'purge-node' | 'disconnect' | 'reconnect';
+const NAME = v.pipe(v.string(), v.regex(/^[\w-]+$/));
 
 /** A step is valid in every state, so any subset of a history is a history. Durations are in seconds. */
-export type Step =
-  | { readonly do: 'wait'; readonly seconds: number }
-  /** Waits until the region is at rest, and checks the promises about that. */
-  | { readonly do: 'settle' | 'gc' | 'enable-preemption' | 'slow-commits' }
-  | { readonly do: 'new-leader'; readonly seconds?: number }
-  /** Edits the job's file, and submits it. */
-  | { readonly do: 'run'; readonly job: string; readonly with: JobFile }
-  | { readonly do: 'scale'; readonly job: string; readonly count: number }
-  | { readonly do: 'revert' | 'crash' | 'stop-allocation'; readonly job: string; readonly nth: number }
-  | { readonly do: JobCommand | DeploymentCommand; readonly job: string }
-  /** Adds a machine, or changes its settings. */
-  | { readonly do: 'configure'; readonly node: string; readonly with: Machine }
-  | { readonly do: 'drain'; readonly node: string; readonly deadline: number }
-  | { readonly do: NodeCommand; readonly node: string };
+const STEP = v.variant('do', [
+  v.strictObject({ do: v.picklist(['wait', 'new-leader']), seconds: AMOUNT }),
+  // `settle` waits until the region is at rest, and checks the promises about that.
+  v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
+  // Edits the job's file, and submits it.
+  v.strictObject({ do: v.literal('run'), job: NAME, with: JOB_FILE }),
+  v.strictObject({ do: v.literal('scale'), job: NAME, count: AMOUNT }),
+  v.strictObject({ do: v.picklist(['revert', 'crash', 'stop-allocation']), job: NAME, nth: AMOUNT }),
+  v.strictObject({
+    do: v.picklist([
+      'stop',
+      'purge',
+      'resubmit',
+      'evaluate',
+      'force-reschedule',
+      'launch',
+      'rotate-secret',
+      'promote',
+      'fail',
+      'pause',
+      'resume',
+    ]),
+    job: NAME,
+  }),
+  // Adds a machine, or changes its settings.
+  v.strictObject({ do: v.literal('configure'), node: NAME, with: MACHINE }),
+  v.strictObject({ do: v.literal('drain'), node: NAME, deadline: v.number() }),
+  v.strictObject({ do: v.picklist(['enable', 'disable', 'purge-node', 'disconnect', 'reconnect']), node: NAME }),
+]);
+
+export type Machine = v.InferOutput<typeof MACHINE>;
+export type Step = v.InferOutput<typeof STEP>;
 
 export interface History {
   /** Decides ids, latencies and the scheduler's random choices. */
@@ -43,15 +61,18 @@ export const formatHistory = ({ seed, steps }: History): string =>
 
 /** @throws SyntaxError naming the line that is invalid */
 export function parseHistory(text: string): History {
-  const [first, ...steps] = text.split('\n').flatMap((line, at): (Partial<Step & History> | null)[] => {
-    try {
-      return line.trim() === '' ? [] : [JSON.parse(line.trim())];
-    } catch {
-      throw new SyntaxError(`line ${at + 1} is not JSON`);
-    }
-  });
-  if (typeof first?.seed !== 'number') throw new SyntaxError('the first line must have the seed, as in {"seed":1}');
-  const invalid = steps.findIndex((step) => typeof step?.do !== 'string');
-  if (invalid >= 0) throw new SyntaxError(`step ${invalid + 1} has no "do"`);
-  return { seed: first.seed, steps: steps as Step[] };
+  const [first = '', ...lines] = text.split(/\r\n?|\n/).map((line) => line.trim());
+  const { seed } = parseLine(v.object({ seed: v.pipe(v.number(), v.integer()) }), first || '{}', 1);
+  return { seed, steps: lines.flatMap((line, at) => (line === '' ? [] : parseLine(STEP, line, at + 2))) };
+}
+
+function parseLine<T>(schema: v.GenericSchema<unknown, T>, line: string, number: number): T {
+  try {
+    return v.parse(schema, JSON.parse(line));
+  } catch (error) {
+    const path = v.isValiError(error) ? v.getDotPath(error.issues[0]) : null;
+    throw new SyntaxError(`line ${number}${path === null ? '' : `, ${path}`}: ${errorMessage(error)}`, {
+      cause: error,
+    });
+  }
 }

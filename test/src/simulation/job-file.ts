@@ -1,37 +1,45 @@
 import type { Job, TaskGroup } from '@steppe/domain';
 import { JOB_WIRE } from '@steppe/domain';
+import * as v from 'valibot';
 import { HOUR, MINUTE, SECOND } from './time.js';
 
+export const AMOUNT = v.pipe(v.number(), v.minValue(0), v.maxValue(1_000_000));
+
+const amount = v.exactOptional(AMOUNT);
+const flag = v.exactOptional(v.boolean());
+
 /** What the generator varies in a job. Absent settings have defaults, so that shrinking can remove them. */
-export interface JobFile {
-  readonly type?: 'service' | 'batch' | 'system' | 'sysbatch';
-  readonly count?: number;
-  readonly twoGroups?: boolean;
+export const JOB_FILE = v.strictObject({
+  type: v.exactOptional(v.picklist(['service', 'batch', 'system', 'sysbatch'])),
+  count: amount,
+  twoGroups: flag,
   /** A change replaces the allocations. */
-  readonly release?: number;
+  release: amount,
   /** A change applies in place. */
-  readonly killTimeout?: number;
-  readonly behavior?: 'works' | 'crashes' | 'unhealthy';
+  killTimeout: amount,
+  behavior: v.exactOptional(v.picklist(['works', 'crashes', 'unhealthy'])),
   /** How long batch work takes, in seconds. */
-  readonly work?: number;
-  readonly memory?: number;
-  readonly priority?: number;
-  readonly maxParallel?: number;
-  readonly canary?: number;
-  readonly autoPromote?: boolean;
-  readonly autoRevert?: boolean;
-  readonly datacenter?: string;
+  work: amount,
+  memory: amount,
+  priority: amount,
+  maxParallel: amount,
+  canary: amount,
+  autoPromote: flag,
+  autoRevert: flag,
+  datacenter: v.exactOptional(v.string()),
   /** Empty for any. */
-  readonly rack?: string;
-  readonly distinct?: 'hosts' | 'racks';
-  readonly spread?: boolean;
-  readonly port?: 'static' | 'dynamic';
-  readonly volume?: 'sticky' | 'single-writer';
-  readonly stickyDisk?: boolean;
-  readonly disconnect?: keyof typeof DISCONNECT;
-  readonly reschedule?: keyof typeof RESCHEDULE;
-  readonly launch?: 'periodic' | 'no-overlap' | 'dispatch';
-}
+  rack: v.exactOptional(v.string()),
+  distinct: v.exactOptional(v.picklist(['hosts', 'racks'])),
+  spread: flag,
+  port: v.exactOptional(v.picklist(['static', 'dynamic'])),
+  volume: v.exactOptional(v.picklist(['sticky', 'single-writer'])),
+  stickyDisk: flag,
+  disconnect: v.exactOptional(v.picklist(['replace', 'keep-original', 'keep-replacement', 'wait', 'stop-on-client'])),
+  reschedule: v.exactOptional(v.picklist(['never', 'once', 'slowly'])),
+  launch: v.exactOptional(v.picklist(['periodic', 'no-overlap', 'dispatch'])),
+});
+
+export type JobFile = v.InferOutput<typeof JOB_FILE>;
 
 export const STATIC_PORT = 8080;
 export const VOLUME = 'data';

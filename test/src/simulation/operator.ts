@@ -60,7 +60,7 @@ export class Operator {
       case 'wait':
         return region.wait(step.seconds * SECOND);
       case 'new-leader':
-        return region.replaceLeader((step.seconds ?? 0) * SECOND);
+        return region.replaceLeader(step.seconds * SECOND);
       case 'gc':
         return region.request((server) => server.get(ForcedGc).request());
       case 'slow-commits':
@@ -175,4 +175,4 @@ export class Operator {
   }
 }
 
-const unknownStep = (step: Step): Error => new SyntaxError(`unknown step ${JSON.stringify(step)}`);
+const unknownStep = (step: Step): Error => new RangeError(`unknown step ${JSON.stringify(step)}`);

@@ -35,10 +35,8 @@ export async function simulate({ seed, steps }: History, { isTraced = false } = 
   const run = new Run(seed, isTraced);
   const violation = await run.perform(steps).then(
     () => undefined,
-    (error: unknown) => {
-      if (error instanceof SyntaxError) throw error;
-      return error instanceof Violation ? error : new Violation('nothing throws', (error as Error).stack ?? '');
-    },
+    (error: unknown) =>
+      error instanceof Violation ? error : new Violation('nothing throws', (error as Error).stack ?? ''),
   );
   return { violation, simulatedMs: run.region.time.clock.monotonic(), reached: run.reached, trace: run.trace };
 }
@@ -68,7 +66,7 @@ class Run implements RegionObserver {
     await this.#settle(SETTLE_MS);
     await this.#settle(RETENTION_MS);
     checkBounds(this.#view);
-    await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader' }]);
+    await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader', seconds: 0 }]);
     for (const { id } of jobsIn(region.state)) await this.#step({ do: 'stop', job: id });
     await this.#settle(RETENTION_MS + HOUR);
     checkBounds(this.#view);

@@ -32,7 +32,8 @@ export function replaced(
 /** Whether the count has dropped below an allocation's index since it last ran. */
 function isScaledAway(allocation: Allocation, input: GroupInput): boolean {
   const { count = 1 } = input.group;
-  return allocationIndex(allocation) >= count && (oldVersion(allocation, input)?.group.count ?? count) > count;
+  if (allocationIndex(allocation) < count || allocation.jobModifyIndex === input.job.jobModifyIndex) return false;
+  return (oldVersion(allocation, input)?.group.count ?? Infinity) > count;
 }
 
 /**

@@ -1,5 +1,5 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
-import type { Allocation, Deployment, Job } from '@steppe/domain';
+import type { Allocation, Deployment, Job, Node } from '@steppe/domain';
 import type { Commit, StateSnapshot } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
@@ -13,15 +13,11 @@ import { checkPlacement } from './placements.js';
 import { specOf } from './room.js';
 
 export function checkCommit(view: View, { mutations }: Commit, before: StateSnapshot): void {
-  const { state, ledger, region } = view;
+  const { state, ledger } = view;
   const keysOf = ({ name }: { readonly name: string }): readonly string[] =>
     mutations.filter(({ table }) => table === name).map(({ key }) => key);
-  for (const id of keysOf(NODES)) {
-    const [old, node] = [before, state]
-      .map((each) => each.get(NODES, id))
-      .map((each) => each && JSON.stringify([each.computedClass, each.resources, each.reserved]));
-    if (old !== undefined && old !== node) ledger.changedAtMs.set(id, region.nowMs);
-  }
+  for (const id of keysOf(NODES)) nodeChanged(view, id, before.get(NODES, id));
+  if (ledger.step?.do === 'purge-node') ledger.eligibility.delete(ledger.step.node);
   for (const id of keysOf(JOBS).map((key) => key.slice(key.indexOf('/') + 1))) {
     const [old, job] = [jobIn(before, id), jobIn(state, id)];
     if (job !== undefined && job.jobModifyIndex !== old?.jobModifyIndex) jobSubmitted(view, job, old);
@@ -44,6 +40,19 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
     if (old.status !== deployment.status) deploymentChanged(view, deployment);
   }
   if (keysOf(RESTART_SLOTS).length > 0) checkRestarts(view);
+}
+
+const settingsOf = (node: Node | undefined): string =>
+  JSON.stringify([node?.computedClass, node?.resources, node?.reserved]);
+
+function nodeChanged({ state, ledger, region }: View, id: string, old: Node | undefined): void {
+  const node = state.get(NODES, id);
+  if (old !== undefined && settingsOf(old) !== settingsOf(node)) ledger.changedAtMs.set(id, region.nowMs);
+  if (node === undefined) return;
+  if (old === undefined && ledger.eligibility.get(id) === 'ineligible' && node.schedulingEligibility === 'eligible') {
+    throw new Violation('garbage collection leaves a node ineligible', id);
+  }
+  ledger.eligibility.set(id, node.schedulingEligibility);
 }
 
 function jobSubmitted({ ledger, region, state }: View, job: Job, old: Job | undefined): void {

@@ -34,6 +34,8 @@ export class Ledger {
   readonly stoppedAtMs = new Map<string, number>();
   /** Ids of allocations for which an update has stopped a running one. */
   readonly updates = new Set<string>();
+  /** By the id of a node that has not been purged. */
+  readonly eligibility = new Map<string, string>();
   /** By the id of a node or job. */
   readonly changedAtMs = new Map<string, number>();
   /** By allocation name: the node with its sticky volume. */

@@ -22,8 +22,8 @@ const portsOf = ({ allocatedResources }: Allocation): readonly number[] =>
 function checkFit(view: View, placed: Allocation): void {
   const node = view.state.get(NODES, placed.nodeId);
   const counts = (other: Allocation): boolean => other !== placed && isLive(other);
-  const taken = allocationsOn(view.state, placed.nodeId).filter(counts).flatMap(portsOf);
-  if (portsOf(placed).some((port) => taken.includes(port))) throw new Violation('no port is held twice', label(placed));
+  const taken = new Set(allocationsOn(view.state, placed.nodeId).filter(counts).flatMap(portsOf));
+  if (portsOf(placed).some((port) => taken.has(port))) throw new Violation('no port is held twice', label(placed));
   if (node === undefined || [...view.region.nodes.keys()].some((id) => hasJustChanged(view, id))) return;
   const spec = specOf(view, placed);
   if (!isAllowedOn(node, spec)) throw new Violation('constraints hold', label(placed));
