@@ -17,7 +17,7 @@ import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, HOST_VOLUMES, jobKey, NODES, pre
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
-import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
+import { claimVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
 import { collectJobs } from './collect-jobs.js';
 import { batchSizeOf, inBatches } from './in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
@@ -152,19 +152,18 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       async (part) => {
         const { index } = await this.#state.transact((tx) => {
           const jobs = new Map<string, JobKey>();
+          const keys = new Set(part.map(({ key }) => key));
           for (const { table, key } of part) {
             const allocation = table === ALLOCATIONS ? tx.get(ALLOCATIONS, key) : undefined;
-            // These go with their job. An evaluation in between would repeat their work.
-            if (
-              allocation &&
-              holdsSlot(allocation, readJob(tx, { namespace: allocation.namespace, id: allocation.jobId }))
-            )
-              continue;
+            if (allocation !== undefined) {
+              const job = { namespace: allocation.namespace, id: allocation.jobId };
+              // These go with their job. An evaluation in between would repeat their work.
+              if (holdsSlot(allocation, readJob(tx, job))) continue;
+              if (!jobs.has(jobKey(job))) nameClaims(tx, job, keys);
+              jobs.set(jobKey(job), job);
+              deleteServices(tx, key);
+            }
             tx.delete(table, key);
-            if (allocation === undefined) continue;
-            deleteServices(tx, key);
-            const job = { namespace: allocation.namespace, id: allocation.jobId };
-            jobs.set(jobKey(job), job);
           }
           for (const job of jobs.values()) deletePurgedVersions(tx, job);
         });

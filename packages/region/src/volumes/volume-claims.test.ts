@@ -85,7 +85,8 @@ describe('a group with a sticky volume', () => {
       await region.run({ Stop: true });
       await region.settle();
       for (const allocation of region.allocations()) await region.report(allocation, 'complete');
-      if (kind === 'named') await new CoreScheduler({}, region).process({ jobId: FORCE_GC });
+      await new CoreScheduler({}, region).process({ jobId: FORCE_GC });
+      expect(claims().filter(({ allocationName }) => allocationName === undefined)).toEqual([]);
       await run(1);
       expect(await settled()).toEqual([home]);
     }

@@ -2,7 +2,7 @@ import type { Allocation, JobKey, VolumeClaim } from '@steppe/domain';
 import type { SchedulingState } from '@steppe/scheduler';
 import { groupFinder } from '@steppe/scheduler';
 import type { StateReader, StateTransaction } from '@steppe/state';
-import { HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 
@@ -18,6 +18,22 @@ export function claimVolumes(tx: StateTransaction, allocations: readonly Allocat
       const claim = { namespace, jobId, taskGroup, volumeId, volumeName: source };
       tx.put(VOLUME_CLAIMS, { ...claim, id: claimId(claim), allocationId, allocationName });
     }
+  }
+}
+
+/** Copies the names of allocations that are about to be collected into the claims of earlier releases, which have none. */
+export function nameClaims(tx: StateTransaction, key: JobKey, allocationIds: ReadonlySet<string>): void {
+  const named = new Set<string>();
+  for (const claim of [...tx.find(VOLUME_CLAIMS, 'job', jobKey(key))].toSorted(
+    (a, b) => b.modifyIndex - a.modifyIndex,
+  )) {
+    const last = tx.get(ALLOCATIONS, claim.allocationId);
+    const allocationName = claim.allocationName ?? (last?.deploymentStatus?.canary === true ? undefined : last?.name);
+    // A name that has used several volumes keeps the last one.
+    const owner = JSON.stringify([claim.volumeName, allocationName]);
+    if (allocationName !== claim.allocationName && !named.has(owner) && allocationIds.has(claim.allocationId))
+      tx.put(VOLUME_CLAIMS, { ...claim, allocationName });
+    named.add(owner);
   }
 }
 
