@@ -31,6 +31,7 @@ export class Region implements Network {
     this.#random = new SeededRandom(seed);
     this.#observer = observer;
     this.#server = this.#newServer({ index: 1, tables: new Map() });
+    this.time.clock.setTicker(30 * MINUTE, () => this.#pollDisconnected());
   }
 
   get state(): StateSnapshot {
@@ -115,11 +116,15 @@ export class Region implements Network {
 
   #didCommit(commit: Commit, before: StateSnapshot): void {
     this.time.didWrite();
-    // The leader polls whether a disconnected node is down by now.
-    if (this.state.rows(NODES).some(({ status }) => status === 'disconnected')) this.time.polling.runFor(MINUTE);
+    this.#pollDisconnected();
     this.#observe(() => this.#observer.didCommit(commit, before));
     if (commit.mutations.every(({ table }) => table === EVALUATIONS.name)) return;
     for (const node of this.nodes.values()) node.stateChanged();
+  }
+
+  /** The leader finds out by polling that a disconnected node is down by now. */
+  #pollDisconnected(): void {
+    if (this.state.rows(NODES).some(({ status }) => status === 'disconnected')) this.time.polling.runFor(MINUTE);
   }
 
   /** Rethrows from a timer, where the server cannot catch it. */

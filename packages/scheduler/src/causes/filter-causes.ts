@@ -97,7 +97,8 @@ function volumeCauses(
       if (volume === undefined || !isVisible(volume)) return MISSING;
       if (volume.readOnly && !request.readOnly) return 'is read-only, but requested for writing,';
       if (request.sticky && volume.created === undefined) return 'is not dynamic, which sticky needs,';
-      if (unplaced.claims?.get(request.source)?.(id) === false) return 'is sticky, and not that of this allocation';
+      if (unplaced.claims?.get(request.source)?.(id) === false)
+        return `is not the sticky volume of ${quoted(unplaced.name)} (see "volume claim list")`;
       return 'is in use, is not ready, or lacks the requested access mode';
     });
     return [...byState].map(([state, some]) => {

@@ -104,10 +104,14 @@ export class Attempt {
     return this.#deployment ?? this.deployments.current;
   }
 
-  /** Id of the deployment that the evaluation created or belongs to: the job's newest one, even if it has ended. */
-  get deploymentId(): string {
+  /**
+   * Id of the deployment that the evaluation created or belongs to: the job's newest one, even if it has ended. Not so
+   * after failed placements, because `job run` would report the earlier success.
+   */
+  deploymentId(failures: Evaluation['failedTgAllocs']): string {
     const { current, earlier } = this.deployments;
-    return (this.#written ?? current ?? earlier[0])?.id ?? this.options.evaluation.deploymentId;
+    const ended = Object.keys(failures).length === 0 ? earlier[0] : undefined;
+    return (this.#written ?? current ?? ended)?.id ?? this.options.evaluation.deploymentId;
   }
 
   /**

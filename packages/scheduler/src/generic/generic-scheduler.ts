@@ -57,12 +57,12 @@ export class GenericScheduler implements SchedulerContribution {
     planner: Planner,
   ): Promise<void> {
     const { failures, books } = attempt;
-    const { queued, findings, deploymentId } = books;
+    const { queued, findings } = books;
     const outcome = {
       queuedAllocations: queued,
       failedTgAllocs: failures,
       planAnnotations: books.annotations,
-      deploymentId,
+      deploymentId: books.deploymentId(failures),
     };
     const hasFailed = Object.keys(failures).length > 0;
     // One that was blocked by conflicts would go on being retried every minute.

@@ -294,6 +294,14 @@ describe('while a deployment', () => {
     expect(versions(harness)).toBe('1 1');
   });
 
+  test('has an unhealthy allocation, migrates the others in their old version', async () => {
+    const harness = await updating();
+    harness.judge(ofVersion(harness, 1), false);
+    harness.report(ofVersion(harness, 0), { desiredTransition: MIGRATE });
+    await harness.process({ triggeredBy: 'node-drain' });
+    expect(versions(harness)).toBe('0 0 1');
+  });
+
   test('is paused, replaces lost and migrating allocations but updates none', async () => {
     const harness = await updating();
     harness.judge(ofVersion(harness, 1));

@@ -8,7 +8,7 @@ import { NameIndex } from './name-index.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
 import { newVersions, replaced, replacements } from './replacements.js';
 import type { ClassifiedAllocations } from './classify-allocations.js';
-import { brokenFirst, updateLimit } from './update-limit.js';
+import { brokenFirst, isUnproven, updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 
 /** A group's allocations after the surplus has been stopped. */
@@ -64,7 +64,11 @@ export function placements(input: GroupInput, present: Present): Placements {
   // One plan places no more than the count. The next one continues once these are healthy.
   const triedOut = isHalted(current) ? 0 : Math.min(lacking, group.count ?? 1);
 
-  const replacing = replacements(leaving, { names, isHeld }, input);
+  // A drain must not roll out a version that is failing, but has time left.
+  const isFailing =
+    (progress?.unhealthyAllocs ?? 0) > 0 &&
+    holders.some((each) => each.deploymentId === current?.id && isUnproven(each));
+  const replacing = replacements(leaving, { names, keepsVersion: isHeld || isFailing }, input);
   const adding = Array.from(
     { length: added },
     (): Wanted => ({ group, name: names.takeLowest(), isReschedule: false }),

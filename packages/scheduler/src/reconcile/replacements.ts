@@ -1,12 +1,11 @@
 import type { Allocation } from '@steppe/domain';
-import { allocationIndex } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 import { grouped } from './grouped.js';
 import type { NameIndex } from './name-index.js';
 import { oldVersion } from './old-version.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
 import type { Leaving } from './classify-allocations.js';
-import { byIndex, sortedByIndex } from './surplus.js';
+import { byIndex, isScaledAway, losesVolume, sortedByIndex } from './surplus.js';
 
 /**
  * Chooses the allocations that get a replacement: those that migrate first, then the others that leave now, and then
@@ -19,7 +18,9 @@ export function replaced(
   input: GroupInput,
 ): readonly Leaving[] {
   const rank = ({ reason }: Leaving): number => (reason === 'migrates' ? 0 : 1);
-  const first = leaving.toSorted((a, b) => rank(a) - rank(b) || byIndex(a.allocation, b.allocation));
+  const first = leaving
+    .filter(({ allocation }) => !losesVolume(allocation, input))
+    .toSorted((a, b) => rank(a) - rank(b) || byIndex(a.allocation, b.allocation));
   if (first.length >= missing) return first.slice(0, missing);
   const leavingNames = new Set(leaving.map(({ allocation }) => allocation.name));
   const displaced = sortedByIndex(input.history.displaced(input.job))
@@ -29,20 +30,13 @@ export function replaced(
   return [...first, ...displaced].slice(0, missing);
 }
 
-/** Whether the count has dropped below an allocation's index since it last ran. */
-function isScaledAway(allocation: Allocation, input: GroupInput): boolean {
-  const { count = 1 } = input.group;
-  if (allocationIndex(allocation) < count || allocation.jobModifyIndex === input.job.jobModifyIndex) return false;
-  return (oldVersion(allocation, input)?.group.count ?? Infinity) > count;
-}
-
 /**
  * Replaces allocations that vacate their slot.
- * @param isHeld - whether each replacement has the version of its predecessor
+ * @param keepsVersion - whether each replacement has the version of its predecessor
  */
 export function replacements(
   leaving: readonly Leaving[],
-  { names, isHeld }: { readonly names: NameIndex; readonly isHeld: boolean },
+  { names, keepsVersion }: { readonly names: NameIndex; readonly keepsVersion: boolean },
   input: GroupInput,
 ): readonly Wanted[] {
   return leaving.map(({ allocation, reason }) => ({
@@ -50,7 +44,7 @@ export function replacements(
     name: names.take(allocation.name) ? allocation.name : names.takeLowest(),
     previous: allocation,
     ...endOfFailed(reason),
-    ...(isHeld && oldVersion(allocation, input)),
+    ...(keepsVersion && oldVersion(allocation, input)),
   }));
 }
 

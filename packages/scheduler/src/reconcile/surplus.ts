@@ -1,6 +1,8 @@
 import type { Allocation, TaskGroup } from '@steppe/domain';
 import { allocationIndex } from '@steppe/domain';
+import { hasStickyVolume } from '@steppe/domain/internal';
 import { grouped } from './grouped.js';
+import { oldVersion } from './old-version.js';
 import type { GroupInput, StoppedAllocation } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
 import { isReplaceable } from './reschedule.js';
@@ -14,19 +16,31 @@ import { isReplaceable } from './reschedule.js';
 export function withoutSurplus(
   kept: readonly Allocation[],
   { room, migrating }: { readonly room: number; readonly migrating: number },
-  { node, group }: Pick<GroupInput, 'node' | 'group'>,
+  input: GroupInput,
 ): { readonly kept: readonly Allocation[]; readonly stops: readonly StoppedAllocation[] } {
+  const { node, group } = input;
   const replaced = replacedByCanaries(kept).slice(0, Math.max(0, kept.length + migrating - room));
-  const gone = new Set(replaced);
+  const gone = new Set([...replaced, ...kept.filter((each) => losesVolume(each, input))]);
   const rest = sortedByIndex(kept.filter((each) => !gone.has(each)));
   const extra = new Set(
     rest.length > room ? rest.toSorted((a, b) => trouble(a, group) - trouble(b, group)).slice(room) : [],
   );
-  const stops = [...replaced, ...extra]
+  const stops = [...gone, ...extra]
     .filter(({ clientStatus }) => clientStatus !== 'complete')
     .map((allocation) => ({ allocation, stop: endOf(allocation, node) }));
   return { kept: rest.filter((each) => !extra.has(each)), stops };
 }
+
+/** Whether the count has dropped below an allocation's index since it last ran. */
+export function isScaledAway(allocation: Allocation, input: GroupInput): boolean {
+  const { count = 1 } = input.group;
+  if (allocationIndex(allocation) < count || allocation.jobModifyIndex === input.job.jobModifyIndex) return false;
+  return (oldVersion(allocation, input)?.group.count ?? Infinity) > count;
+}
+
+/** Sticky volumes belong to names, and a start takes the lowest ones, so those are the ones that scaling in keeps. */
+export const losesVolume = (allocation: Allocation, input: GroupInput): boolean =>
+  hasStickyVolume(input.group) && isScaledAway(allocation, input);
 
 function trouble(allocation: Allocation, { disconnect, reschedulePolicy }: TaskGroup): number {
   const { clientStatus, deploymentStatus } = allocation;

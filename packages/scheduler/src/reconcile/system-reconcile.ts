@@ -138,7 +138,7 @@ function examine(
   allocation: Allocation,
   group: TaskGroup | undefined,
   job: Job | undefined,
-  { node, nowMs, followUps, excludes }: SystemInput,
+  { node, nowMs, followUps, excludes, deployments }: SystemInput,
   result: SystemReconciliation,
 ): boolean | undefined {
   const stop = (reason: Stop): undefined => void result.stops.push({ allocation, stop: reason });
@@ -166,7 +166,7 @@ function examine(
   }
   if (home === undefined || !isNodeOf(home, job)) return stop(endOf(allocation, node));
   if (allocation.jobModifyIndex === job.jobModifyIndex) return false;
-  if (excludes(home, group)) return stop(endOf(allocation, node));
+  if (!isRejected(job, group, deployments) && excludes(home, group)) return stop(endOf(allocation, node));
   // A node that is not ready gets no new allocations, so an old version is kept there.
   return isReady(home);
 }
@@ -177,7 +177,7 @@ function missingAllocations(
   taken: ReadonlyMap<string, Allocation>,
   input: SystemInput,
 ): readonly WantedOnNode[] {
-  const { allocations, nodes, excludes } = input;
+  const { allocations, nodes } = input;
   const fallbacks = new Map(job.taskGroups.map((group) => [group, fallbackOf(job, group, input)]));
   // The last allocation in each slot. If the slot is free now, it is terminal or this plan stops it.
   const last = new Map(
@@ -188,7 +188,6 @@ function missingAllocations(
     if (!isReady(node) || !isNodeOf(node, job)) continue;
     for (const group of job.taskGroups) {
       const fallback = fallbacks.get(group);
-      if (fallback !== undefined && excludes(node, group)) continue;
       for (let index = 0; index < (group.count ?? 1); index += 1) {
         const name = allocationName(job.id, group.name, index);
         const place = `${node.id}\0${name}`;
@@ -200,10 +199,13 @@ function missingAllocations(
   return wanted;
 }
 
+const isRejected = (job: Job, group: TaskGroup, { current }: JobDeployments): boolean =>
+  current?.status === 'failed' && rollingUpdate(job, group) !== undefined;
+
 /** After a failed deployment, new allocations get the last version that was deployed, or else the oldest that runs. */
 function fallbackOf(job: Job, group: TaskGroup, input: SystemInput): ReturnType<typeof oldVersion> {
-  const { current, earlier } = input.deployments;
-  if (current?.status !== 'failed' || rollingUpdate(job, group) === undefined) return undefined;
+  if (!isRejected(job, group, input.deployments)) return undefined;
+  const { earlier } = input.deployments;
   const running = input.allocations.filter((each) => each.taskGroup === group.name && !isTerminalAllocation(each));
   const source =
     earlier.find(({ status, taskGroups }) => status === 'successful' && group.name in taskGroups) ??

@@ -31,7 +31,7 @@ export function brokenFirst(outdated: readonly Allocation[]): readonly Allocatio
 }
 
 /** Whether its deployment is still waiting for an allocation, or has found it unhealthy. */
-const isUnproven = ({ deploymentId, deploymentStatus }: Allocation): boolean =>
+export const isUnproven = ({ deploymentId, deploymentStatus }: Allocation): boolean =>
   deploymentId !== '' && deploymentStatus?.healthy !== true;
 
 /** Whether an allocation is unhealthy, or failed before it reported its health. */

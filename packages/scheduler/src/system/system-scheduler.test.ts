@@ -43,6 +43,24 @@ describe('SystemScheduler', () => {
     expect(nodesOf(harness.live())).toEqual(left);
   });
 
+  test('returns to the nodes that a rejected version has excluded', async () => {
+    const harness = await running(systemJob(), 2);
+    harness.job(systemJob({ Constraints: [{ LTarget: '${node.unique.name}', Operand: '=', RTarget: 'node-0' }] }));
+    await harness.process({ type: 'system' });
+    harness.change({ status: 'failed' });
+    for (let times = 0; times < 2; times += 1) await harness.process({ type: 'system' });
+    expect(harness.live().find(({ nodeId }) => nodeId === 'node-1')?.jobVersion).toBe(0);
+  });
+
+  test('does not name the previous deployment if a new version fits no node', async () => {
+    const harness = await running();
+    harness.job(systemJob({ Constraints: [{ LTarget: '${attr.kernel.name}', Operand: '=', RTarget: 'linxu' }] }));
+    expect(await harness.process({ type: 'system' })).toMatchObject({
+      deploymentId: '',
+      failedTgAllocs: { front: {} },
+    });
+  });
+
   test('replaces a failed allocation after a delay, or at once on request', async () => {
     const harness = await running(systemJob(), 1);
     harness.report(harness.live(), { clientStatus: 'failed', modifyTimeMs: harness.clock.now() });

@@ -40,16 +40,17 @@ export class SystemScheduler implements SchedulerContribution {
       { limit, followUps, retriesWithoutRefresh: true },
       (state) => new SystemAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
     );
-    const { queued, annotations, deploymentId } = attempt.books;
+    const { failures, books } = attempt;
+    const { queued, annotations } = books;
     const outcome = {
       queuedAllocations: queued,
-      failedTgAllocs: attempt.failures,
+      failedTgAllocs: failures,
       planAnnotations: annotations,
-      deploymentId,
+      deploymentId: books.deploymentId(failures),
     };
     if (isExhausted) {
       const statusDescription = `maximum attempts reached (${limit})`;
-      const { findings } = attempt.books;
+      const { findings } = books;
       const retry = blockedEvalOf(evaluation, random, { findings, failures: {}, queued, byConflicts: true });
       await planner.createEval(retry);
       await planner.updateEval({

@@ -112,6 +112,9 @@ function countGaps(subject: Group): readonly Reason[] {
   const detail = `${groupKey(job, group)} has ${done} of ${count}`;
   if (running.length > count) throw new Violation('a group has no surplus', detail);
   if (hold === undefined && names.size < running.length) throw new Violation('no name is held twice', detail);
+  const stray =
+    hasStickyVolume(group) && running.find(({ name }) => Number(name.slice(name.indexOf('[') + 1, -1)) >= count);
+  if (stray) throw new Violation('a sticky group keeps its lowest indexes', label(stray));
   if (done >= count) return [];
   const excuses = allocations.flatMap((each) => excuseOf(subject, each) ?? []);
   const owed = hold === undefined ? count : (view.ledger.established.get(groupKey(job, group)) ?? 0);

@@ -52,7 +52,7 @@ function checkUpdate(view: View, stopped: Allocation): void {
 function checkScaleIn(view: View, stopped: Allocation): void {
   const job = jobIn(view.state, stopped.jobId);
   const count = groupIn(job, stopped.taskGroup)?.count ?? 0;
-  if (job?.type !== 'service' || job.stop || isCanary(stopped)) return;
+  if (job?.type !== 'service' || job.stop || isCanary(stopped) || hasStickyVolume(specOf(view, stopped).group)) return;
   const others = allocationsOf(view.state, job.id, stopped.taskGroup).filter((each) => each.desiredStatus === 'run');
   if (others.some((each) => each.name === stopped.name && isRunning(each))) return;
   const isRecent = (timeMs: number): boolean => view.region.nowMs - timeMs < PLAN_AGE_MS;

@@ -2,7 +2,17 @@
 import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
-import { allocationsOf, allocationsOn, groupIn, isCanary, isLive, jobIn, label, versionOf } from '../rows.js';
+import {
+  allocationsOf,
+  allocationsOn,
+  deploymentOf,
+  groupIn,
+  isCanary,
+  isLive,
+  jobIn,
+  label,
+  versionOf,
+} from '../rows.js';
 import type { View } from './ledger.js';
 import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey } from './ledger.js';
 import { hasStickyVolume, isAllowedOn, isVolumeFor, nodesWithRoom, shortage, specOf } from './room.js';
@@ -53,7 +63,8 @@ function checkRejection(view: View, placed: Allocation): void {
   if (region.nowMs - rejectedAtMs < PLAN_AGE_MS || group.update?.maxParallel === 0) return;
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
   if (previous?.jobModifyIndex === placed.jobModifyIndex && !isCanary(placed)) return;
-  const hadSlot = (ledger.stoppedAtMs.get(placed.previousAllocation) ?? Infinity) > job.submitTimeMs + PLAN_AGE_MS;
+  const begunMs = deploymentOf(state, job)?.createTimeMs ?? job.submitTimeMs;
+  const hadSlot = (ledger.stoppedAtMs.get(placed.previousAllocation) ?? Infinity) > begunMs + PLAN_AGE_MS;
   const rivals = [
     ...allocationsOf(state, job.id, group.name).filter(isLive),
     ...(previous && hadSlot && !isOnEveryNode(job) ? [previous] : []),
