@@ -71,7 +71,8 @@ function parseLine<T>(schema: v.GenericSchema<unknown, T>, line: string, number:
     return v.parse(schema, JSON.parse(line));
   } catch (error) {
     const path = v.isValiError(error) ? v.getDotPath(error.issues[0]) : null;
-    throw new SyntaxError(`line ${number}${path === null ? '' : `, ${path}`}: ${errorMessage(error)}`, {
+    const reason = v.isValiError(error) && error.issues[0].expected === 'never' ? 'unknown key' : errorMessage(error);
+    throw new SyntaxError(`line ${number}${path === null ? '' : `, ${path}`}: ${reason}`, {
       cause: error,
     });
   }

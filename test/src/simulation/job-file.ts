@@ -8,7 +8,7 @@ export const AMOUNT = v.pipe(v.number(), v.minValue(0), v.maxValue(1_000_000));
 const amount = v.exactOptional(AMOUNT);
 const flag = v.exactOptional(v.boolean());
 
-/** What the generator varies in a job. Absent settings have defaults, so that shrinking can remove them. */
+/** The settings of a job that the generator varies. Absent ones have defaults, so that shrinking can remove them. */
 export const JOB_FILE = v.strictObject({
   type: v.exactOptional(v.picklist(['service', 'batch', 'system', 'sysbatch'])),
   count: amount,

@@ -2,7 +2,7 @@ import type { StateSnapshot } from '@steppe/state';
 import type { Server } from './server.js';
 import type { RegionTime } from './time.js';
 
-/** What a node sees of its region. */
+/** The region as a node sees it. */
 export interface Network {
   readonly time: RegionTime;
   readonly state: StateSnapshot;

@@ -36,7 +36,7 @@ const ADDRESS = '192.0.2.1:4647';
 const WORKERS = 3;
 const NO_MEMBERS: readonly never[] = [];
 
-/** What the modules read of an agent's process and network. */
+/** Stand-ins for the agent's process and network. */
 const SURROUNDINGS: readonly (readonly [ServiceIdentifier, object])[] = [
   [AgentConfig, CONFIG],
   [AgentIdentity, { serverId: 'server', name: 'server', region: 'global' }],

@@ -3,7 +3,7 @@ import type { Mutation, StateSnapshot } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
 import { isCanary, label } from './rows.js';
 
-/** What a mutation has changed, in one line; `undefined` if nothing of interest. */
+/** The effect of a mutation, in one line; `undefined` if it is of no interest. */
 export function describeChange(mutation: Mutation, before: StateSnapshot, after: StateSnapshot): string | undefined {
   const [old, row] = [describeRow(mutation, before), describeRow(mutation, after)];
   if (mutation.op !== 'delete') return row === old ? undefined : row;

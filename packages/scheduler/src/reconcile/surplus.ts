@@ -23,7 +23,7 @@ export function withoutSurplus(
   const gone = new Set([...replaced, ...kept.filter((each) => losesVolume(each, input))]);
   const rest = sortedByIndex(kept.filter((each) => !gone.has(each)));
   const extra = new Set(
-    rest.length > room ? rest.toSorted((a, b) => trouble(a, group) - trouble(b, group)).slice(room) : [],
+    rest.length > room ? rest.toSorted((a, b) => stopPriority(a, group) - stopPriority(b, group)).slice(room) : [],
   );
   const stops = [...gone, ...extra]
     .filter(({ clientStatus }) => clientStatus !== 'complete')
@@ -42,7 +42,7 @@ export function isScaledAway(allocation: Allocation, input: GroupInput): boolean
 export const losesVolume = (allocation: Allocation, input: GroupInput): boolean =>
   hasStickyVolume(input.group) && isScaledAway(allocation, input);
 
-function trouble(allocation: Allocation, { disconnect, reschedulePolicy }: TaskGroup): number {
+function stopPriority(allocation: Allocation, { disconnect, reschedulePolicy }: TaskGroup): number {
   const { clientStatus, deploymentStatus } = allocation;
   if (clientStatus === 'failed') return 3;
   // One that must have no second copy keeps its name, since it may still run.

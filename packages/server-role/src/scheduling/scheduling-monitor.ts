@@ -22,7 +22,7 @@ export class SchedulingMonitor implements Startable {
   readonly phase: Phase = 'work';
   readonly #deps: SchedulingMonitorDeps;
   readonly #stopped = new AbortController();
-  /** What the other servers answered in the last poll, by address. */
+  /** The answers of the other servers in the last poll, by address. */
   #answers: ReadonlyMap<string, readonly string[] | undefined> = new Map();
   #logged: readonly string[] = [];
 

@@ -18,7 +18,7 @@ export class Violation extends Error {
 /** A plan rests on a state that may be this old when it commits. */
 export const PLAN_AGE_MS = 10 * SECOND;
 
-/** What a user who has watched the whole run knows. Unlike the state, it is never collected. */
+/** The knowledge of a user who has watched the whole run. Unlike the state, it is never collected. */
 export class Ledger {
   /** The step in progress. */
   step: Step | undefined;

@@ -34,7 +34,7 @@ const hasStaticPort = (group: TaskGroup): boolean =>
   group.networks.some(({ reservedPorts }) => reservedPorts.length > 0);
 
 /**
- * What a node lacks for one more allocation; `undefined` if nothing.
+ * The resource that a node lacks for one more allocation, if any.
  * @param counts - which of the other allocations hold their resources
  */
 export function shortage(
