@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
 import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
+import { LeaderSchedulingClient } from '@steppe/region';
 import { HOST_VOLUMES, NODES } from '@steppe/state';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
@@ -165,12 +166,19 @@ test('ports need a free number in their host network', async () => {
 });
 
 test('all_at_once commits nothing of a plan that one node rejects', async () => {
-  // The leader rejects every placement on a node whose allocations share a port.
-  const ports = [{ label: 'p', value: 90, to: 0, hostIp: '10.0.0.1' }];
-  const allocatedResources = { tasks: {}, shared: { diskMb: 0, networks: [], ports } };
-  for (const id of [uuidOf(60), uuidOf(61)]) {
-    await agent.placeAllocation({ id, jobId: 'other', nodeId: uuidOf(1), allocatedResources });
-  }
+  // Stands for a race: by the time the leader checks a plan, its part for node `a` no longer fits.
+  const allocatedResources = { tasks: {}, shared: { diskMb: 1e9, networks: [], ports: [] } };
+  const submit: LeaderSchedulingClient['submitPlan'] = Reflect.get(LeaderSchedulingClient.prototype, 'submitPlan');
+  jest.spyOn(LeaderSchedulingClient.prototype, 'submitPlan').mockImplementation(function (
+    this: LeaderSchedulingClient,
+    plan,
+  ) {
+    const grown = plan.nodeAllocation[uuidOf(1)]?.map((each) => ({ ...each, allocatedResources }));
+    return submit.call(this, {
+      ...plan,
+      nodeAllocation: { ...plan.nodeAllocation, ...(grown && { [uuidOf(1)]: grown }) },
+    });
+  });
   expect(await suitable({})).toBe('bc');
   expect(await suitable({ job: 'all_at_once = true' })).toBe('');
 });
