@@ -1,6 +1,7 @@
 // Records that have ended, but still decide what runs. Without them, the next evaluation would decide otherwise.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import { isBlameless } from '../reconcile/failed-allocations.js';
 import { grouped } from '../reconcile/grouped.js';
 import { isDisplaced, ReplacementHistory } from '../reconcile/replacement-history.js';
 import { SYSTEM_RESCHEDULE } from '../reconcile/reschedule.js';
@@ -13,13 +14,13 @@ export const isJobOver = (job: Job): boolean => job.status === 'dead' && (job.st
 
 /** Whether a terminal allocation is the record of finished work, or of a failure that keeps its slot. */
 export function holdsSlot(allocation: Allocation, job: Job | undefined): boolean {
-  const { jobModifyIndex, nextAllocation, clientStatus, deploymentId, deploymentStatus, taskGroup } = allocation;
+  const { jobModifyIndex, nextAllocation, clientStatus, deploymentId, taskGroup } = allocation;
   if (job?.stop !== false) return false;
   const isCurrent = jobModifyIndex >= job.jobModifyIndex;
   if (isBatch(job)) return isCurrent && (nextAllocation === '' || !isServerTerminal(allocation));
   if (clientStatus !== 'failed' || isServerTerminal(allocation)) return false;
   if (job.type !== 'system') return job.taskGroups.some(({ name, count }) => name === taskGroup && count !== 0);
-  return isCurrent && nextAllocation === '' && deploymentId !== '' && deploymentStatus?.healthy !== true;
+  return isCurrent && nextAllocation === '' && deploymentId !== '' && !isBlameless(allocation);
 }
 
 /** Whether the failure of a system job's allocation may still delay its replacement. */

@@ -1,5 +1,6 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { isActiveDeployment } from '@steppe/domain';
+import { DESCRIPTIONS } from './descriptions.js';
 import type { GroupInput } from './reconciliation.js';
 import type { RescheduleDecision } from './reschedule.js';
 import { rescheduleDecision } from './reschedule.js';
@@ -25,6 +26,8 @@ export function failureDecision(
 
 /** Whether an allocation has failed before the deployment found it healthy. Other failures say nothing about the version. */
 export const countsAgainst = (allocation: Allocation, deployment: Deployment | undefined): boolean =>
-  allocation.clientStatus === 'failed' &&
-  allocation.deploymentId === deployment?.id &&
-  allocation.deploymentStatus?.healthy !== true;
+  allocation.clientStatus === 'failed' && allocation.deploymentId === deployment?.id && !isBlameless(allocation);
+
+/** Whether it was healthy, or its failure crossed an in-place update, so that its node never judged the new version. */
+export const isBlameless = ({ deploymentStatus, desiredDescription }: Allocation): boolean =>
+  deploymentStatus?.healthy ?? desiredDescription === DESCRIPTIONS.inPlace;

@@ -43,14 +43,16 @@ function checkFit(view: View, placed: Allocation): void {
 
 /** A canary shares its name with the allocation that it is to replace, and so does the replacement of an unknown one. */
 function checkName(view: View, placed: Allocation): void {
-  const mayReplace = specOf(view, placed).group.disconnect?.replace !== false;
+  const mayReplace = (other: Allocation): boolean =>
+    [placed, other].some((each) => specOf(view, each).group.disconnect?.replace !== false) ||
+    ![placed.id, ''].includes(other.nextAllocation);
   const twin = allocationsOf(view.state, placed.jobId).find(
     (other) =>
       other !== placed &&
       isLive(other) &&
       slotKey(other) === slotKey(placed) &&
       isCanary(other) === isCanary(placed) &&
-      !(mayReplace && other.allocStates.some(({ value }) => value === 'unknown')),
+      !(mayReplace(other) && other.allocStates.some(({ value }) => value === 'unknown')),
   );
   if (twin !== undefined) throw new Violation('no name is held twice', `${label(placed)} and ${label(twin)}`);
 }
