@@ -11,6 +11,8 @@ reuseTestKeys();
 
 export default class SteppeEnvironment extends TestEnvironment {
   #stopGuard;
+  /** `deferCleanup` of `@steppe/testing` fills this list. */
+  #cleanups = [];
 
   constructor(config, context) {
     // Jest's global object is a proxy, which slows down every use of a global such as `Map`. No option turns that off.
@@ -21,6 +23,7 @@ export default class SteppeEnvironment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
     if (tierOf(context.testPath) === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
   }
 
@@ -32,6 +35,7 @@ export default class SteppeEnvironment extends TestEnvironment {
   async teardown() {
     // A file that fails to load has no `run_finish`.
     this.#stopGuard?.();
+    for (const cleanup of this.#cleanups) cleanup();
     await super.teardown();
   }
 }

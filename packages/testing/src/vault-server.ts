@@ -5,7 +5,7 @@ import { eventually } from './eventually.js';
 import { ownLoopbackHost } from './loopback-host.js';
 import { Program } from './program.js';
 import { programOnPath } from './program-on-path.js';
-import { removeDirectory } from './remove-directory.js';
+import { removeDirectory } from './temp-directory.js';
 
 const VAULT = programOnPath('vault');
 
