@@ -546,6 +546,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
@@ -698,6 +701,9 @@ importers:
         specifier: 0.8.7
         version: 0.8.7
     devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -732,6 +738,10 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/config:
     dependencies:
@@ -745,6 +755,9 @@ importers:
         specifier: workspace:*
         version: link:../values
     devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -865,6 +878,10 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/etcd-members:
     dependencies:
@@ -912,6 +929,9 @@ importers:
         specifier: 2.0.3
         version: 2.0.3
     devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -961,6 +981,10 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/http:
     dependencies:
@@ -1455,6 +1479,10 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/testing:
     dependencies:
