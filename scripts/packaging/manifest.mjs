@@ -1,5 +1,5 @@
 /** Fields that only matter in the repository. */
-const OURS = new Set(['private', 'scripts', 'devDependencies', 'files']);
+const OURS = new Set(['private', 'scripts', 'devDependencies', 'files', 'jest']);
 
 /**
  * The manifest of a package as its users install it.

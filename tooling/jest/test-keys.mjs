@@ -5,12 +5,12 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const TEST_KEYS = fileURLToPath(new URL('../.cache/test-keys.json', import.meta.url));
+const TEST_KEYS = fileURLToPath(new URL('../../.cache/test-keys.json', import.meta.url));
 /** More than any test uses at the same time. */
 const COUNT = 8;
 
 /** Creates the keys if there are none yet. */
-export function createTestKeys() {
+function createTestKeys() {
   if (existsSync(TEST_KEYS)) return;
   // Exporting the keys afterwards can deadlock Node.js 20, in a garbage collection.
   const options = { modulusLength: 2048, publicKeyEncoding: { format: 'jwk' }, privateKeyEncoding: { format: 'jwk' } };
@@ -31,6 +31,7 @@ export function reuseTestKeys() {
     if (algorithm.name !== 'RSASSA-PKCS1-v1_5' || algorithm.modulusLength !== 2048) {
       return generateKey(algorithm, extractable, usages);
     }
+    createTestKeys();
     keys ??= JSON.parse(readFileSync(TEST_KEYS, 'utf8'));
     const pair = keys[next % keys.length];
     next += 1;

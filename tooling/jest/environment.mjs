@@ -2,15 +2,15 @@
 // tests of packages/region take longer by 28 % (code-cache.mjs), 33 % (the global object) or 57 % (test-keys.mjs).
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import './code-cache.mjs';
 import { reuseTestKeys } from './test-keys.mjs';
-import { tierOf } from './test-tiers.mjs';
+import { tierOf } from '../../scripts/test-tiers.mjs';
 import { guardUnitTest } from './unit-guard.mjs';
 
 reuseTestKeys();
 
 export default class SteppeEnvironment extends TestEnvironment {
   #stopGuard;
+  #previousDirectory = process.cwd();
   /** `deferCleanup` of `@steppe/testing` fills this list. */
   #cleanups = [];
 
@@ -24,6 +24,7 @@ export default class SteppeEnvironment extends TestEnvironment {
       vm.createContext = createContext;
     }
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
+    process.chdir(context.testPath.replace(/(.*)[\\/]src[\\/].*/, '$1'));
     if (tierOf(context.testPath) === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
   }
 
@@ -36,6 +37,7 @@ export default class SteppeEnvironment extends TestEnvironment {
     // A file that fails to load has no `run_finish`.
     this.#stopGuard?.();
     for (const cleanup of this.#cleanups) cleanup();
+    process.chdir(this.#previousDirectory);
     await super.teardown();
   }
 }
