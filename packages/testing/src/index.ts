@@ -36,3 +36,5 @@ export { OidcProvider } from './oidc-provider.js';
 export type { OidcInterceptor, OidcProviderOptions } from './oidc-provider.js';
 export type { OidcCallback } from './oidc-browser.js';
 export { detachKeyPair } from './key-pair.js';
+export { killProcessesIn, killProcessTrees, listProcesses, signalAll } from './processes.js';
+export { deferCleanup } from './cleanup.js';
