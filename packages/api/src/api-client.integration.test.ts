@@ -1,30 +1,16 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
+import { describe, expect, test } from '@jest/globals';
+import { closedPort, createTempDirectory, MockServer } from '@steppe/testing';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { WebSocketServer } from 'ws';
 import { ApiClient, ConnectionFailed, reportIn, UnexpectedResponse } from './index.js';
 import { createClient } from './node/index.js';
 
-let server: Server | undefined;
-afterEach(async () => {
-  server?.closeAllConnections();
-  await new Promise((resolve) => (server === undefined ? resolve(undefined) : server.close(resolve)));
-  server = undefined;
-});
-
 type Answer = (request: IncomingMessage, response: ServerResponse) => unknown;
 
-async function listen(answer: Answer, path?: string): Promise<string> {
-  const started = createServer((request, response) => void answer(request, response));
-  server = started;
-  await new Promise<void>((resolve) => {
-    if (path === undefined) started.listen(0, '127.0.0.1', resolve);
-    else started.listen(path, resolve);
-  });
-  const address = started.address();
-  return typeof address === 'string' ? `unix://${address}` : `http://127.0.0.1:${address?.port}`;
+async function listen(answer: Answer, socketPath?: string): Promise<string> {
+  const server = await MockServer.start((request, response) => void answer(request, response), { socketPath });
+  return server.url;
 }
 
 /** Answers each request with the next reply, the last one again and again, and records what it was asked. */
@@ -135,9 +121,7 @@ describe.each(clients)('with %s', (_, connect) => {
   });
 
   test('says that an agent cannot be reached', async () => {
-    const address = await listen(answering([json(1)]));
-    await new Promise((resolve) => server?.close(resolve));
-    server = undefined;
+    const address = `http://${await closedPort()}`;
     const error = await connect(address, { retries: 0 })
       .put('/v1/any')
       .catch((caught: unknown) => caught);
@@ -216,9 +200,9 @@ describe.each(clients)('with %s', (_, connect) => {
   });
 
   test('does not repeat a request after a problem with TLS', async () => {
-    const address = await listen(answering([json([])]));
+    const { url: address, raw: server } = await MockServer.start(answering([json([])]));
     let connections = 0;
-    server?.on('connection', () => (connections += 1));
+    server.on('connection', () => (connections += 1));
     await expect(connect(address.replace('http:', 'https:')).get('/v1/jobs')).rejects.toThrow(ConnectionFailed);
     expect(connections).toBe(1);
   });
@@ -273,14 +257,14 @@ describe.each(clients)('with %s', (_, connect) => {
 });
 
 test('reaches an agent over a Unix socket', async () => {
-  const address = await listen(answering([json(['job'])]), join(tmpdir(), `steppe-api-${process.pid}.sock`));
+  const address = await listen(answering([json(['job'])]), join(createTempDirectory(), 'api.sock'));
   expect(await createClient({ address }, {}).get('/v1/jobs')).toEqual(['job']);
   expect(() => new ApiClient({ address })).toThrow('Unix sockets need the client of @steppe/api/node');
 });
 
 test('exchanges messages over a WebSocket, and throws the reason of its end', async () => {
-  const address = await listen(answering([json(1)]));
-  const sockets = new WebSocketServer({ server: server as Server });
+  const { url: address, raw: server } = await MockServer.start(answering([json(1)]));
+  const sockets = new WebSocketServer({ server });
   sockets.on('connection', (socket, { headers }) => {
     socket.send(JSON.stringify({ token: headers['x-nomad-token'] }));
     socket.on('message', (data) => {

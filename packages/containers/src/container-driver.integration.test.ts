@@ -2,9 +2,8 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { SystemClock } from '@steppe/runtime';
-import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerDriver } from './container-driver.js';
 import { dockerDriver } from './docker-driver.js';
@@ -16,13 +15,12 @@ let directory = '';
 let engine = new FakeEngine();
 let drivers: ContainerDriver[] = [];
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-docker-'));
+  directory = createTempDirectory();
   engine = await new FakeEngine().start();
 });
 afterEach(async () => {
   for (const driver of drivers.splice(0)) driver.close();
   await engine.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 /** A driver as a newly started agent has it. */

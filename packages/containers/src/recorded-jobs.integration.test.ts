@@ -3,9 +3,8 @@ import type { RunningTask, TaskExit, TaskStart, AllocContext } from '@steppe/cli
 import type { AllocatedPort } from '@steppe/domain';
 import { isSteppeError, TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger } from '@steppe/testing';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dockerDriver } from './docker-driver.js';
 import { FakeEngine } from './testing/fake-engine.js';
@@ -72,7 +71,7 @@ interface RecordedBody {
 }
 
 const ALLOC = '5e8a1f2c-0000-4000-8000-000000000001';
-const DIRECTORY = mkdtempSync(join(tmpdir(), 'steppe-recorded-'));
+const DIRECTORY = createTempDirectory();
 const REGISTRIES = { 'registry.example': 'fileuser:filepw', 'https://index.docker.io/v1/': 'hubuser:hubpw' };
 
 const recorded = readFileSync(new URL('../test/recorded-jobs/docker.json', import.meta.url), 'utf8')

@@ -1,31 +1,24 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { eventually, MockServer } from '@steppe/testing';
 import express from 'express';
 import { once } from 'node:events';
-import type { IncomingMessage, RequestListener, Server } from 'node:http';
-import { createServer, get } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { IncomingMessage, RequestListener } from 'node:http';
+import { get } from 'node:http';
 import type { LogStream, LogStreamOptions } from './create-log-stream.js';
 import { createLogStream } from './create-log-stream.js';
 
-const servers: Server[] = [];
-
-async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, '127.0.0.1');
-  servers.push(server);
-  await once(server, 'listening');
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
+const serve = async (listener: RequestListener): Promise<string> => (await MockServer.start(listener)).url;
 
 let log: LogStream;
+let server: MockServer;
 let url: string;
 beforeEach(async () => {
   log = createLogStream({ name: 'shop', output: false, historyBytes: 100_000 });
-  url = `${await serve(express().use('/ops/logs', log.handler()))}/ops/logs`;
+  server = await MockServer.start(express().use('/ops/logs', log.handler()));
+  url = `${server.url}/ops/logs`;
 });
 afterEach(async () => {
   await log.close();
-  for (const server of servers.splice(0)) server.close().closeAllConnections();
 });
 
 /** A reader that takes nothing until `read` is called. */
@@ -92,7 +85,8 @@ test('close ends the streams, also that of a stalled reader, and refuses new one
   await log.close();
   await ended;
   expect([log.hub.subscribers, (await fetch(url)).status]).toEqual([0, 503]);
-  await new Promise((resolve) => servers[0]?.close(resolve));
+  // Node's own `close` waits for open streams, so it proves that none is left.
+  await new Promise((resolve) => server.raw.close(resolve));
 });
 
 test.each([

@@ -1,22 +1,12 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually, RecordingLogger } from '@steppe/testing';
+import { eventually, MockServer, RecordingLogger } from '@steppe/testing';
 import express from 'express';
-import { once } from 'node:events';
-import type { RequestListener, Server } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { RequestListener } from 'node:http';
 import type { StandaloneProfiler } from './create-profiler.js';
 import { createProfiler } from './create-profiler.js';
 import { decodePprof } from './stack/pprof-decoder.js';
 
-const servers: Server[] = [];
-
-async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, '127.0.0.1');
-  servers.push(server);
-  await once(server, 'listening');
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
+const serve = async (listener: RequestListener): Promise<string> => (await MockServer.start(listener)).url;
 
 let profiler: StandaloneProfiler;
 beforeEach(() => {
@@ -24,7 +14,6 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await profiler.close();
-  for (const server of servers.splice(0)) server.close().closeAllConnections();
 });
 
 async function answer(url: string, init?: RequestInit): Promise<[number, string]> {

@@ -1,7 +1,7 @@
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { DataAnswer, DataReplies, DataRequest, NomadServiceData, TemplateData } from './data/data-request.js';
 import { requestName } from './data/request-name.js';
@@ -43,11 +43,9 @@ const readJson = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../test/recorded-templates/${name}`, import.meta.url), 'utf8'));
 
 const common = readJson('surroundings.json') as World;
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-template-')));
+const root = createTempDirectory();
 const task = join(root, 'web');
 const home = { namespace: 'default', region: 'global' };
-
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const located = (text: string): string => text.replaceAll('@TASK@', task).replaceAll('@ALLOC@', root);
 

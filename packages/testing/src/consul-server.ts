@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from './eventually.js';
 import { ownLoopbackHost } from './loopback-host.js';
 import { Program } from './program.js';
 import { programOnPath } from './program-on-path.js';
-import { removeDirectory } from './temp-directory.js';
+import { createTempDirectory, removeDirectory } from './temp-directory.js';
 
 const CONSUL = programOnPath('consul');
 
@@ -27,7 +26,7 @@ export class ConsulServer {
   readonly address: string = `${this.host}:8500`;
   /** May do everything. */
   readonly rootToken: string = randomUUID();
-  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-consul-'));
+  readonly #directory = createTempDirectory();
   readonly #options: ConsulServerOptions;
   #program: Program | undefined;
 

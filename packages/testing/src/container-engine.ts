@@ -1,14 +1,14 @@
 import type { ChildProcess } from 'node:child_process';
 import { execFile } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { EngineProgram, ProgramSettings } from './engine-programs.js';
 import { docker, podman, rootlessPodman } from './engine-programs.js';
 import { eventually } from './eventually.js';
 import { programOnPath } from './program-on-path.js';
+import { createTempDirectory } from './temp-directory.js';
 
 const run = promisify(execFile);
 
@@ -27,7 +27,7 @@ export class ContainerEngine {
   readonly pauseImage = 'local/pause:1';
   /** An image whose programs run as user 1000. */
   readonly userImage = 'local/user:1';
-  readonly folder = mkdtempSync(join(tmpdir(), 'steppe-engine-'));
+  readonly folder = createTempDirectory();
   readonly #program: EngineProgram;
   #helper: ChildProcess | undefined;
   #service: ChildProcess | undefined;

@@ -1,9 +1,6 @@
-import { once } from 'node:events';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ServerOptions } from 'node:https';
-import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { MockServer } from './mock-server.js';
 
 interface Entry {
   readonly ID: string;
@@ -24,26 +21,23 @@ export class FakeConsul {
   readonly checks = new Map<string, { CheckID: string; ServiceID: string; Status: string; Output: string }>();
   /** Paths that are answered with this text and status 403. */
   refused: { readonly path: RegExp; readonly text: string } | undefined;
-  readonly #server: Server;
+  readonly #tls: ServerOptions | undefined;
+  #server: MockServer | undefined;
 
   /** @param tls - default: HTTP */
   constructor(tls?: ServerOptions) {
-    const answer = (request: IncomingMessage, response: ServerResponse): void => void this.#answer(request, response);
-    this.#server = tls === undefined ? createServer(answer) : createTlsServer(tls, answer);
+    this.#tls = tls;
   }
 
   /** @param socket - default: a port. @returns the address */
   async listen(socket?: string): Promise<string> {
-    if (socket === undefined) this.#server.listen(0, '127.0.0.1');
-    else this.#server.listen(socket);
-    await once(this.#server, 'listening');
-    if (socket !== undefined) return `unix://${socket}`;
-    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    const options = { socketPath: socket, tls: this.#tls };
+    this.#server = await MockServer.start((request, response) => void this.#answer(request, response), options);
+    return socket === undefined ? `127.0.0.1:${this.#server.port}` : this.#server.url;
   }
 
   close(): void {
-    this.#server.close();
-    this.#server.closeAllConnections();
+    void this.#server?.close();
   }
 
   /** The requests since the last call that change something. */

@@ -1,13 +1,14 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { ContainerEngine } from './container-engine.js';
+import { createTempDirectory } from './temp-directory.js';
 
 /** Resolves when the registry may send the part of a layer with this index, out of {@link ImageRegistry.PARTS}. */
 type LayerPace = (part: number) => Promise<unknown>;
@@ -52,7 +53,7 @@ export class ImageRegistry {
   readonly #base: Layer;
 
   private constructor({ folder }: ContainerEngine) {
-    this.#directory = mkdtempSync(join(folder, 'registry-'));
+    this.#directory = createTempDirectory(folder);
     this.#base = this.#addLayer(readFileSync(join(folder, 'image.tar')));
   }
 

@@ -1,13 +1,10 @@
 import type { JWK, JWTPayload } from 'jose';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import http from 'node:http';
-import https from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Configuration, Provider } from 'oidc-provider';
 import { detachKeyPair } from './key-pair.js';
 import { ownLoopbackHost } from './loopback-host.js';
+import { MockServer } from './mock-server.js';
 import type { OidcCallback } from './oidc-browser.js';
 import { followAuthUrl } from './oidc-browser.js';
 import { LOGIN_PAGE, serveLoginPage } from './oidc-login-page.js';
@@ -48,19 +45,16 @@ export class OidcProvider {
   editIdToken: ((claims: JWTPayload) => Promise<string>) | undefined;
   readonly #options: OidcProviderOptions;
   readonly #host: string;
-  readonly #server: Server;
   readonly #storages = new Map<string, OidcStorage>();
+  #server: MockServer | undefined;
   #port = 0;
   /** The first one signs. */
   #keys: readonly [JWK, ...JWK[]] = [newKey()];
   #provider: Provider | undefined;
 
   private constructor(options: OidcProviderOptions) {
-    const { tls } = options;
-    const handle = (request: IncomingMessage, response: ServerResponse): void => this.#handle(request, response);
     this.#options = options;
-    this.#host = tls === undefined ? ownLoopbackHost() : '127.0.0.1';
-    this.#server = tls === undefined ? http.createServer(handle) : https.createServer(tls, handle);
+    this.#host = options.tls === undefined ? ownLoopbackHost() : '127.0.0.1';
   }
 
   static async start(options: OidcProviderOptions = {}): Promise<OidcProvider> {
@@ -115,16 +109,14 @@ export class OidcProvider {
   /** Listens again on the same address, with the same keys, sessions and codes. */
   async restart(): Promise<void> {
     await this.stop();
-    await once(this.#server.listen(this.#port, this.#host), 'listening');
-    this.#port = (this.#server.address() as AddressInfo).port;
+    const options = { host: this.#host, port: this.#port, tls: this.#options.tls };
+    this.#server = await MockServer.start((request, response) => this.#handle(request, response), options);
+    this.#port = this.#server.port;
     this.#provider = await this.#create();
   }
 
   async stop(): Promise<void> {
-    if (!this.#server.listening) return;
-    const closed = once(this.#server.close(), 'close');
-    this.#server.closeAllConnections();
-    await closed;
+    await this.#server?.close();
   }
 
   #handle(request: IncomingMessage, response: ServerResponse): void {

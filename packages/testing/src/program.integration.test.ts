@@ -1,14 +1,13 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, expect, test } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Program } from './program.js';
+import { createTempDirectory } from './temp-directory.js';
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'program-'));
+  directory = createTempDirectory();
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 function program(source: string, args: readonly string[] = [], environment = {}): Program {
   const file = join(directory, `${Math.random()}.mjs`);

@@ -1,11 +1,10 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from './eventually.js';
 import { ownLoopbackHost } from './loopback-host.js';
 import { Program } from './program.js';
 import { programOnPath } from './program-on-path.js';
-import { removeDirectory } from './temp-directory.js';
+import { createTempDirectory, removeDirectory } from './temp-directory.js';
 
 const VAULT = programOnPath('vault');
 
@@ -16,7 +15,7 @@ export const hasVault = VAULT !== undefined;
 export class VaultServer {
   readonly host = ownLoopbackHost();
   readonly address: string = `http://${this.host}:8200`;
-  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-vault-'));
+  readonly #directory = createTempDirectory();
   #program: Program | undefined;
   #unsealKey = '';
   #rootToken = '';

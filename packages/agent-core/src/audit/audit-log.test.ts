@@ -1,11 +1,10 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
 import { Secret } from '@steppe/domain';
 import type { ApiCall } from '@steppe/http/internal';
-import { SimClock } from '@steppe/testing';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import { createHash } from 'node:crypto';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AuditLog } from './audit-log.js';
 import { verifyAuditLog } from './verify-audit-log.js';
@@ -13,10 +12,9 @@ import { verifyAuditLog } from './verify-audit-log.js';
 let directory: string;
 let path: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-audit-'));
+  directory = createTempDirectory();
   path = join(directory, 'audit.log');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const callOf = (method: string, url: string): ApiCall => ({
   id: 'request-1',

@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { claimDirs } from './directory-claims.js';
 
@@ -11,10 +10,8 @@ const onLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 let data = '';
 
 beforeEach(() => {
-  data = mkdtempSync(join(tmpdir(), 'steppe-claims-'));
+  data = createTempDirectory();
 });
-
-afterEach(() => rmSync(data, { recursive: true }));
 
 onLinux('claims directories that do not exist yet, until it is released', () => {
   const directories = [join(data, 'new', 'server'), join(data, 'client/')];

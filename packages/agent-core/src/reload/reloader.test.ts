@@ -1,29 +1,24 @@
 import { expect, test } from '@jest/globals';
 import { defaultAgentConfig } from '@steppe/config';
-import { RecordingLogger } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Reloader } from './reloader.js';
 import { tlsFiles } from './tls-files.js';
 
 test('logs a renewed certificate as changed, although its path is the same', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-reload-'));
-  try {
-    const certFile = join(directory, 'cert.pem');
-    writeFileSync(certFile, 'old');
-    const defaults = defaultAgentConfig();
-    const config = { ...defaults, tls: { ...defaults.tls, certFile } };
-    const logger = new RecordingLogger();
-    const reloader = new Reloader(config, { read: () => Promise.resolve(config), files: tlsFiles, logger });
-    writeFileSync(certFile, 'new');
-    await reloader.reload();
-    await reloader.reload();
-    expect(logger.lines.filter(({ message }) => message === 'configuration reloaded')).toEqual([
-      expect.objectContaining({ fields: { changed: ['tls.cert_file'], needs_restart: [] } }),
-      expect.objectContaining({ fields: { changed: [], needs_restart: [] } }),
-    ]);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const directory = createTempDirectory();
+  const certFile = join(directory, 'cert.pem');
+  writeFileSync(certFile, 'old');
+  const defaults = defaultAgentConfig();
+  const config = { ...defaults, tls: { ...defaults.tls, certFile } };
+  const logger = new RecordingLogger();
+  const reloader = new Reloader(config, { read: () => Promise.resolve(config), files: tlsFiles, logger });
+  writeFileSync(certFile, 'new');
+  await reloader.reload();
+  await reloader.reload();
+  expect(logger.lines.filter(({ message }) => message === 'configuration reloaded')).toEqual([
+    expect.objectContaining({ fields: { changed: ['tls.cert_file'], needs_restart: [] } }),
+    expect.objectContaining({ fields: { changed: [], needs_restart: [] } }),
+  ]);
 });

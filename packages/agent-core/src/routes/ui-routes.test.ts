@@ -1,17 +1,16 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Reply } from '@steppe/http';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UiRoutes } from './ui-routes.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-console-'));
+const directory = createTempDirectory();
 writeFileSync(
   join(directory, 'index.html'),
   '<html data-acl="ACL"><base href="BASE"><link nonce="NONCE"><meta content="REGION">',
 );
 writeFileSync(join(directory, 'main-1.js'), 'start()');
-afterAll(() => rmSync(directory, { recursive: true }));
 
 type Bytes = Extract<Reply, { readonly kind: 'bytes' }>;
 const asked = (routes: UiRoutes, path: string): Bytes =>

@@ -1,12 +1,11 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { AgentConfig, Layer } from '@steppe/config';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { validateTls } from './validate-tls.js';
 
@@ -63,7 +62,7 @@ skipUnless(
   'openssl is not installed',
 )('TLS settings', () => {
   beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-tls-'));
+    directory = createTempDirectory();
     issue('ca', 'ca', 900, CA);
     issue('short', 'short', 5, CA);
     issue('middle', 'ca', 100, CA);
@@ -87,7 +86,6 @@ skipUnless(
     write('reversed', read('middle') + read('deep'));
     write('combined', `\uFEFF${read('server.key')}${read('server')}`.replaceAll('\n', '\r\n'));
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   test.each<readonly [Case, string]>([
     [{ ca: '', cert: '', key: '' }, 'tls.ca_file: is required when tls.rpc is on'],

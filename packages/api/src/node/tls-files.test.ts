@@ -1,11 +1,10 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tlsOptions } from './tls-files.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'tls-files-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 const write = (name: string, text: string): string => {
   const path = join(directory, name);

@@ -1,5 +1,5 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import fc from 'fast-check';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -10,16 +10,13 @@ import {
   linkSync,
   lutimesSync,
   mkdirSync,
-  mkdtempSync,
   openSync,
   readFileSync,
   readlinkSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BytePath } from '../files/byte-path.js';
 import { bytePath, bytesOf, statsOf, walk } from '../files/byte-path.js';
@@ -33,8 +30,7 @@ const TIMEOUT_MS = 3_000 * RUNS;
 const LIMITS = { ...EXAMPLE_LIMITS, unpackedFiles: 0, unpackedBytes: 0 };
 const PAGE = 4_096;
 
-const scratch = mkdtempSync(join(tmpdir(), 'steppe-archives-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = createTempDirectory();
 
 /** Few, so that an appended archive often repeats one. */
 const NAMES = [
@@ -147,7 +143,7 @@ skipUnless(test, isGnuTar, 'GNU tar is not installed')(
   'what GNU tar has packed is unpacked as GNU tar does it',
   async () => {
     const property = fc.asyncProperty(archives, async ({ format, blocking, tree, appended, compression, split }) => {
-      const cwd = mkdtempSync(join(scratch, 'tar-'));
+      const cwd = createTempDirectory(scratch);
       const tar = (options: string): boolean => spawnSync('tar', options.split(' '), { cwd }).status === 0;
       createTree(join(cwd, 'one'), tree, 'one');
       // The old formats cannot store every name and time, and tar then packs the rest.
@@ -176,7 +172,6 @@ skipUnless(test, isGnuTar, 'GNU tar is not installed')(
 
       const hasTimes = appended === undefined && !/v7|ustar/.test(format);
       expect(described(ours, hasTimes)).toEqual(described(theirs, hasTimes));
-      rmSync(cwd, { recursive: true });
     });
     await fc.assert(property, { numRuns: RUNS, endOnFailure: true });
   },
@@ -188,14 +183,13 @@ skipUnless(test, programOnPath('zip') !== undefined, 'zip is not installed')(
   async () => {
     const options = fc.subarray(['-0', '-fz', '-X']);
     const property = fc.asyncProperty(trees, options, fc.constantFrom('C', 'C.UTF-8'), async (tree, flags, locale) => {
-      const directory = mkdtempSync(join(scratch, 'zip-'));
+      const directory = createTempDirectory(scratch);
       const [cwd, ours] = [join(directory, 'tree'), join(directory, 'ours')];
       createTree(cwd, tree, 'one');
       execFileSync('zip', ['-qry', ...flags, '../archive.zip', '.'], { cwd, env: { ...process.env, LC_ALL: locale } });
       mkdirSync(ours);
       await unpackArchive(join(directory, 'archive.zip'), { container: 'zip' }, ours, LIMITS);
       expect(treeListing(ours)).toEqual(treeListing(cwd));
-      rmSync(directory, { recursive: true });
     });
     await fc.assert(property, { numRuns: Math.ceil(RUNS / 4), endOnFailure: true });
   },

@@ -1,6 +1,6 @@
-import { afterAll, describe, expect, test } from '@jest/globals';
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { exampleZip } from '../testing/example-archives.js';
@@ -11,12 +11,11 @@ import { treeListing } from '../testing/tree-listing.js';
 import type { ArchiveKind } from './archive-kind.js';
 import { unpackArchive } from './unpack.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-unpack-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 /** @returns the directory with the files */
 async function unpack(archive: Buffer, kind: ArchiveKind = { container: 'tar' }, limits = EXAMPLE_LIMITS) {
-  const files = join(mkdtempSync(join(directory, 'case-')), 'files');
+  const files = join(createTempDirectory(directory), 'files');
   mkdirSync(files);
   writeFileSync(`${files}.packed`, archive);
   await unpackArchive(`${files}.packed`, kind, files, limits);

@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { defaultAgentConfig } from '@steppe/config';
 import { SystemClock } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger } from '@steppe/testing';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exampleRequest } from '../testing/example-request.js';
 import { DownloadProgram } from './download-program.js';
@@ -11,10 +10,9 @@ import { downloadSettings } from './download-settings.js';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-program-'));
+  directory = createTempDirectory();
   mkdirSync(join(directory, 'alloc/web/tmp'), { recursive: true });
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const logger = new RecordingLogger();
 

@@ -1,8 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { execFile, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -86,13 +85,12 @@ withSshd('an agent that is not root', () => {
   const result = (name: string): string => readFileSync(join(directory, 'results', name), 'utf8').trim();
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-ssh-'));
+    directory = createTempDirectory();
     chmodSync(directory, 0o755);
     writeFileSync(join(directory, 'agent.mjs'), AGENT, { mode: 0o644 });
     const env = { PATH: process.env['PATH'], CHECKOUT, NODE: process.execPath, SSHD };
     await promisify(execFile)('unshare', [...NAMESPACES, 'sh', '-c', `umask 022${MACHINE}`], { cwd: directory, env });
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   test('clones over SSH with its own key, known hosts and configuration, and with those of the system', () => {
     expect(result('own')).toBe('cloned');

@@ -1,17 +1,17 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { beforeAll, beforeEach, expect, test } from '@jest/globals';
+import type { MockServer } from '@steppe/testing';
+import { createTempDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DownloadRequest } from '../download/download-request.js';
 import { downloadAndPlace } from '../testing/download-and-place.js';
 import { exampleRequest } from '../testing/example-request.js';
-import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-git-'));
-const repository = join(directory, 'repository');
-let server: ExampleServer;
+let repository: string;
+let task: string;
+let server: MockServer;
 let token: unknown;
 
 const git = (...args: readonly string[]): string =>
@@ -27,8 +27,6 @@ function commit(files: Readonly<Record<string, string>>): string {
 
 /** Serves the repository as plain files, which git understands. */
 beforeAll(async () => {
-  mkdirSync(join(repository, 'docs'), { recursive: true });
-  git('init', '--quiet', '--initial-branch', 'main');
   server = await startServer(({ url = '', headers }, response) => {
     token = headers['x-token'];
     try {
@@ -39,14 +37,13 @@ beforeAll(async () => {
     }
   });
 });
-afterAll(async () => {
-  rmSync(directory, { recursive: true });
-  await server.stop();
-});
 
-let task: string;
 beforeEach(() => {
-  task = mkdtempSync(join(directory, 'task-'));
+  token = undefined;
+  repository = createTempDirectory();
+  mkdirSync(join(repository, 'docs'));
+  git('init', '--quiet', '--initial-branch', 'main');
+  task = createTempDirectory();
   mkdirSync(join(task, 'tmp'));
 });
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>
@@ -81,13 +78,13 @@ test('the headers of the job are sent, and what cannot have an effect is refused
   await expect(get('?sshkey=abcd')).rejects.toThrow('sshkey is not a private key in base64');
 });
 
-test('the problem of git is the problem of the download', async () => {
+test('a failed clone reports the error of git', async () => {
   commit({ c: 'c' });
   await expect(get('', { options: { ref: 'nowhere' } })).rejects.toThrow(/^git: .*nowhere/s);
 });
 
 test('a repository with a link that leads out of it is refused', async () => {
   symlinkSync('docs/../..', join(repository, 'link'));
-  commit({});
+  commit({ 'docs/b': 'b' });
   await expect(get('')).rejects.toThrow('artifact includes symlink that resolves outside of sandbox: link');
 });

@@ -1,15 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { removeDirectory } from '@steppe/testing';
+import { createTempDirectory } from '@steppe/testing';
 import { once } from 'node:events';
-import { mkdtempSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { downloadFile } from './http-download.js';
 
 test('a body of unknown length that outlasts the timeout is not taken as complete', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-timeout-'));
+  const directory = createTempDirectory();
   const server = createServer((socket) => {
     socket.on('error', () => undefined).once('data', () => socket.write('HTTP/1.0 200 OK\r\n\r\nthe beginning'));
   }).listen(0, '127.0.0.1');
@@ -20,6 +18,5 @@ test('a body of unknown length that outlasts the timeout is not taken as complet
     await expect(downloadFile(join(directory, 'file'), request)).rejects.toThrow('took longer');
   } finally {
     server.close();
-    removeDirectory(directory);
   }
 });

@@ -1,13 +1,13 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import type { MockServer } from '@steppe/testing';
+import { createTempDirectory } from '@steppe/testing';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import type { DownloadRequest } from '../download/download-request.js';
 import { downloadAndPlace } from '../testing/download-and-place.js';
 import { EXAMPLE_LIMITS, exampleRequest } from '../testing/example-request.js';
-import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 import { rawTar } from '../testing/raw-tar.js';
 import { treeListing } from '../testing/tree-listing.js';
@@ -17,9 +17,9 @@ const TAR = rawTar({ name: 'app', body: TEXT });
 const TGZ = gzipSync(TAR);
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-encoding-'));
+const directory = createTempDirectory();
 let reply: { readonly encoding: string; readonly body: Buffer | string };
-let server: ExampleServer;
+let server: MockServer;
 beforeAll(async () => {
   server = await startServer(({ url }, response) => {
     if (url === '/sums')
@@ -29,14 +29,10 @@ beforeAll(async () => {
     else response.writeHead(200, { 'content-encoding': reply.encoding }).end(reply.body);
   });
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(directory, { recursive: true });
-});
 
 async function get(path: string, encoding: string, body: Buffer | string, changes: Partial<DownloadRequest> = {}) {
   reply = { encoding, body };
-  const task = mkdtempSync(join(directory, 'task-'));
+  const task = createTempDirectory(directory);
   mkdirSync(join(task, 'tmp'));
   await downloadAndPlace(exampleRequest(task, { source: `${server.url}/${path}`, ...changes }));
   return treeListing(join(task, 'local'));

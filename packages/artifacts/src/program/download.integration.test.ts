@@ -1,19 +1,9 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import type { MockServer } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DownloadRequest } from '../download/download-request.js';
@@ -22,13 +12,12 @@ import { exampleTarGz, exampleZip } from '../testing/example-archives.js';
 import { rawTar } from '../testing/raw-tar.js';
 import { treeListing } from '../testing/tree-listing.js';
 import { EXAMPLE_LIMITS, exampleRequest } from '../testing/example-request.js';
-import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 import { downloadAndPlace } from '../testing/download-and-place.js';
 
 const files = new Map<string, Buffer | string>();
 const seen: string[] = [];
-let server: ExampleServer;
+let server: MockServer;
 let directory: string;
 /** Where `/elsewhere` leads to. */
 let target = '';
@@ -47,14 +36,10 @@ beforeAll(async () => {
     else response.end(file);
   });
 });
-afterAll(() => server.stop());
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-artifact-'));
+  directory = createTempDirectory();
   mkdirSync(join(directory, 'tmp'));
   seen.length = 0;
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>
@@ -85,7 +70,6 @@ describe('a file', () => {
     const other = await startServer(({ headers }, response) => void response.end(JSON.stringify(headers)));
     target = `${other.url}/app`;
     await get('/elsewhere', { headers: { Authorization: 'Bearer hidden', 'X-Kind': 'a' } });
-    await other.stop();
     expect(read('local/elsewhere')).toContain('"x-kind":"a"');
     expect(read('local/elsewhere')).not.toContain('hidden');
   });
@@ -227,14 +211,13 @@ describe('an archive', () => {
 
 test('links that a task has made do not lead a download out of its directory', async () => {
   files.set('/app', 'hello');
-  const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
+  const outside = createTempDirectory();
   symlinkSync(outside, join(directory, 'local'));
   await expect(get('/app')).rejects.toThrow('local is not a directory');
   symlinkSync(join(outside, 'x'), join(directory, 'link'));
   await get('/app', { isFile: true, destination: { root: directory, path: ['link'] } });
   expect(read('link')).toBe('hello');
   expect(existsSync(join(outside, 'x'))).toBe(false);
-  rmSync(outside, { recursive: true });
 });
 
 test('the name of the agent is reserved in the directory of a task', async () => {
@@ -264,7 +247,6 @@ test('a proxy of the environment is used', async () => {
     await get('', { source: 'http://steppe.invalid/app' });
   } finally {
     process.env = before;
-    await proxy.stop();
   }
   expect(asked).toEqual(['http://steppe.invalid/app']);
   expect(read('local/app')).toBe('from the proxy');

@@ -1,19 +1,19 @@
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { beforeAll, beforeEach, expect, test } from '@jest/globals';
+import type { MockServer } from '@steppe/testing';
+import { createTempDirectory } from '@steppe/testing';
 import { AwsV4Signer } from 'aws4fetch';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DownloadRequest } from '../download/download-request.js';
 import { exampleRequest } from '../testing/example-request.js';
-import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 import { downloadAndPlace } from '../testing/download-and-place.js';
 import { treeListing } from '../testing/tree-listing.js';
 
 const OBJECTS = ['app/', 'app/a b+c.txt', 'app/sub/d', 'apple', 'bad/../../x'];
 let directory: string;
-let server: ExampleServer;
+let server: MockServer;
 let last: { readonly url: string; readonly headers: IncomingHttpHeaders };
 
 /** Answers like S3, with one object on each page. */
@@ -39,13 +39,9 @@ beforeAll(async () => {
     else response.writeHead(404).end();
   });
 });
-afterAll(() => server.stop());
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-s3-'));
+  directory = createTempDirectory();
   mkdirSync(join(directory, 'tmp'));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true });
 });
 
 const options = { aws_access_key_id: 'me', aws_access_key_secret: 'hidden' };

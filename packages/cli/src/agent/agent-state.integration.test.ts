@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ScriptedAgent } from '../testing/scripted-agent.js';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
@@ -57,8 +57,7 @@ describe('check', () => {
 });
 
 describe('operator client-state', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-state-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  const directory = createTempDirectory();
 
   test.each(['', 'client', 'client/allocs'])('finds the records from %j', async (below) => {
     mkdirSync(join(directory, 'client/allocs'), { recursive: true });

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { createServer as createTlsServer } from 'node:https';
-import { createServer } from 'node:http';
+import { MockServer } from '@steppe/testing';
+import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { createServer as createTcpServer } from 'node:net';
 import { runInMemory } from '../testing/scripted-agent.js';
 
@@ -15,16 +15,10 @@ const answering =
     response.writeHead(status, headers).end(body);
 
 /** Error text that `steppe job status` prints for a server. */
-async function toldOf(server: Server, scheme: 'http' | 'https' = 'http'): Promise<string> {
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  try {
-    const { port } = server.address() as AddressInfo;
-    const { code, error } = await runInMemory(['job', 'status', `-address=${scheme}://127.0.0.1:${port}`]);
-    expect(code).toBe(1);
-    return error.replace('Error querying jobs: ', '').replace(/^Get "\S+": /, '');
-  } finally {
-    await new Promise((resolve) => server.close(resolve));
-  }
+async function errorFrom({ port }: { readonly port: number }, scheme: 'http' | 'https' = 'http'): Promise<string> {
+  const { code, error } = await runInMemory(['job', 'status', `-address=${scheme}://127.0.0.1:${port}`]);
+  expect(code).toBe(1);
+  return error.replace('Error querying jobs: ', '').replace(/^Get "\S+": /, '');
 }
 
 test.each([
@@ -45,17 +39,19 @@ test.each([
     'Unexpected response code: 400 (the agent uses HTTPS, not HTTP: the address must begin with https://)',
   ],
 ])('explains a response with status %i and body %j', async (status, body, headers, told) => {
-  expect(await toldOf(createServer(answering(status, body, headers as Record<string, string>)))).toBe(`${told}\n`);
+  expect(await errorFrom(await MockServer.start(answering(status, body, headers as Record<string, string>)))).toBe(
+    `${told}\n`,
+  );
 });
 
 test('distinguishes an agent without TLS from an invalid certificate', async () => {
-  expect(await toldOf(createServer(answering(200, '[]')), 'https')).toBe(
+  expect(await errorFrom(await MockServer.start(answering(200, '[]')), 'https')).toBe(
     'the agent uses HTTP, not HTTPS: the address must begin with http://\n',
   );
 });
 
 test('suggests HTTPS when the server closes the connection', async () => {
-  expect(await toldOf(createTlsServer())).toBe(
+  expect(await errorFrom(await MockServer.start(undefined, { tls: {} }))).toBe(
     'the connection was closed without a response; the agent may require HTTPS\n',
   );
 });
@@ -65,5 +61,7 @@ test('reports a server that does not speak HTTP', async () => {
     socket.on('error', () => undefined).resume();
     socket.end('SSH-2.0-Server\r\n');
   });
-  expect(await toldOf(server)).toBe(`the response is not HTTP: ${NO_AGENT}\n`);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const error = await errorFrom(server.address() as AddressInfo).finally(() => server.close());
+  expect(error).toBe(`the response is not HTTP: ${NO_AGENT}\n`);
 });

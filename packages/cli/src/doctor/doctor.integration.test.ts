@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
@@ -123,10 +123,8 @@ const HEALTHY: Script = {
 };
 
 let agent: ScriptedAgent;
-let directory = '';
 afterEach(async () => {
   await agent.stop();
-  if (directory !== '') rmSync(directory, { recursive: true, force: true });
 });
 
 async function examine(changes: Script, args: readonly string[] = OPTIONS): Promise<Report> {
@@ -345,7 +343,7 @@ describe('this machine', () => {
   /** Without -address, so that the configuration names the agent. */
   async function examineMachine(server: string, more = ''): Promise<Report> {
     agent = await startScriptedAgent(HEALTHY);
-    directory = mkdtempSync(join(tmpdir(), 'steppe-doctor-'));
+    const directory = createTempDirectory();
     const file = join(directory, 'steppe', 'server.hcl');
     mkdirSync(join(directory, 'steppe'));
     const text = `data_dir = "${directory}/data"

@@ -1,12 +1,9 @@
 import { expect, test } from '@jest/globals';
+import { jobSpec } from '@steppe/testing';
 import { jobSupport } from './job-support.js';
 
-const job = (task: object, group: object = {}) => ({
-  ID: 'web',
-  TaskGroups: [
-    { Name: 'app', Tasks: [{ Name: 'main', Driver: 'docker', Config: { image: 'web' }, ...task }], ...group },
-  ],
-});
+const job = (task: object, group: object = {}) =>
+  jobSpec('web', { group: { Name: 'app', ...group }, task: { Driver: 'docker', Config: { image: 'web' }, ...task } });
 const template = (EmbeddedTmpl: string, more: object = {}) => ({
   Templates: [{ EmbeddedTmpl, DestPath: 'local/a', ...more }],
 });

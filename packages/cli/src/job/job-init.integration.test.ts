@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
@@ -12,12 +12,11 @@ const start = async (script: Script): Promise<ScriptedAgent> => {
   return agent;
 };
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'job-init-'));
+  directory = createTempDirectory();
 });
 afterEach(async () => {
   await agent?.stop();
   agent = undefined;
-  rmSync(directory, { recursive: true });
 });
 
 test.each([[[]], [['-short']], [['-connect']], [['-connect', '-short']]])(

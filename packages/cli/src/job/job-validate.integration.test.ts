@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
 import { join } from 'node:path';
 import type { ScriptedAgent } from '../testing/scripted-agent.js';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
@@ -70,7 +70,10 @@ describe('job validate', () => {
 
   describe('without an agent', () => {
     const validate = (text: string) =>
-      runInMemory(['job', 'validate', `-address=unix://${join(tmpdir(), 'no-agent-is-here.sock')}`, '-'], text);
+      runInMemory(
+        ['job', 'validate', `-address=unix://${join(createTempDirectory(), 'no-agent-is-here.sock')}`, '-'],
+        text,
+      );
     const told = "Driver configuration not validated since connection to Nomad agent couldn't be established.\n\n";
 
     test('accepts a valid job with any priority', async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ScriptedAgent } from '../testing/scripted-agent.js';
 import { startScriptedAgent } from '../testing/scripted-agent.js';
@@ -17,7 +17,7 @@ const AUTH_URLS: Readonly<Record<string, string>> = {
   odd: 'file:///page.html?state=st_1',
 };
 const EXPIRED = { status: 403, body: 'ACL token expired' };
-const root = mkdtempSync(join(tmpdir(), 'steppe-login-'));
+const root = createTempDirectory();
 let agent: ScriptedAgent;
 beforeAll(async () => {
   agent = await startScriptedAgent({
@@ -37,7 +37,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(root, { recursive: true });
 });
 
 const ANY_PORT = '-oidc-callback-addr=127.0.0.1:0';

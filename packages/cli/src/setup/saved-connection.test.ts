@@ -1,12 +1,12 @@
-import { afterAll, beforeEach, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../dispatch/main-command.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { meansJobInit } from './job-init-alias.js';
 
-const home = mkdtempSync(join(tmpdir(), 'steppe-home-'));
+const home = createTempDirectory();
 const file = join(home, 'steppe', 'connection.json');
 const SAVED = { address: 'https://10.0.0.11:4646', token: 'saved', tlsServerName: 'server.global.nomad' };
 
@@ -14,7 +14,6 @@ beforeEach(() => {
   mkdirSync(join(home, 'steppe'), { recursive: true });
   writeFileSync(file, JSON.stringify(SAVED));
 });
-afterAll(() => rmSync(home, { recursive: true }));
 
 async function output(line: string, variables: CliIo['environment'] = {}): Promise<string> {
   let text = '';

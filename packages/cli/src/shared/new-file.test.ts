@@ -1,11 +1,10 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { requireNewFile } from './new-file.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'new-file-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 test('a new file needs a free name in a directory that exists', async () => {
   const there = join(directory, 'there');

@@ -1,28 +1,23 @@
-import { afterEach, expect, test } from '@jest/globals';
-import { createServer } from 'node:http';
+import { expect, test } from '@jest/globals';
+import { closedPort, MockServer } from '@steppe/testing';
 import type { IncomingMessage } from 'node:http';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { createServer as createTcpServer } from 'node:net';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
-
-let proxy: Server | undefined;
-afterEach(() => new Promise<void>((resolve) => (proxy === undefined ? resolve() : proxy.close(() => resolve()))));
 
 /** A proxy that records requests and does not forward them. */
 async function startProxy(seen: string[]): Promise<string> {
   const note = ({ method, url, headers }: IncomingMessage) =>
     seen.push(`${method} ${url} ${headers['proxy-authorization'] ?? ''}`.trimEnd());
-  const server = createServer((request, response) => {
+  const server = await MockServer.start((request, response) => {
     note(request);
     response.end('[]');
   });
-  server.on('connect', (request, socket) => {
+  server.raw.on('connect', (request, socket) => {
     note(request);
     socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });
-  proxy = server;
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `127.0.0.1:${server.port}`;
 }
 
 test('sends requests through the proxy, with its credentials and the path of the address', async () => {
@@ -55,18 +50,16 @@ test('lets a SOCKS proxy resolve the host name', async () => {
       });
     });
   });
-  proxy = server;
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   const environment = { HTTP_PROXY: `socks5://127.0.0.1:${port}`, NOMAD_ADDR: 'http://gateway.test' };
-  expect((await runInMemory(['job', 'status'], '', { environment })).code).toBe(1);
+  const { code } = await runInMemory(['job', 'status'], '', { environment }).finally(() => server.close());
+  expect(code).toBe(1);
   expect(asked).toEqual(['gateway.test']);
 });
 
 test('names a proxy that refuses the connection', async () => {
-  const address = await startProxy([]);
-  await new Promise((resolve) => proxy?.close(resolve));
-  proxy = undefined;
+  const address = await closedPort();
   const environment = { HTTP_PROXY: `http://me:secret@${address}`, NOMAD_ADDR: 'http://gateway.test' };
   const { error } = await runInMemory(['job', 'status'], '', { environment });
   expect(error).toBe(

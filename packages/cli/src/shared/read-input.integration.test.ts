@@ -1,14 +1,13 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-input-'));
+  directory = createTempDirectory();
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const saved = (text: string, encoding: BufferEncoding): string => {
   const path = join(directory, 'saved');

@@ -1,7 +1,6 @@
 import type { CliCommand } from '@steppe/extension';
-import { createServer } from 'node:http';
+import { MockServer } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
 import { runCli } from '../dispatch/main-command.js';
@@ -66,10 +65,8 @@ export async function startScriptedAgent(script: Script): Promise<ScriptedAgent>
     if (body instanceof Readable) body.pipe(response);
     else response.end(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));
   };
-  const server = createServer((request, response) => void respond(request, response));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  const address = `http://127.0.0.1:${port}`;
+  const server = await MockServer.start((request, response) => void respond(request, response));
+  const address = server.url;
   return {
     address,
     requests,
@@ -80,11 +77,7 @@ export async function startScriptedAgent(script: Script): Promise<ScriptedAgent>
       }),
     run: (words, args = [], input = '', where = {}) =>
       runInMemory([...words.split(' '), `-address=${address}`, ...args], input, where),
-    stop: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    stop: () => server.close(),
   };
 }
 

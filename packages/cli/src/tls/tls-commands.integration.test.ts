@@ -1,22 +1,20 @@
 import { loadX509 } from '@steppe/certificates/internal';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import { runInMemory } from '../testing/scripted-agent.js';
 
 const before = process.cwd();
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-tls-'));
+  directory = createTempDirectory();
   process.chdir(directory);
 });
 afterEach(() => {
   process.chdir(before);
-  rmSync(directory, { recursive: true });
 });
 
 const run = (line: string) => runInMemory(line.split(' '));

@@ -1,16 +1,15 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { isAlive } from '@steppe/runtime';
+import { createTempDirectory } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { GuardedCommand } from './lock-guard.js';
 import { guardScript, machineMonotonic } from './lock-guard-program.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-guard-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTempDirectory();
 
 const PAST = { termAtMs: 0, killAtMs: 0 };
 const future = () => ({ termAtMs: machineMonotonic() + 600_000, killAtMs: machineMonotonic() + 600_100 });

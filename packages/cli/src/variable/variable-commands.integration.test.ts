@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
@@ -18,11 +18,10 @@ const VARIABLE = {
 let directory = '';
 let agent: ScriptedAgent | undefined;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-variable-'));
+  directory = createTempDirectory();
 });
 afterEach(async () => {
   await agent?.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 const start = async (script: Script): Promise<ScriptedAgent> => {
   agent = await startScriptedAgent(script);

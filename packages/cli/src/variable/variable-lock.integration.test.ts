@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { isAlive } from '@steppe/runtime';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -13,7 +13,7 @@ let agent: ScriptedAgent | undefined;
 afterEach(() => agent?.stop());
 
 test('a second interrupt kills a command that survives SIGTERM, and only then is the lock released', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-lock-'));
+  const directory = createTempDirectory();
   const [started, terminated] = [join(directory, 'started'), join(directory, 'terminated')];
   const lineIn = async (file: string): Promise<string> => {
     while (!existsSync(file) || !readFileSync(file, 'utf8').endsWith('\n')) await pause(10);
@@ -45,20 +45,16 @@ test('a second interrupt kills a command that survives SIGTERM, and only then is
       return () => undefined;
     },
   });
-  try {
-    pid = Number(await lineIn(started));
-    interrupt?.();
-    await lineIn(terminated);
-    interrupt?.();
-    expect(await code).toBe(137);
-    expect(errors).toEqual([
-      'Sending SIGTERM to the command; press Ctrl-C again to kill it\n',
-      'Sending SIGKILL to the command\n',
-    ]);
-    expect(aliveAtRelease).toEqual([false]);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  pid = Number(await lineIn(started));
+  interrupt?.();
+  await lineIn(terminated);
+  interrupt?.();
+  expect(await code).toBe(137);
+  expect(errors).toEqual([
+    'Sending SIGTERM to the command; press Ctrl-C again to kill it\n',
+    'Sending SIGKILL to the command\n',
+  ]);
+  expect(aliveAtRelease).toEqual([false]);
 });
 
 test('-early-return says that the command did not run, and exits with 0', async () => {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
 import { startScriptedAgent } from '../testing/scripted-agent.js';
@@ -19,7 +19,7 @@ const VOLUME = {
   Allocations: [],
 };
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-volume-'));
+const directory = createTempDirectory();
 let agent: ScriptedAgent | undefined;
 const start = async (script: Script): Promise<ScriptedAgent> => {
   agent = await startScriptedAgent(script);
@@ -27,7 +27,6 @@ const start = async (script: Script): Promise<ScriptedAgent> => {
 };
 afterEach(async () => {
   await agent?.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 test('creates a volume from a file, and waits until it is ready', async () => {
@@ -75,7 +74,6 @@ describe('a prefix of an id', () => {
   const argsFor = (files: readonly string[], id: string) => (files.length === 0 ? [id] : [`-id=${id}`, ...files]);
 
   test.each(commands)('%s accepts it if there is only one match', async (command, args) => {
-    mkdirSync(directory, { recursive: true });
     writeFileSync(file, 'name = "logs"\ntype = "host"');
     const { run, requests } = await start(script);
     const { code, out, error } = await run(command, argsFor(args, '5b1'));
@@ -86,7 +84,6 @@ describe('a prefix of an id', () => {
   });
 
   test.each(commands)('%s refuses it with a list if there are several', async (command, args) => {
-    mkdirSync(directory, { recursive: true });
     writeFileSync(file, 'name = "logs"\ntype = "host"');
     const { run, requests } = await start(script);
     const { code, error } = await run(command, argsFor(args, '5b'));

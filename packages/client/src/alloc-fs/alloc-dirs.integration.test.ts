@@ -1,28 +1,24 @@
 import { processId } from '@steppe/runtime';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import {
   chownSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allocId } from '../testing/example-alloc.js';
 import { DiskAllocDirs } from './alloc-dirs.js';
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-folders-'));
+  directory = createTempDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
 const modeOf = (path: string): number => statSync(path).mode & 0o777;

@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
+import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskAllocDirs } from './alloc-dirs.js';
@@ -11,12 +11,11 @@ const OTHER_DEVICE = '/dev/shm';
 
 let [data, current, legacy] = ['', '', ''];
 beforeEach(async () => {
-  data = mkdtempSync(join(tmpdir(), 'steppe-parents-'));
+  data = createTempDirectory();
   [current, legacy] = [join(data, 'alloc'), join(data, 'client', 'alloc')];
   mkdirSync(join(data, 'client'), { mode: 0o700 });
   await new DiskAllocDirs(legacy).make(OLD, ['web']);
 });
-afterEach(() => rmSync(data, { recursive: true }));
 
 const upgraded = (directory = current): DiskAllocDirs =>
   new DiskAllocDirs(new AllocParents(directory, { legacy, mayHaveForeign: true }), {
@@ -64,12 +63,8 @@ const hasOtherDevice = existsSync(OTHER_DEVICE) && statSync(OTHER_DEVICE).dev !=
 const testWithOtherDevice = skipUnless(test, hasOtherDevice, 'needs a second file system');
 
 testWithOtherDevice('on another file system, the old directory is used until it is empty', async () => {
-  const far = mkdtempSync(join(OTHER_DEVICE, 'steppe-parents-'));
-  try {
-    expect(upgraded(far).root(NEW)).toBe(join(legacy, NEW));
-    await upgraded(far).remove(OLD);
-    expect(upgraded(far).root(NEW)).toBe(join(far, NEW));
-  } finally {
-    rmSync(far, { recursive: true });
-  }
+  const far = createTempDirectory(OTHER_DEVICE);
+  expect(upgraded(far).root(NEW)).toBe(join(legacy, NEW));
+  await upgraded(far).remove(OLD);
+  expect(upgraded(far).root(NEW)).toBe(join(far, NEW));
 });

@@ -1,19 +1,8 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { SeededRandom, skipUnless } from '@steppe/testing';
+import { createTempDirectory, SeededRandom, skipUnless } from '@steppe/testing';
 import { once } from 'node:events';
-import {
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
@@ -67,9 +56,8 @@ for (let n = 0; Atomics.load(state, 0) === 0; n += 1) try { swap(paths[order[n %
 
 let directory = '';
 beforeEach(() => {
-  directory = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-hostile-')));
+  directory = createTempDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Everything about a tree that the agent could change. */
 const snapshot = (root: string) =>
@@ -102,7 +90,7 @@ function operations(directories: DiskAllocDirs): Readonly<Record<string, () => P
         ),
       ),
     artifact: async () => {
-      const staged = mkdtempSync(join(directory, 'staged-'));
+      const staged = createTempDirectory(directory);
       mkdirSync(join(staged, 'local/sub'), { recursive: true });
       for (const path of ['local/file', 'local/sub/file']) writeFileSync(join(staged, path), 'artifact');
       await using(Directory.open(staged), (from) => using(openBelow(root, ['web']), (to) => moveContents(from, to)));

@@ -1,15 +1,14 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { chmodSync, linkSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { chmodSync, linkSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeExecutable } from './make-executable.js';
 
 let base: string;
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'steppe-executable-'));
+  base = createTempDirectory();
   mkdirSync(at('a/web/local'), { recursive: true });
 });
-afterEach(() => rmSync(base, { recursive: true }));
 
 const at = (path: string): string => join(base, path);
 const modeOf = (path: string): number => statSync(at(path)).mode & 0o7777;

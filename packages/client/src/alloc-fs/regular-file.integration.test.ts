@@ -1,17 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import {
-  linkSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Directory, using } from './directory.js';
 import { openForAppend, readRegular, updateFile } from './regular-file.js';
@@ -21,12 +11,11 @@ const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
 let path = '';
 let directory: Directory;
 beforeEach(() => {
-  path = mkdtempSync(join(tmpdir(), 'steppe-regular-'));
+  path = createTempDirectory();
   directory = Directory.open(path);
 });
 afterEach(() => {
   directory.close();
-  rmSync(path, { recursive: true });
 });
 
 const read = (name: string, maxBytes = 10) => using(directory.entry(name), (file) => readRegular(file, maxBytes));

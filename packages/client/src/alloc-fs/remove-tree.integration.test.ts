@@ -1,7 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Directory, using } from './directory.js';
@@ -11,13 +11,12 @@ import { removeTree } from './remove-tree.js';
 let root = '';
 let tree = '';
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'steppe-remove-'));
+  root = createTempDirectory();
   tree = join(root, 'tree');
   mkdirSync(join(tree, 'a', 'b'), { recursive: true });
   mkdirSync(join(root, 'other'));
   writeFileSync(join(root, 'other', 'kept'), '');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const remove = () => using(Directory.open(root), (parent) => removeTree(parent, 'tree'));
 const left = () => [readdirSync(root), readdirSync(join(root, 'other'))];

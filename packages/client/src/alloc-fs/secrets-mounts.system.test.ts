@@ -1,7 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RecordingLogger, removeDirectory, SimClock, skipUnless } from '@steppe/testing';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskAllocDirs } from './alloc-dirs.js';
@@ -15,9 +15,10 @@ const testWithMounts = skipUnless(test, mountProblem(tmpdir()) === undefined, 'n
 
 let allocations = '';
 beforeEach(() => {
-  allocations = mkdtempSync(join(tmpdir(), 'steppe secrets-'));
+  // The mount table escapes spaces.
+  allocations = join(createTempDirectory(), 'with space');
+  mkdirSync(allocations, { mode: 0o700 });
 });
-afterEach(() => removeDirectory(allocations));
 
 /** The directories of a newly started agent. */
 function agent({ isEnabled = true } = {}) {

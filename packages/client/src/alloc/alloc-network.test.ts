@@ -12,16 +12,16 @@ import { FakeTaskDriver, GOOD_END } from '../testing/fake-task-driver.js';
 const JOINS = { fileSystem: 'node', groupNetwork: true, hostname: true } as const;
 const PORTS = [{ label: 'http', value: 23_456, to: 80, hostIp: '10.0.0.1' }];
 
+type RunnerDeps = NonNullable<Parameters<typeof createRunner>[1]>;
+interface NodeState extends Pick<RunnerDeps, 'record' | 'driver' | 'files' | 'boot'> {
+  readonly networks?: FakeGroupNetworks;
+}
+
 /** A runner for a group with this network, on a node that can create networks. */
 function create(
   network: object,
   options: Parameters<typeof createRunner>[0] = {},
-  {
-    networks = new FakeGroupNetworks(),
-    ...rest
-  }: { networks?: FakeGroupNetworks } & NonNullable<
-    Pick<NonNullable<Parameters<typeof createRunner>[1]>, 'record' | 'driver' | 'files' | 'boot'>
-  > = {},
+  { networks = new FakeGroupNetworks(), ...rest }: NodeState = {},
 ) {
   const clock = new SimClock();
   const driver = rest.driver ?? new FakeTaskDriver({ clock });
@@ -41,7 +41,7 @@ function create(
 }
 
 describe('a group with a network of its own', () => {
-  test('has it before its first and until after its last task', async () => {
+  test('creates the network before the first task starts, and removes it after the last one stops', async () => {
     const { driver, networks, runner, start } = create({ Mode: 'bridge', Hostname: 'web-${NOMAD_ALLOC_INDEX}' });
     driver.onStart = () => expect(networks.existing.has(ALLOC_ID)).toBe(true);
     await start();
@@ -63,7 +63,7 @@ describe('a group with a network of its own', () => {
     expect(runner.record.network).toBeUndefined();
   });
 
-  test('keeps it while the agent restarts', async () => {
+  test('keeps the network while the agent restarts', async () => {
     const first = create({ Mode: 'bridge' });
     await first.start();
     const { record } = first.runner;
@@ -95,7 +95,7 @@ describe('a group with a network of its own', () => {
     await second.runner.stop();
   });
 
-  test('does not trust its record after a reboot', async () => {
+  test('ignores the recorded network after a reboot', async () => {
     const first = create({ Mode: 'bridge' });
     await first.start();
     await first.runner.detach();
@@ -122,7 +122,7 @@ describe('a group with a network of its own', () => {
     expect(runner.report.networkStatus?.address).toBe('172.26.64.3');
   });
 
-  test('notices that its container has died although no task has', async () => {
+  test('replaces the network when its container dies while the tasks run', async () => {
     const networks = new FakeGroupNetworks();
     let holder = { namespace: '/proc/77/ns/net', containerId: 'c1', address: '172.26.64.2', hostname: '' };
     const created = jest.spyOn(networks, 'create').mockImplementation(async () => holder);
@@ -167,7 +167,7 @@ describe('a group with a network of its own', () => {
     expect([...driver.processes.values()].map((task) => task.start.surroundings?.network)).toEqual([holder]);
   });
 
-  test('removes what an agent left behind that was killed after the last task', async () => {
+  test('removes a leftover network if the agent was killed after the last task ended', async () => {
     const { runner, start, driver, networks } = create({ Mode: 'bridge' }, { type: 'batch' });
     await start();
     const { network } = runner.record;
@@ -181,7 +181,7 @@ describe('a group with a network of its own', () => {
     expect(networks.existing.size).toBe(0);
   });
 
-  test('does not get it if it is stopped before', async () => {
+  test('creates no network if the allocation stops right after its start', async () => {
     const { clock, networks, runner } = create({ Mode: 'bridge' });
     runner.start();
     await runner.stop();
@@ -189,7 +189,7 @@ describe('a group with a network of its own', () => {
     expect([networks.requests, networks.existing.size]).toEqual([[], 0]);
   });
 
-  test('does not wait for it when it is stopped, or when the agent stops', async () => {
+  test('stops waiting for a slow network when the allocation or the agent stops', async () => {
     const networks = new FakeGroupNetworks();
     networks.isSlow = true;
     const stopped = create({ Mode: 'bridge' }, {}, { networks });
@@ -204,7 +204,7 @@ describe('a group with a network of its own', () => {
     expect(left.runner.report.clientStatus).toBe('pending');
   });
 
-  test('is stopped without leaving what an agent created that was killed before it could record it', async () => {
+  test('removes an unrecorded network that a killed agent left, when the allocation stops', async () => {
     const first = create({ Mode: 'bridge' });
     first.networks.isSlow = true;
     await first.start();
@@ -218,7 +218,7 @@ describe('a group with a network of its own', () => {
     expect(networks.existing.size).toBe(0);
   });
 
-  test('fails all tasks if it cannot be created', async () => {
+  test('fails all tasks if the network cannot be created', async () => {
     const networks = new FakeGroupNetworks();
     networks.problem = 'no address is free';
     const { events, message, runner, start } = create({ Mode: 'bridge' }, {}, { networks });

@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
-import { RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { AllocRecord } from './alloc-record.js';
@@ -10,9 +9,8 @@ import { FileAllocStore } from './file-alloc-store.js';
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-store-'));
+  directory = createTempDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const record = (n: number): AllocRecord => {
   const { allocation, job } = exampleAlloc({ id: allocId(n) });

@@ -1,11 +1,10 @@
-import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { coresText } from '@steppe/domain';
 import { isAlive, SystemClock } from '@steppe/runtime';
-import { eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cgroupVersion, prepareCgroups } from './cgroup-hierarchy.js';
 import type { TaskStart } from '../drivers/task-driver.js';
@@ -28,9 +27,8 @@ const startOf = (cores: readonly number[]): TaskStart =>
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'steppe-cgroups-'));
+  root = createTempDirectory();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Files of a plan by path below its place, with their texts. */
 const written = (version: 1 | 2, limits: Partial<TaskLimits> = {}) => {

@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Secret, TASK_GROUP_WIRE } from '@steppe/domain';
 import { provide } from '@steppe/runtime/di';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import type { Container } from 'inversify';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { exampleContainer } from '../testing/example-container.js';
 import { ALLOC_ID, exampleAlloc } from '../testing/example-alloc.js';
@@ -35,8 +34,7 @@ async function start(container: Container) {
 
 describe('rebinding a part of the runtime', () => {
   test('NodeIdentity: the node registers with it, and stores no identity of its own', async () => {
-    const root = mkdtempSync(join(tmpdir(), 'steppe-parts-'));
-    cleanups.push(() => rmSync(root, { recursive: true, force: true }));
+    const root = createTempDirectory();
     const stateFolder = join(root, 'client');
     const { beat, container, link } = exampleContainer({ stateFolder });
     const id = '7c1d0b9e-0000-4000-8000-000000000001';

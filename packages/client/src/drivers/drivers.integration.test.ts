@@ -1,9 +1,9 @@
-import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TaskResources } from '@steppe/domain';
 import { isAlive, SystemClock } from '@steppe/runtime';
-import { skipUnless } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { recordsDirectory } from '../alloc-fs/records.js';
@@ -29,15 +29,14 @@ const node = new NodeDriver({
 let folder: string;
 const running: RunningTask[] = [];
 /** All tests share one supervisor. */
-const root = mkdtempSync(join(tmpdir(), 'steppe-drivers-'));
+const root = createTempDirectory();
 beforeEach(() => {
-  folder = mkdtempSync(join(root, 'alloc-'));
+  folder = createTempDirectory(root);
   for (const name of ['task', 'logs']) mkdirSync(join(folder, name));
 });
 afterEach(async () => {
   await Promise.all(running.splice(0).map((task) => task.stop({ signal: 'SIGKILL', timeoutMs: 0 })));
 });
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const RESOURCES = { cpu: 100, memoryMb: 100, memoryMaxMb: 0, diskMb: 0 } as TaskResources;
 const startOf = (config: object, changes: Partial<TaskStart> = {}): TaskStart => ({

@@ -1,12 +1,12 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findCommand } from './find-command.js';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-commands-'));
+  directory = createTempDirectory();
   for (const path of ['task/local/bin', 'own', 'machine']) mkdirSync(join(directory, path), { recursive: true });
   for (const file of [
     'task/local/run',
@@ -22,7 +22,6 @@ beforeEach(() => {
   }
   writeFileSync(join(directory, 'machine/ls'), '', { mode: 0o755 });
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   ['run', 'task/local/run'],

@@ -1,11 +1,10 @@
-import { afterAll, afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import type { TaskResources } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import { skipUnless } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { recordsDirectory } from '../alloc-fs/records.js';
@@ -24,19 +23,17 @@ const clock = new SystemClock();
 const driver = new RawExecDriver({ enabled: true }, { clock, program });
 const NOBODY = 65_534;
 /** Task records are stored next to the allocations, and only their owner may access them. */
-const allocations = mkdtempSync(join(tmpdir(), 'steppe-raw-exec-'));
+const allocations = createTempDirectory();
 chmodSync(allocations, 0o711);
-afterAll(() => rmSync(allocations, { recursive: true, force: true }));
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(allocations, 'alloc-'));
+  directory = createTempDirectory(allocations);
   chmodSync(directory, 0o711);
   for (const name of ['task/local', 'task/secrets', 'logs']) mkdirSync(join(directory, name), { recursive: true });
   chmodSync(join(directory, 'logs'), 0o1777);
   writeFileSync(join(directory, 'task/secrets/token'), 'a token', { mode: 0o600 });
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const startOf = (user: string, script: string): TaskStart => ({
   allocId: 'a1',

@@ -1,18 +1,16 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SimClock } from '@steppe/testing';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   renameSync,
   rmSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AllocFiles } from './alloc-files.js';
 import type { StreamQuery } from './alloc-files.js';
@@ -22,7 +20,7 @@ import type { LogQuery } from './log-reader.js';
 let outside = '';
 let root = '';
 beforeEach(() => {
-  outside = mkdtempSync(join(tmpdir(), 'steppe-files-'));
+  outside = createTempDirectory();
   root = join(outside, 'alloc-1');
   for (const directory of ['alloc/logs', 'alloc/data', 'web/local', 'web/secrets', 'web/.steppe']) {
     mkdirSync(join(root, directory), { recursive: true });
@@ -31,7 +29,6 @@ beforeEach(() => {
   writeFileSync(join(root, 'web/secrets/nomad_token'), 'jwt');
   writeFileSync(join(root, 'web/local/page'), 'hello world');
 });
-afterEach(() => rmSync(outside, { recursive: true, force: true }));
 
 const create = () => {
   const clock = new SimClock();

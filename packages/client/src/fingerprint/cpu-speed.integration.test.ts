@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processorStructure, smbiosTable } from '../testing/smbios-table.js';
 import { smbiosSpeed } from './cpu-speed.js';
@@ -37,12 +36,8 @@ skipUnless(
   entry.writeUInt32LE(TABLE.length, 0x0c);
   entry.writeUInt32LE(entry.length, 0x10);
   entry[5] = -entry.reduce((sum, byte) => sum + byte) & 0xff;
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-smbios-'));
-  try {
-    writeFileSync(join(directory, 'dump'), Buffer.concat([entry, TABLE]));
-    const text = execFileSync(dmidecode ?? '', ['--from-dump', join(directory, 'dump')], { encoding: 'utf8' });
-    expect(text).toMatch(new RegExp(`Current Speed: ${smbiosSpeed(TABLE)} MHz\\s+Status: Populated`));
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const directory = createTempDirectory();
+  writeFileSync(join(directory, 'dump'), Buffer.concat([entry, TABLE]));
+  const text = execFileSync(dmidecode ?? '', ['--from-dump', join(directory, 'dump')], { encoding: 'utf8' });
+  expect(text).toMatch(new RegExp(`Current Speed: ${smbiosSpeed(TABLE)} MHz\\s+Status: Populated`));
 });

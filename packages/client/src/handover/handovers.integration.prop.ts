@@ -1,22 +1,16 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { removeDirectory, SeededRandom, SimClock } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createTempDirectory, SeededRandom, SimClock } from '@steppe/testing';
 import { setImmediate } from 'node:timers/promises';
 import { Directory } from '../alloc-fs/directory.js';
 import type { ModelAllocation } from '../testing/handover-cluster.js';
 import { HandoverCluster } from '../testing/handover-cluster.js';
 
-const directories: string[] = [];
 afterEach(() => {
   jest.restoreAllMocks();
-  for (const directory of directories.splice(0)) removeDirectory(directory);
 });
 
 function createCluster(): HandoverCluster {
-  directories.push(mkdtempSync(join(tmpdir(), 'steppe-handover-')));
-  return new HandoverCluster(directories.at(-1) as string, new SimClock());
+  return new HandoverCluster(createTempDirectory(), new SimClock());
 }
 
 /**

@@ -1,10 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { Secret, SteppeError } from '@steppe/domain';
 import { abortable } from '@steppe/runtime/internal';
-import { removeDirectory, SimClock } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import type { ModelAllocation } from '../testing/handover-cluster.js';
@@ -18,14 +15,13 @@ let cluster: HandoverCluster;
 let first: ModelAllocation;
 
 beforeEach(async () => {
-  base = mkdtempSync(join(tmpdir(), 'steppe-handover-'));
+  base = createTempDirectory();
   clock = new SimClock();
   cluster = new HandoverCluster(base, clock);
   first = cluster.place('a');
   await cluster.setUp(first);
   cluster.write(first, 'rows');
 });
-afterEach(() => removeDirectory(base));
 
 const ROWS = ['rows', 'rows', 'rows'];
 const FIRST = 'previous allocation 5e8a1f2c on node "a"';

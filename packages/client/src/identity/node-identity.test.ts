@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SeededRandom } from '@steppe/testing';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, SeededRandom } from '@steppe/testing';
+import { readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadNodeIdentity } from './node-identity.js';
 
@@ -11,10 +10,9 @@ describe('node identity', () => {
   let root: string;
   let directory: string;
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), 'steppe-identity-'));
+    root = createTempDirectory();
     directory = join(root, 'state', 'client');
   });
-  afterEach(() => rmSync(root, { recursive: true }));
 
   const load = (seed = 1) => loadNodeIdentity(directory, { random: new SeededRandom(seed) });
 

@@ -1,10 +1,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { isTerminalAllocation } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import { eventually, RecordingLogger, removeDirectory, SimClock } from '@steppe/testing';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
 import { allocId, exampleAlloc } from '../testing/example-alloc.js';
@@ -35,7 +34,7 @@ class Node {
   readonly clock = new SimClock();
   readonly servers = new FakeRegion(this);
   readonly driver = new FakeTaskDriver(this);
-  readonly directory = mkdtempSync(join(tmpdir(), 'steppe-region-'));
+  readonly directory = createTempDirectory();
   readonly maxAllocs: number;
   client!: ClientRuntimeImpl;
 
@@ -81,7 +80,6 @@ class Node {
   async remove() {
     nodes.delete(this);
     await this.client.stop();
-    removeDirectory(this.directory);
   }
 
   /** Numbers of the allocations that have a process. */

@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
-import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Fingerprint, Fingerprinter } from '../fingerprint/fingerprinter.js';
 import type { ClientRuntimeOptions, NodeDescription } from '../options.js';
@@ -457,8 +456,7 @@ describe('statistics', () => {
 });
 
 describe('identity', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-client-'));
-  afterEach(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = createTempDirectory();
 
   test('is kept in the state directory', () => {
     const ids = [1, 2].map((seed) => {
@@ -530,7 +528,7 @@ describe('fingerprints that fail', () => {
   });
 
   test('keep the values from before a restart, unless those are unreadable', async () => {
-    const stateFolder = mkdtempSync(join(tmpdir(), 'steppe-fingerprints-'));
+    const stateFolder = createTempDirectory();
     const firstRegistration = async (fingerprint: () => Promise<Fingerprint>) => {
       const { client, link, start } = create({ stateFolder, fingerprinters: [ARCH, named('cpu', fingerprint)] });
       await start();
@@ -538,16 +536,12 @@ describe('fingerprints that fail', () => {
       const { attributes, resources } = link.registrations[0]?.registration ?? {};
       return [attributes?.['cpu.numcores'], resources?.cpuShares, client.fingerprintProblem()?.blocksPlacements];
     };
-    try {
-      expect(await firstRegistration(async () => CPU)).toEqual(['2', 4_000, undefined]);
-      expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
-      expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
-      const damaged = { format: 1, fingerprints: { cpu: { resources: { cpuShares: 'many' } } } };
-      writeFileSync(join(stateFolder, 'fingerprints.json'), JSON.stringify(damaged));
-      expect(await firstRegistration(broken)).toEqual([undefined, 0, true]);
-    } finally {
-      rmSync(stateFolder, { recursive: true });
-    }
+    expect(await firstRegistration(async () => CPU)).toEqual(['2', 4_000, undefined]);
+    expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
+    expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
+    const damaged = { format: 1, fingerprints: { cpu: { resources: { cpuShares: 'many' } } } };
+    writeFileSync(join(stateFolder, 'fingerprints.json'), JSON.stringify(damaged));
+    expect(await firstRegistration(broken)).toEqual([undefined, 0, true]);
   });
 
   test.each([

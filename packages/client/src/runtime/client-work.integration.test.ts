@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isAlive, noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
-import { RecordingLogger, SimClock, eventually, removeDirectory } from '@steppe/testing';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -32,12 +32,6 @@ const cleanups: (() => Promise<void> | void)[] = [];
 afterEach(async () => {
   for (const clean of cleanups.splice(0).toReversed()) await clean();
 });
-
-const temporaryDir = (): string => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-client-'));
-  cleanups.push(() => removeDirectory(directory));
-  return directory;
-};
 
 interface Setup extends Partial<ClientRuntimeOptions> {
   readonly clock: SimClock | SystemClock;
@@ -76,7 +70,7 @@ describe('a node in virtual time', () => {
       clock,
       allocLink,
       drivers: [driver],
-      allocFolder: temporaryDir(),
+      allocFolder: createTempDirectory(),
       ...options,
     });
     return { ...started, allocLink, clock, driver };
@@ -107,7 +101,7 @@ describe('a node in virtual time', () => {
     [true, 25_000],
     [false, 0],
   ])('with devMode %j, may take %i ms longer to stop while tasks run', async (devMode, more) => {
-    const { allocLink, client, clock, driver } = await create({ devMode, stateFolder: temporaryDir() });
+    const { allocLink, client, clock, driver } = await create({ devMode, stateFolder: createTempDirectory() });
     const before = client.stopTimeoutMs;
     const tasks = [exampleTask('main', { killTimeoutMs: 20_000 }), exampleTask('side', { killTimeoutMs: 5_000 })];
     allocLink.put(exampleAlloc({ tasks }));
@@ -202,7 +196,7 @@ describe('a node with real processes', () => {
 
   test('keeps a program running during an agent restart, without losing output or exit code', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryDir();
+    const stateFolder = createTempDirectory();
     const go = join(stateFolder, 'go');
     const script = `echo one of $NOMAD_JOB_ID in \${node.datacenter}; while [ ! -e ${go} ]; do sleep 0.05; done; echo two; exit 7`;
     allocLink.put(
@@ -245,7 +239,7 @@ describe('a node with real processes', () => {
     ['is truncated', truncated],
   ])('keeps a program running whose record %s, without starting it again', async (_, damage) => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryDir();
+    const stateFolder = createTempDirectory();
     const go = join(stateFolder, 'go');
     allocLink.put(
       exampleAlloc({ type: 'batch', tasks: [shell(`echo run; while [ ! -e ${go} ]; do sleep 0.05; done`)] }),
@@ -265,7 +259,7 @@ describe('a node with real processes', () => {
 
   test('ends a program without a record that the servers no longer want', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryDir();
+    const stateFolder = createTempDirectory();
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
     const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
     const pid = await eventually(async () => {

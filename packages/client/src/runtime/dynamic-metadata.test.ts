@@ -1,13 +1,11 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RecordingLogger } from '@steppe/testing';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, RecordingLogger } from '@steppe/testing';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DynamicMetadata } from './dynamic-metadata.js';
 
 let directory: string;
-beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'metadata-'))));
-afterEach(() => rm(directory, { recursive: true }));
+beforeEach(() => void (directory = createTempDirectory()));
 
 async function load(logger = new RecordingLogger()): Promise<DynamicMetadata> {
   const file = join(directory, 'metadata.json');

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { RecordingLogger } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, RecordingLogger } from '@steppe/testing';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RememberedServers } from './remembered-servers.js';
 
@@ -9,14 +8,13 @@ const SERVERS = ['10.0.0.1:4647', '10.0.0.2:4647'];
 let directory: string;
 let file: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-servers-'));
+  directory = createTempDirectory();
   file = join(directory, 'servers.json');
 });
 const opened: RememberedServers[] = [];
 afterEach(async () => {
   // Discarding a list writes in the background.
   await Promise.all(opened.splice(0).map((each) => each.settled()));
-  rmSync(directory, { recursive: true });
 });
 
 function open(seeds = ['a', 'b'], logger = new RecordingLogger()): RememberedServers {

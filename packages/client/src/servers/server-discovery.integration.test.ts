@@ -1,9 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { RecordingLogger, SimClock, removeDirectory } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
 import { FakeServerLink } from '../testing/fake-server-link.js';
 import { FixedRandom } from '../testing/fixed-random.js';
@@ -26,11 +23,10 @@ let stateFolder: string;
 const running: ClientRuntimeImpl[] = [];
 const stop = () => Promise.all(running.splice(0).map((client) => client.stop()));
 beforeEach(() => {
-  stateFolder = mkdtempSync(join(tmpdir(), 'steppe-discovery-'));
+  stateFolder = createTempDirectory();
 });
 afterEach(async () => {
   await stop();
-  removeDirectory(stateFolder);
 });
 
 async function start(seeds: readonly string[], alive: readonly string[], hosts = new Map<string, string>()) {

@@ -1,10 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
+import { jobSpec } from '@steppe/testing';
 import { turnForEnvironment } from './environment-turns.js';
 
 function turnOf(ID: string, ports: number): Promise<void> | undefined {
   const Networks = [{ DynamicPorts: Array.from({ length: ports }, (_, n) => ({ Label: `p${n}` })) }];
-  const job = JOB_WIRE.decode({ ID, TaskGroups: [{ Networks, Tasks: [{ Name: 't' }] }] }, 'Job');
+  const job = JOB_WIRE.decode(jobSpec(ID, { group: { Networks } }), 'Job');
   const [group] = job.taskGroups;
   const task = group?.tasks[0];
   if (group === undefined || task === undefined) throw new Error('there is no task');

@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import type { StoredVolume } from '@steppe/domain';
 import { DYNAMIC_VOLUME_WIRE, Secret } from '@steppe/domain';
-import { eventually, RecordingLogger, removeDirectory, SimClock } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
@@ -12,8 +11,7 @@ import { MkdirPlugin } from './mkdir-plugin.js';
 import { HostVolumeManager } from './host-volume-manager.js';
 
 let directory = '';
-beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'steppe-volumes-'))));
-afterEach(() => removeDirectory(directory));
+beforeEach(() => void (directory = createTempDirectory()));
 
 const volume = (id: string): StoredVolume => ({
   ...DYNAMIC_VOLUME_WIRE.empty,

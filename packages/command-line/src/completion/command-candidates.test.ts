@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import type { FlagTable } from '@steppe/values';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandCandidates } from './command-candidates.js';
 
@@ -65,13 +65,12 @@ describe('arguments', () => {
 describe('paths', () => {
   let directory: string;
   beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-paths-'));
+    directory = createTempDirectory();
     for (const name of ['web.hcl', 'my job.hcl', '.hidden']) writeFileSync(join(directory, name), '');
     mkdirSync(join(directory, 'jobs'));
     symlinkSync('jobs', join(directory, 'linked'));
     symlinkSync('nothing', join(directory, 'broken'));
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   const inDirectory = async (takes: string, ...typed: readonly string[]) =>
     (await complete(takes, ...typed.map((word) => word.replace('DIR', directory))))

@@ -1,25 +1,22 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import {
   chmodSync,
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changeCompletion } from './change-completion.js';
 
 let home: string;
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'steppe-home-'));
+  home = createTempDirectory();
 });
-afterEach(() => rmSync(home, { recursive: true }));
 
 const path = (name: string): string => join(home, name);
 const change = (flag: string, command = '/usr/bin/steppe') =>

@@ -1,17 +1,16 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diskFiles } from './config-files.js';
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-config-'));
+  directory = createTempDirectory();
   writeFileSync(join(directory, 'a.hcl'), 'region = "north"');
   symlinkSync(join(directory, 'a.hcl'), join(directory, 'b.hcl'));
   mkdirSync(join(directory, 'inner'));
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('lists files and links to files, but not directories', () => {
   expect(diskFiles.listFiles(directory).toSorted()).toEqual(['a.hcl', 'b.hcl']);

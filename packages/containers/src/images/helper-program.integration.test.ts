@@ -1,14 +1,12 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { eventually, SimClock } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, eventually, SimClock } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findCredentials } from './credentials.js';
 import { helperRunner } from './helper-program.js';
 import { imageName } from './image-name.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-helpers-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTempDirectory();
 let helpers = 0;
 
 /** Asks a helper that is a shell script, or one that does not exist. */

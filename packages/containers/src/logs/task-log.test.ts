@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { RotatingFile } from '@steppe/client';
-import { SeededRandom } from '@steppe/testing';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, SeededRandom } from '@steppe/testing';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogEntry } from './log-decoder.js';
 import { FrameDecoder, logEntry } from './log-decoder.js';
@@ -10,9 +9,8 @@ import { TaskLog } from './task-log.js';
 
 let folder = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-logs-'));
+  folder = createTempDirectory();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const open = (maxBytes = 1_000) => new RotatingFile({ folder, name: 'main.stdout', maxFiles: 9, maxBytes });
 const written = () =>

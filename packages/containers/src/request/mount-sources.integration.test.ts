@@ -1,19 +1,9 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { reservePrivateDir } from '@steppe/client/internal';
-import { removeDirectory, skipUnless } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { exampleTask } from '../testing/example-task.js';
 import { MountSources } from './mount-sources.js';
 
@@ -22,10 +12,9 @@ const mayMount = process.getuid?.() === 0 && spawnSync('unshare', ['--mount', 't
 let dir = '';
 let taskFolder = '';
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'steppe-sources-'));
+  dir = createTempDirectory();
   ({ taskFolder } = exampleTask(dir));
 });
-afterEach(() => removeDirectory(dir));
 
 const at = (path: string): string => resolve(taskFolder, path);
 const sourceOf = (path: string, isWritable = true) => ({ path: at(path), shown: path, isWritable, create: true });

@@ -1,12 +1,11 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { securityOptions } from './security.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-security-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTempDirectory();
 
 test('sends the content of a seccomp profile', () => {
   writeFileSync(join(directory, 'profile.json'), '{ "defaultAction": "SCMP_ACT_ALLOW" }');

@@ -1,8 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { eventually, MockServer } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DriverUnderTest } from '../testing/driver-under-test.js';
@@ -46,12 +44,14 @@ test.each(['docker', 'options'])('%s: the files for TLS authenticate both sides'
     fileURLToPath(new URL(`../../../agent/test-fixtures/tls/${name}.pem`, import.meta.url));
   const [ca, cert, key] = ['ca', 'server-global', 'server-global-key'].map((name) => readFileSync(fixture(name)));
   const seen: string[] = [];
-  const server = createServer({ ca, cert, key, requestCert: true }, (request, response) => {
-    seen.push(request.url ?? '');
-    response.setHeader('api-version', '1.41').end('{}');
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const endpoint = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const server = await MockServer.start(
+    (request, response) => {
+      seen.push(request.url ?? '');
+      response.setHeader('api-version', '1.41').end('{}');
+    },
+    { tls: { ca, cert, key, requestCert: true } },
+  );
+  const endpoint = `tcp://127.0.0.1:${server.port}`;
   const tls = { ca: fixture('ca'), cert: fixture('client'), key: fixture('client-key') };
   const options = {
     'docker.endpoint': endpoint,
@@ -59,14 +59,9 @@ test.each(['docker', 'options'])('%s: the files for TLS authenticate both sides'
     'docker.tls.cert': tls.cert,
     'docker.tls.key': tls.key,
   };
-  try {
-    await subject.configure(driver, driver === 'options' ? options : { endpoint, tls });
-    await expect(subject.driver.fingerprint()).resolves.toMatchObject({ healthy: true });
-    expect(seen).toContain('/_ping');
-  } finally {
-    server.closeAllConnections();
-    server.close();
-  }
+  await subject.configure(driver, driver === 'options' ? options : { endpoint, tls });
+  await expect(subject.driver.fingerprint()).resolves.toMatchObject({ healthy: true });
+  expect(seen).toContain('/_ping');
 });
 
 test.each(['docker', 'podman'])(

@@ -1,10 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import type { RunningCommand } from '@steppe/client';
 import { SystemClock } from '@steppe/runtime';
-import { mkdtempSync, rmSync } from 'node:fs';
-import type { Server } from 'node:http';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, MockServer } from '@steppe/testing';
 import { join } from 'node:path';
 import type { Duplex, Readable } from 'node:stream';
 import { EngineClient } from '../engine/engine-client.js';
@@ -12,23 +9,25 @@ import { Engine } from '../engine/engine.js';
 import { containerCommand } from './container-command.js';
 
 let directory = '';
-let server: Server;
 /** Bodies of the calls, by path. */
 let bodies: Record<string, unknown> = {};
 /** Whether the engine switches the protocol, as new ones do. */
 let hasUpgrade = true;
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-exec-'));
+  directory = createTempDirectory();
   bodies = {};
-  server = createServer((request, answer) => {
-    let text = '';
-    request.on('data', (chunk: Buffer) => (text += String(chunk)));
-    request.on('end', () => {
-      bodies[request.url ?? ''] = text === '' ? undefined : JSON.parse(text);
-      answer.end(JSON.stringify({ Id: 'e1', Running: false, ExitCode: 7, Pid: 0 }));
-    });
-  });
-  server.on('upgrade', (request, socket: Duplex, head: Buffer) => {
+  const server = await MockServer.start(
+    (request, answer) => {
+      let text = '';
+      request.on('data', (chunk: Buffer) => (text += String(chunk)));
+      request.on('end', () => {
+        bodies[request.url ?? ''] = text === '' ? undefined : JSON.parse(text);
+        answer.end(JSON.stringify({ Id: 'e1', Running: false, ExitCode: 7, Pid: 0 }));
+      });
+    },
+    { socketPath: join(directory, 'engine.sock') },
+  );
+  server.raw.on('upgrade', (request, socket: Duplex, head: Buffer) => {
     const length = Number(request.headers['content-length']);
     socket.unshift(head);
     const status = hasUpgrade ? '101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp' : '200 OK';
@@ -38,12 +37,6 @@ beforeEach(async () => {
       echo(socket);
     });
   });
-  await new Promise<void>((resolve) => server.listen(join(directory, 'engine.sock'), resolve));
-});
-afterEach(async () => {
-  server.closeAllConnections();
-  await new Promise((resolve) => server.close(resolve));
-  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Returns the input as output, and complains when it ends. */

@@ -1,8 +1,5 @@
 import type { RunningTask, TaskStart } from '@steppe/client';
-import { RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import type { ContainerDriver } from '../container-driver.js';
 import { dockerDriver } from '../docker-driver.js';
 import { podmanDriver } from '../podman/podman-driver.js';
@@ -12,7 +9,7 @@ import { FakeEngine } from './fake-engine.js';
 
 /** A container driver with an engine, a clock and a directory of its own. */
 export class DriverUnderTest {
-  readonly directory = mkdtempSync(join(tmpdir(), 'steppe-settings-'));
+  readonly directory = createTempDirectory();
   readonly engine = new FakeEngine();
   readonly clock = new SimClock();
   readonly logger = new RecordingLogger();
@@ -60,6 +57,5 @@ export class DriverUnderTest {
     await Promise.all(this.#running.map((running) => running.detach()));
     this.#driver?.close();
     await this.engine.stop();
-    rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { jobSpec } from '@steppe/testing';
 import { failingUses } from './failing-uses.js';
 import { JOB_WIRE } from './job.js';
 
@@ -7,7 +8,7 @@ const SIDECAR = { Lifecycle: { Hook: 'prestart', Sidecar: true } };
 const POSTSTOP = { Lifecycle: { Hook: 'poststop' } };
 
 const warnings = (Tasks: readonly object[], network: object = {}): readonly string[] =>
-  failingUses(JOB_WIRE.decode({ TaskGroups: [{ Name: 'front', Tasks, Networks: [network] }] }, 'Job'));
+  failingUses(JOB_WIRE.decode(jobSpec('web', { group: { Tasks, Networks: [network] } }), 'Job'));
 
 test.each(['raw_exec', 'exec', 'node'])('warns of a hostname in a group with a task of %s', (Driver) => {
   expect(warnings([{ Driver: 'docker' }, { Name: 'main', Driver }], NAMED)).toEqual([

@@ -1,11 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { jobSpec } from '@steppe/testing';
 import { ignoredKeys } from './ignored-keys.js';
 import { JOB_WIRE } from './job.js';
 
 const told = (group: object, task: object = {}): readonly string[] =>
-  ignoredKeys(
-    JOB_WIRE.decode({ TaskGroups: [{ Name: 'front', Tasks: [{ Name: 'main', ...task }], ...group }] }, 'Job'),
-  );
+  ignoredKeys(JOB_WIRE.decode(jobSpec('web', { group, task }), 'Job'));
 
 test('returns no warning for a job without old keys', () => {
   expect(told({ Volumes: { data: { Type: 'host' } } }, { VolumeMounts: [{ Volume: 'data' }] })).toEqual([]);

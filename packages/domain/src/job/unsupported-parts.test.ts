@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
+import { jobSpec } from '@steppe/testing';
 import { canonicalJob } from './canonical-job.js';
 import type { Job } from './job.js';
 import { JOB_WIRE } from './job.js';
 import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
 
 const jobWith = (group: object, task: object = {}, job: object = {}): Job => {
-  const tasks = [{ Name: 'main', Driver: 'raw_exec', ...task }];
-  const given = JOB_WIRE.decode({ ID: 'web', TaskGroups: [{ Name: 'front', Tasks: tasks, ...group }], ...job }, 'Job');
+  const given = JOB_WIRE.decode(jobSpec('web', { job, group, task }), 'Job');
   return canonicalJob(given, { priority: 50, region: 'global' });
 };
 const told = (...parts: Parameters<typeof jobWith>): string => unsupportedParts(jobWith(...parts));

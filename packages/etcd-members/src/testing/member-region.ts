@@ -2,10 +2,9 @@ import { Secret } from '@steppe/domain';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import type { ServerState } from '@steppe/state';
 import { defineTable, EngineStateStore } from '@steppe/state';
-import { eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
+import { createTempDirectory, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { deepStrictEqual } from 'node:assert';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
@@ -33,7 +32,7 @@ interface Settings {
 
 /** Servers of one region that know each other without gossip. */
 export class Region {
-  readonly folder = mkdtempSync(join(tmpdir(), 'steppe-members-'));
+  readonly folder = createTempDirectory();
   readonly servers = new Map<string, Server>();
   readonly left = new Set<string>();
 

@@ -1,15 +1,14 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/runtime/simulation';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadExtensions } from './load-extensions.js';
 import { resolveModule } from './resolve-module.js';
 
 const WHERE = { runsIn: 'cli', roles: { server: false, client: false } } as const;
-const directory = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-loading-')));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 function write(file: string, text = ''): string {
   const path = join(directory, file);

@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { KeyringFile, noKeyStorage } from './key-storage.js';
 import { openLocalKeyring } from './open-local-keyring.js';
@@ -10,9 +10,8 @@ const key = (byte: number, size = 32): string => Buffer.alloc(size, byte).toStri
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-keyring-'));
+  directory = createTempDirectory();
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('openLocalKeyring', () => {
   test('returns no keyring without a key and a file: encryption is off', () => {

@@ -1,9 +1,8 @@
-import { mkdtemp, readFile, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, readdir, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { RecordingLogger, SimClock } from '@steppe/testing';
+import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { FileSnapshotStore } from './file-snapshot-store.js';
 import { MemorySnapshotStore } from './memory-snapshot-store.js';
 import { SnapshotFile } from './snapshot-file.js';
@@ -108,10 +107,9 @@ describe('SnapshotFile', () => {
 
 describe('FileSnapshotStore', () => {
   let directory = '';
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'snapshot-'));
+  beforeEach(() => {
+    directory = createTempDirectory();
   });
-  afterEach(() => rm(directory, { recursive: true }));
 
   test.each([
     ['half-written', 0],

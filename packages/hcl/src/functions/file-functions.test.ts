@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { evaluateText } from '../testing/evaluate-text.js';
 import { disabledFileFunctions, fileFunctions } from './file-functions.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-hcl-files-'));
+const directory = createTempDirectory();
 const functions = fileFunctions({ workingFolder: directory, homeFolder: join(directory, 'home') });
 const evaluate = (expression: string): unknown => evaluateText(expression, { functions });
 
@@ -25,7 +25,6 @@ beforeAll(() => {
   symlinkSync('circle.toml', join(directory, 'conf/circle.toml'));
   symlinkSync('.', join(directory, 'conf/loop'));
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each<[string, unknown]>([
   ['[file("note.txt"), file("~/job.hcl"), filebase64("conf/a.toml")]', ['é\n', 'home', '/w==']],

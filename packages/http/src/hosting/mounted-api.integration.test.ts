@@ -1,17 +1,9 @@
-import { afterEach, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { Deferred, silentLogger } from '@steppe/runtime';
-import { SimClock } from '@steppe/testing';
-import { createServer } from 'node:http';
-import type { Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { MockServer, SimClock } from '@steppe/testing';
 import { MountedApi } from './mounted-api.js';
 import type { RequestHandler } from './request-handler.js';
 import { mountPath } from './request-handler.js';
-
-const servers: Server[] = [];
-afterEach(() => {
-  for (const server of servers.splice(0)) server.close().closeAllConnections();
-});
 
 /** An API with the single route `/v1/path`, which replies where it was found; `/v1/endless` never ends by itself. */
 const answer: RequestHandler = (request, response, next) => {
@@ -34,12 +26,9 @@ function mountedApi(onStop = (): void => undefined) {
 }
 
 async function serve(handler: RequestHandler): Promise<(path: string) => Promise<string>> {
-  const server = createServer((request, response) => handler(request, response));
-  servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
+  const { url } = await MockServer.start((request, response) => handler(request, response));
   return async (path) => {
-    const reply = await fetch(`http://127.0.0.1:${port}${path}`);
+    const reply = await fetch(`${url}${path}`);
     return `${reply.status} ${await reply.text()}`;
   };
 }

@@ -1,10 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, MockServer, RecordingLogger, SimClock } from '@steppe/testing';
 import type { ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { MountedApi } from '../hosting/mounted-api.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
@@ -50,10 +47,9 @@ async function setUp(host: string, maxConnections = 3) {
   } else {
     const api = new MountedApi({ ...deps, hasRoute: () => true });
     api.start();
-    const server = createServer({ keepAliveTimeout: 0 }, api.handler).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    cleanups.push(() => server.close());
-    ({ port } = server.address() as AddressInfo);
+    const server = await MockServer.start(api.handler);
+    server.raw.keepAliveTimeout = 0;
+    port = server.port;
   }
   const socket = connect(port, '127.0.0.1').on('error', () => undefined);
   cleanups.push(() => socket.destroy());

@@ -1,14 +1,12 @@
 import { expect, test } from '@jest/globals';
+import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, get } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { get } from 'node:http';
 import { writeReply } from './reply-writer.js';
 
 test('the signal of a chunked reply closes the connection of a caller that does not read', async () => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  const { port, raw: server } = await MockServer.start();
   const request = get({ host: '127.0.0.1', port }, (response) => response.on('error', () => undefined));
   request.on('error', () => undefined);
   try {
@@ -26,6 +24,5 @@ test('the signal of a chunked reply closes the connection of a caller that does 
     expect(res.destroyed).toBe(true);
   } finally {
     request.destroy();
-    server.close();
   }
 });

@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SimClock } from '@steppe/testing';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import { existsSync } from 'node:fs';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MemorySink } from '../testing/memory-sink.js';
 import { JournalSource } from './journal-source.js';
@@ -17,15 +16,14 @@ let directory: string;
 let path: string;
 let abort: AbortController;
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'steppe-export-'));
+beforeEach(() => {
+  directory = createTempDirectory();
   path = join(directory, 'nomad.log');
   abort = new AbortController();
 });
 
-afterEach(async () => {
+afterEach(() => {
   abort.abort();
-  await rm(directory, { recursive: true });
 });
 
 const exportOf = async (plain = false): Promise<MemorySink> => {

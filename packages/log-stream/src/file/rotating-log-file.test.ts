@@ -1,9 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
-import { SimClock } from '@steppe/testing';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import { mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RotatingLogFile, logFilePath } from './rotating-log-file.js';
 import type { LogFileOptions } from './rotating-log-file.js';
@@ -15,13 +13,9 @@ const DAY_MS = 24 * 3_600_000;
 let directory: string;
 let clock: SimClock;
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'steppe-log-'));
+beforeEach(() => {
+  directory = createTempDirectory();
   clock = new SimClock(START);
-});
-
-afterEach(async () => {
-  await rm(directory, { recursive: true });
 });
 
 const open = (options: Partial<LogFileOptions> = {}): RotatingLogFile =>

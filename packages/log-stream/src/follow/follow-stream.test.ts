@@ -1,7 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { compilePattern } from '@steppe/values';
-import { SimClock } from '@steppe/testing';
-import { hubWith, itemsOf, ringIn, shown, temporaryFolder } from '../testing/feed-tools.js';
+import { createTempDirectory, SimClock } from '@steppe/testing';
+import { hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
 import { MemorySink } from '../testing/memory-sink.js';
 import type { FollowOptions } from './follow-stream.js';
 import { FollowStream } from './follow-stream.js';
@@ -126,11 +126,10 @@ describe('FollowStream', () => {
 });
 
 describe('filtering by', () => {
-  let directory: ReturnType<typeof temporaryFolder>;
+  let directory: string;
   beforeEach(() => {
-    directory = temporaryFolder();
+    directory = createTempDirectory();
   });
-  afterEach(() => directory.remove());
 
   test.each([
     ['a logger and its descendants', { loggers: ['nomad.gossip'] }, ['joined', 'probe']],
@@ -156,7 +155,7 @@ describe('filtering by', () => {
     ['all conditions at once', { loggers: ['nomad'], text: 'probe', fields: [['region', 'north']] }, ['probe']],
   ] as const)('%s, live and from the ring alike', async (_, wanted, expected) => {
     const clock = new SimClock();
-    const history = ringIn(directory.path, clock);
+    const history = ringIn(directory, clock);
     const hub = hubWith(clock, history);
     const queue = hub.openQueue({
       level: 'info',

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { SimClock } from '@steppe/testing';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { feedOf, hubWith, messageOf, ringIn, temporaryFolder } from '../testing/feed-tools.js';
+import { feedOf, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing } from '../history/log-ring.js';
 import type { FeedItem } from '../hub/record-queue.js';
@@ -113,11 +113,11 @@ test.each([
     let gaps = 0;
     await fc.assert(
       fc.asyncProperty(steps, async (script) => {
-        const directory = temporaryFolder();
+        const directory = createTempDirectory();
         const clock = new SimClock();
         const rings: LogRing[] = [];
         const begin = (): FeedSetup => {
-          const history = withRing ? ringIn(directory.path, clock) : undefined;
+          const history = withRing ? ringIn(directory, clock) : undefined;
           if (history !== undefined) rings.push(history);
           return { clock, history, hub: hubWith(clock, history) };
         };
@@ -163,7 +163,6 @@ test.each([
         check(reader.items, logged, first);
         gaps += reader.items.filter(({ kind }) => kind === 'gap').length;
         for (const ring of rings) await ring.close();
-        directory.remove();
       }),
       { numRuns: 25, examples: [[LOSES_RECORDS]] },
     );

@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { SimClock } from '@steppe/testing';
+import { createTempDirectory, SimClock } from '@steppe/testing';
 import {
   appendFileSync,
   chmodSync,
@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { feedOf, hubWith, itemsOf, ringIn, shown, temporaryFolder } from '../testing/feed-tools.js';
+import { feedOf, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing, LogRingOptions } from './log-ring.js';
 import { LogRing as Ring } from './log-ring.js';
@@ -22,20 +22,19 @@ import { LogRing as Ring } from './log-ring.js';
 const never = new AbortController().signal;
 
 describe('LogRing', () => {
-  let directory: ReturnType<typeof temporaryFolder>;
+  let directory: string;
   let clock: SimClock;
   beforeEach(() => {
-    directory = temporaryFolder();
+    directory = createTempDirectory();
     clock = new SimClock();
   });
-  afterEach(() => directory.remove());
 
   const start = (options: Partial<LogRingOptions> = {}): FeedSetup & { readonly history: LogRing } => {
-    const history = ringIn(directory.path, clock, options);
+    const history = ringIn(directory, clock, options);
     return { clock, history, hub: hubWith(clock, history) };
   };
-  const files = (): string[] => readdirSync(directory.path).toSorted();
-  const bytesOnDisk = (): number => files().reduce((sum, name) => sum + statSync(join(directory.path, name)).size, 0);
+  const files = (): string[] => readdirSync(directory).toSorted();
+  const bytesOnDisk = (): number => files().reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
   const logMany = (setup: FeedSetup, from: number, to: number, filler = ''): void => {
     for (let i = from; i < to; i += 1) setup.hub.logger('').info(`${i}${filler}`);
   };
@@ -49,8 +48,8 @@ describe('LogRing', () => {
 
   test('starts beside files that it cannot read, and keeps them', async () => {
     const names = ['log-0000000000000001.ndjson', 'log-0000000000000002.ndjson'] as const;
-    writeFileSync(join(directory.path, names[0]), '\0\0damaged\n');
-    mkdirSync(join(directory.path, names[1]));
+    writeFileSync(join(directory, names[0]), '\0\0damaged\n');
+    mkdirSync(join(directory, names[1]));
     const run = start({ maxAgeMs: 0 });
     logMany(run, 0, 2);
     expect(shown(await itemsOf(run)).slice(-2)).toEqual(['0', '1']);
@@ -60,7 +59,7 @@ describe('LogRing', () => {
 
   test('keeps only the two newest files that it cannot read', async () => {
     const names = [1, 2, 3].map((n) => `log-000000000000000${n}.ndjson`);
-    for (const name of names) writeFileSync(join(directory.path, name), '\0');
+    for (const name of names) writeFileSync(join(directory, name), '\0');
     await start().history.close();
     expect(files().slice(0, -1)).toEqual(names.slice(1).map((name) => `${name}.unreadable`));
   });
@@ -73,7 +72,7 @@ describe('LogRing', () => {
     const first = start(options);
     logMany(first, 0, 2);
     await first.history.close();
-    appendFileSync(join(directory.path, files()[0] ?? ''), filler.repeat(5 * 2 ** 20) + end);
+    appendFileSync(join(directory, files()[0] ?? ''), filler.repeat(5 * 2 ** 20) + end);
     const second = start(options);
     logMany(second, 2, 3);
     expect(shown(await itemsOf(second))).toEqual(['0', '1', '2']);
@@ -104,7 +103,7 @@ describe('LogRing', () => {
     await clock.advance(10);
     // Simulates a crash: the ring is never closed, and its last line is cut off.
     const [name = ''] = files();
-    const path = join(directory.path, name);
+    const path = join(directory, name);
     truncateSync(path, readFileSync(path).indexOf('"4"'));
     const second = start();
     expect(second.history.firstSequence).toBeGreaterThan(seen);
@@ -209,11 +208,11 @@ describe('LogRing', () => {
     const first = run.hub.nextSequence - 3;
     await run.history.close();
     const [name = ''] = files();
-    const path = join(directory.path, name);
+    const path = join(directory, name);
     writeFileSync(path, readFileSync(path, 'utf8').replace('"1"', '"1'));
     appendFileSync(path, 'hello\n{"a":1}\n\n');
-    appendFileSync(join(directory.path, 'notes.txt'), 'mine');
-    appendFileSync(join(directory.path, 'log-0000000000000001.ndjson'), 'none of ours');
+    appendFileSync(join(directory, 'notes.txt'), 'mine');
+    appendFileSync(join(directory, 'log-0000000000000001.ndjson'), 'none of ours');
     await clock.advance(1);
     const again = start();
     expect(shown(await itemsOf(again)).slice(0, 3)).toEqual(['0', [first + 1, first + 1], '2']);
@@ -225,7 +224,7 @@ describe('LogRing', () => {
   test('oversized records and a failing disk lose only the affected records', async () => {
     let lost = 0;
     const metrics = { ...noMetrics, incrCounter: () => void (lost += 1) };
-    const history = new Ring({ path: directory.path, maxBytes: 1e6, maxAgeMs: 0 }, { clock, metrics });
+    const history = new Ring({ path: directory, maxBytes: 1e6, maxAgeMs: 0 }, { clock, metrics });
     const run = { clock, history, hub: hubWith(clock, history) };
     logMany(run, 0, 1);
     run.hub.logger('').info('x'.repeat(2 * 1024 * 1024));
@@ -233,7 +232,7 @@ describe('LogRing', () => {
     const first = run.hub.nextSequence - 3;
     expect(shown(await itemsOf(run))).toEqual(['0', [first + 1, first + 1], '2']);
     // The directory disappears while the ring is in use.
-    rmSync(directory.path, { recursive: true });
+    rmSync(directory, { recursive: true });
     logMany(run, 3, 4);
     const all = await itemsOf(run, { start: { kind: 'sequence', sequence: first } });
     expect(shown(all)).toEqual([[first, first + 3]]);
@@ -242,24 +241,24 @@ describe('LogRing', () => {
   });
 
   test('only the agent and its group can read the files', async () => {
-    const run = start({ path: join(directory.path, 'deep', 'ring') });
+    const run = start({ path: join(directory, 'deep', 'ring') });
     logMany(run, 0, 1);
     await run.history.close();
     const mode = (path: string): number => statSync(path).mode & 0o777;
-    const ring = join(directory.path, 'deep', 'ring');
+    const ring = join(directory, 'deep', 'ring');
     expect(mode(ring)).toBe(0o700);
     expect(mode(join(ring, readdirSync(ring)[0] ?? '')) & 0o027).toBe(0);
   });
 
   test('reports a directory that cannot be used', () => {
-    const path = join(directory.path, 'file');
+    const path = join(directory, 'file');
     writeFileSync(path, '');
     chmodSync(path, 0o400);
     expect(() => start({ path })).toThrow(new RegExp(`^log_ring: ${path}: EEXIST`));
   });
 
   test('keeps records below the agent’s level if configured, and all records that any reader needs', async () => {
-    const history = ringIn(directory.path, clock, { level: 'debug' });
+    const history = ringIn(directory, clock, { level: 'debug' });
     const hub = new LogHubImpl({ level: 'warn', zoneOffsetMinutes: () => 0 }, { clock });
     hub.addRecordSink(history);
     const lines: string[] = [];

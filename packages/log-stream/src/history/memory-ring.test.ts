@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { hubWith, itemsOf, shown } from '../testing/feed-tools.js';
 import { MemoryRing } from './memory-ring.js';
+import { encodeStoredRecord } from './stored-record.js';
 
 const start = (maxBytes: number, maxAgeMs = 0) => {
   const clock = new SimClock();
@@ -11,14 +12,14 @@ const start = (maxBytes: number, maxAgeMs = 0) => {
 
 test('reads the newest records that fit, in order', async () => {
   const run = start(4_000);
-  for (let n = 0; n < 1_000; n += 1) run.hub.logger('').info(`${n}`);
-  const texts = shown(await itemsOf(run));
-  expect(texts.length).toBeGreaterThan(20);
-  expect(texts.length).toBeLessThan(200);
-  expect(texts.at(-1)).toBe('999');
-  expect(texts).toEqual(
-    texts.map((_, i) => `${1_000 - texts.length + i}`).map((text, i) => (i === 0 ? texts[0] : text)),
-  );
+  const messages = Array.from({ length: 1_000 }, (_, n) => `${n}`);
+  for (const message of messages) run.hub.logger('').info(message);
+  // The last records all have the same size.
+  const record = { time: run.clock.now(), level: 'info', name: '', message: '999', implied: [], fields: {} } as const;
+  const fitting = Math.floor(4_000 / encodeStoredRecord(run.history.firstSequence, record).length);
+  expect(fitting).toBeGreaterThan(20);
+  expect(fitting).toBeLessThan(200);
+  expect(shown(await itemsOf(run))).toEqual(messages.slice(-fitting));
 });
 
 test('finds records since a given time, and the last matching ones', async () => {

@@ -1,38 +1,37 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
+import { createTempDirectory } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { temporaryFolder } from '../testing/feed-tools.js';
 import { SyslogSink } from './syslog-sink.js';
 import type { SyslogOptions } from './syslog-sink.js';
 
 describe('SyslogSink', () => {
-  let directory: ReturnType<typeof temporaryFolder>;
+  let directory: string;
   let failures: string[];
   beforeEach(() => {
-    directory = temporaryFolder();
+    directory = createTempDirectory();
     failures = [];
   });
-  afterEach(() => directory.remove());
 
   /** Installs a script in place of `logger`, for example to record its arguments and input. */
   const program = (script: string): void =>
-    writeFileSync(join(directory.path, 'logger'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    writeFileSync(join(directory, 'logger'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   const RECORDING = (path: string): string => `echo "$@" >> ${path}\nexec cat >> ${path}`;
   const open = (options: Partial<SyslogOptions> = {}): SyslogSink =>
     new SyslogSink(
       {
         facility: 'local0',
         platform: 'linux',
-        env: { PATH: `${directory.path}:/usr/bin:/bin` },
+        env: { PATH: `${directory}:/usr/bin:/bin` },
         ...options,
       },
       { clock: new SystemClock(), onFailure: (reason) => failures.push(reason) },
     );
 
   test('writes each record as one line with its priority, whatever it contains', async () => {
-    const path = join(directory.path, 'out');
+    const path = join(directory, 'out');
     program(RECORDING(path));
     const hub = new LogHubImpl({ level: 'trace' }, { clock: new SystemClock() });
     const sink = open();
@@ -59,7 +58,7 @@ describe('SyslogSink', () => {
   });
 
   test('gives all parts of a long record the same priority', async () => {
-    const path = join(directory.path, 'out');
+    const path = join(directory, 'out');
     program(RECORDING(path));
     const sink = open();
     const text = 'é'.repeat(1_200);
@@ -71,7 +70,7 @@ describe('SyslogSink', () => {
   });
 
   test('reports a process that exits once, and restarts it', async () => {
-    const path = join(directory.path, 'out');
+    const path = join(directory, 'out');
     program(`if [ -e ${path} ]; then ${RECORDING(path).replace('\n', '; ')}; fi; touch ${path}; exit 3`);
     const sink = open();
     while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -86,7 +85,7 @@ describe('SyslogSink', () => {
   });
 
   test('reports a missing program, and closes without waiting', async () => {
-    const sink = open({ env: { PATH: directory.path } });
+    const sink = open({ env: { PATH: directory } });
     while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     expect(failures).toEqual(['exec: "logger": executable file not found in $PATH']);
     await sink.close();

@@ -1,7 +1,4 @@
 import type { Clock } from '@steppe/runtime';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { FeedOptions } from '../follow/log-feed.js';
 import { LogFeed } from '../follow/log-feed.js';
 import type { LogHistory } from '../history/log-history.js';
@@ -10,12 +7,6 @@ import { LogRing } from '../history/log-ring.js';
 import type { RecordSink } from '../hub/log-hub.js';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
 import type { FeedItem } from '../hub/record-queue.js';
-
-/** A temporary directory; the test must remove it. */
-export function temporaryFolder(): { readonly path: string; readonly remove: () => void } {
-  const path = mkdtempSync(join(tmpdir(), 'steppe-log-'));
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
-}
 
 /** A hub that continues the numbering of the ring. */
 export function hubWith(clock: Clock, ring?: RecordSink): LogHubImpl {

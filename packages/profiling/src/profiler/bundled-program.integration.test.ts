@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -22,17 +22,13 @@ let directory: string;
 let bundle: string;
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'steppe-profiled-'));
+  directory = createTempDirectory();
   bundle = join(directory, 'program.mjs');
   const options = ['--bundle', '--format=esm', '--platform=node', '--sourcemap', '--conditions=@steppe/source'];
   // CommonJS modules in the bundle need `require`.
   const banner =
     "--banner:js=import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
   await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
-});
-
-afterAll(async () => {
-  await rm(directory, { recursive: true });
 });
 
 const outcomeOf = async (...flags: string[]): Promise<Outcome> => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createTempDirectory } from '@steppe/testing';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { SourceMap as NodeSourceMap } from 'node:module';
 import type { SourceMapPayload } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SourceMapFiles } from './source-map-files.js';
@@ -74,20 +74,16 @@ describe('SourceMap', () => {
 });
 
 test('SourceMapFiles reads the map beside a script once and ignores an invalid one', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-maps-'));
-  try {
-    const script = join(directory, 'a b.js');
-    const url = pathToFileURL(script).href;
-    writeFileSync(`${script}.map`, JSON.stringify({ version: 3, sources: ['a.ts'], mappings: 'AAAA' }));
-    writeFileSync(join(directory, 'bad.js.map'), 'no');
-    const files = new SourceMapFiles();
-    const map = files.find(url);
-    expect(map?.findEntry(0, 0)).toMatchObject({ originalSource: pathToFileURL(join(directory, 'a.ts')).href });
-    expect(files.find(url)).toBe(map);
-    for (const absent of [pathToFileURL(join(directory, 'bad.js')).href, `${url}x`, 'node:fs', 'file://host/x.js']) {
-      expect(files.find(absent)).toBeUndefined();
-    }
-  } finally {
-    rmSync(directory, { recursive: true });
+  const directory = createTempDirectory();
+  const script = join(directory, 'a b.js');
+  const url = pathToFileURL(script).href;
+  writeFileSync(`${script}.map`, JSON.stringify({ version: 3, sources: ['a.ts'], mappings: 'AAAA' }));
+  writeFileSync(join(directory, 'bad.js.map'), 'no');
+  const files = new SourceMapFiles();
+  const map = files.find(url);
+  expect(map?.findEntry(0, 0)).toMatchObject({ originalSource: pathToFileURL(join(directory, 'a.ts')).href });
+  expect(files.find(url)).toBe(map);
+  for (const absent of [pathToFileURL(join(directory, 'bad.js')).href, `${url}x`, 'node:fs', 'file://host/x.js']) {
+    expect(files.find(absent)).toBeUndefined();
   }
 });

@@ -22,10 +22,8 @@ import {
   MemoryEngine,
   NODES,
 } from '@steppe/state';
-import { SeededRandom } from '@steppe/testing';
-import type { Server } from 'node:http';
-import { createServer, request as httpRequest } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { MockServer, SeededRandom } from '@steppe/testing';
+import { request as httpRequest } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { ALLOCATIONS_API } from '../allocations/contract.js';
 import { AllocationHandlers } from '../allocations/handlers.js';
@@ -69,7 +67,6 @@ const leadership: Leadership = {
 };
 
 let store: EngineStateStore;
-let server: Server;
 let port: number;
 
 /** The API with the routes of lists, none of which has been asked for yet. */
@@ -122,16 +119,13 @@ beforeAll(async () => {
   store = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
   await store.start();
   const used = newApi();
-  server = createServer((request, response) => {
+  const server = await MockServer.start((request, response) => {
     (request.headers['x-new'] === undefined ? used : newApi()).handle(request, response);
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  ({ port } = server.address() as AddressInfo);
+  port = server.port;
 });
 
 afterAll(async () => {
-  server.closeAllConnections();
-  await new Promise((resolve) => server.close(resolve));
   await store.stop();
 });
 

@@ -1,9 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inspectState, MemoryEngine, NAMESPACES, EngineStateStore, SingleServerLeadership } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
-import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { createReadStream, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { createReadStream, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StateBackups } from './state-backups.js';
 
@@ -15,7 +14,7 @@ let store: EngineStateStore;
 let backups: StateBackups;
 
 beforeEach(async () => {
-  folder = join(mkdtempSync(join(tmpdir(), 'steppe-backups-')), 'backups');
+  folder = join(createTempDirectory(), 'backups');
   clock = new SimClock();
   logger = new RecordingLogger();
   store = new EngineStateStore(
@@ -28,7 +27,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await backups.stop();
   await store.stop();
-  rmSync(join(folder, '..'), { recursive: true });
 });
 
 const create = (options: { intervalMs: number; keep: number }) => {

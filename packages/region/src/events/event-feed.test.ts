@@ -9,37 +9,82 @@ import { FeedStream } from './event-stream.js';
 import { lazyEvent } from './lazy-event.js';
 import type { StateEvent } from './state-event.js';
 
-interface Reader {
-  readonly chunks: Uint8Array[];
-  readonly readable: Set<string>;
-  readonly running: Promise<void>;
-  text(): string;
-  block(): void;
-  drain(): void;
+/** A commit log that can replay only its last two commits. */
+class ShortLog {
+  readonly commits: Commit[] = [];
+  readonly listeners = new Set<(commit: Commit | undefined) => void>();
+
+  get index(): number {
+    return this.commits.length;
+  }
+
+  commitsAfter(index: number): readonly Commit[] | undefined {
+    return index < this.index - 2 ? undefined : this.commits.slice(index);
+  }
+
+  onDidCommit(listener: (commit: Commit | undefined) => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  write(keys: readonly string[], value = 'x'): void {
+    const mutations = keys.map((key) => ({ op: 'put', table: 'jobs', key, value, createIndex: 0 }) as const);
+    const commit = { index: this.index + 1, mutations };
+    this.commits.push(commit);
+    for (const listener of this.listeners) listener(commit);
+  }
 }
 
-/** Streams on one feed. The log keeps two commits, and each mutation `<namespace>/<key>` is an event. */
+/** The receiving end of a stream, which can apply backpressure. */
+class Sink {
+  readonly chunks: Uint8Array[] = [];
+  #isBlocked = false;
+  #resume: (() => void) | undefined;
+
+  write(chunk: Uint8Array): boolean {
+    this.chunks.push(chunk);
+    return !this.#isBlocked;
+  }
+
+  onDrain(resume: () => void): void {
+    this.#resume = resume;
+  }
+
+  block(): void {
+    this.#isBlocked = true;
+  }
+
+  drain(): void {
+    this.#isBlocked = false;
+    this.#resume?.();
+  }
+
+  /** Everything after the opening chunk. */
+  text(): string {
+    return Buffer.concat(this.chunks.slice(1)).toString();
+  }
+}
+
+interface Reader extends Sink {
+  /** The namespaces that the reader may see. */
+  readonly readable: Set<string>;
+  readonly running: Promise<void>;
+}
+
+/** Streams on one feed. Each mutation `<namespace>/<key>` of the log is an event. */
 class Fixture {
   readonly clock = new SimClock();
   readonly leaving = new AbortController();
-  readonly commits: Commit[] = [];
-  readonly listeners = new Set<(commit: Commit | undefined) => void>();
+  readonly log = new ShortLog();
+  /** The number of payloads that have been built. */
   payloads = 0;
   onPayload: () => void = () => undefined;
-  readonly #state = {
-    index: 0,
-    commitsAfter: (index: number) => (index < this.commits.length - 2 ? undefined : this.commits.slice(index)),
-    onDidCommit: (listener: (commit: Commit | undefined) => void) => {
-      this.listeners.add(listener);
-      return () => this.listeners.delete(listener);
-    },
-  };
   readonly #feed: EventFeed;
   /** Encoding an event takes a millisecond. */
   readonly #slicer = new SharedSlicer({ monotonic: () => this.payloads });
 
   constructor(limits = { backlogBytes: 1e9, encodedBytes: 1e9 }) {
-    this.#feed = new EventFeed({ state: this.#state, events: { of: (commit) => this.eventsOf(commit) } }, limits);
+    this.#feed = new EventFeed({ state: this.log, events: { of: (commit) => this.eventsOf(commit) } }, limits);
   }
 
   eventsOf({ index, mutations }: Commit): readonly StateEvent<string>[] {
@@ -53,35 +98,15 @@ class Fixture {
     });
   }
 
-  write(keys: readonly string[], value = 'x'): void {
-    const mutations = keys.map((key) => ({ op: 'put', table: 'jobs', key, value, createIndex: 0 }) as const);
-    const commit = { index: (this.#state.index += 1), mutations };
-    this.commits.push(commit);
-    for (const listener of this.listeners) listener(commit);
-  }
-
   read(topics: readonly string[] = [], namespaces: readonly string[] = ['a', 'b']): Reader {
-    const [chunks, readable] = [[] as Uint8Array[], new Set(namespaces)];
-    const flow = { isBlocked: false, resume: (): void => undefined };
+    const sink = new Sink();
+    const readable = new Set(namespaces);
     const mayRead = async (name: string): Promise<boolean> => readable.has(name);
-    const running = new FeedStream(
+    const stream = new FeedStream(
       { filter: new EventFilter(topics), namespace: '*', fromIndex: 0 },
-      { state: this.#state, feed: this.#feed, slicer: this.#slicer, clock: this.clock, mayRead },
-    ).run(
-      { write: (chunk) => chunks.push(chunk) > 0 && !flow.isBlocked, onDrain: (resume) => (flow.resume = resume) },
-      { signal: this.leaving.signal },
+      { state: this.log, feed: this.#feed, slicer: this.#slicer, clock: this.clock, mayRead },
     );
-    return {
-      chunks,
-      readable,
-      running,
-      text: () => Buffer.concat(chunks.slice(1)).toString(),
-      block: () => (flow.isBlocked = true),
-      drain: () => {
-        flow.isBlocked = false;
-        flow.resume();
-      },
-    };
+    return Object.assign(sink, { readable, running: stream.run(sink, { signal: this.leaving.signal }) });
   }
 }
 
@@ -92,13 +117,13 @@ describe('streams on one feed', () => {
   test('encode only the events that are read, once, and share the bytes of equal lines', async () => {
     const fixture = new Fixture();
     const readers = Array.from({ length: 20 }, (_, n) => fixture.read([], n % 2 === 0 ? ['a', 'b'] : ['a']));
-    fixture.write(['a/1', 'b/2', 'c/3', 'a/4']);
+    fixture.log.write(['a/1', 'b/2', 'c/3', 'a/4']);
     for (const reader of readers) await hasLines(reader, 1);
     expect(fixture.payloads).toBe(3);
     expect(new Set(readers.map(({ chunks }) => chunks[1])).size).toBe(2);
     fixture.leaving.abort();
     await Promise.all(readers.map(({ running }) => running));
-    expect(fixture.listeners.size).toBe(0);
+    expect(fixture.log.listeners.size).toBe(0);
   });
 
   test.each([1e9, 1])('send what each would send by itself, with a cache of %i bytes', async (encodedBytes) => {
@@ -111,13 +136,13 @@ describe('streams on one feed', () => {
     });
     for (let step = 0; step < 40; step += 1) {
       const keys = Array.from({ length: pick([0, 1, 9]) }, () => `${pick(['a', 'b', ''])}/${pick([1, 2, 3])}`);
-      fixture.write(keys, '\u20ac"'.repeat(pick([1, 1, 15_000])));
+      fixture.log.write(keys, '\u20ac"'.repeat(pick([1, 1, 15_000])));
       pick(views).reader[pick(['block', 'drain'] as const)]();
       if (random.next() < 0.5) await fixture.clock.advance(0);
     }
     for (const { filter, reader } of views) {
       reader.drain();
-      const lines = fixture.commits.flatMap((commit) => {
+      const lines = fixture.log.commits.flatMap((commit) => {
         const Events = fixture
           .eventsOf(commit)
           .filter(
@@ -135,7 +160,7 @@ describe('streams on one feed', () => {
     const fixture = new Fixture();
     const reader = fixture.read();
     fixture.onPayload = () => fixture.payloads === 30 && reader.readable.delete('b');
-    fixture.write(Array.from({ length: 40 }, (_, n) => `${n === 0 ? 'a' : 'b'}/${n}`));
+    fixture.log.write(Array.from({ length: 40 }, (_, n) => `${n === 0 ? 'a' : 'b'}/${n}`));
     await hasLines(reader, 1);
     expect(JSON.parse(reader.text())).toMatchObject({ Events: [{ Key: '0' }] });
     fixture.leaving.abort();
@@ -145,7 +170,7 @@ describe('streams on one feed', () => {
     const fixture = new Fixture();
     const reader = fixture.read();
     reader.block();
-    fixture.write(['a/1', 'a/2', 'a/3'], 'x'.repeat(200_000));
+    fixture.log.write(['a/1', 'a/2', 'a/3'], 'x'.repeat(200_000));
     await eventually(() => expect(reader.chunks).toHaveLength(2));
     fixture.leaving.abort();
     await reader.running;
@@ -157,7 +182,7 @@ describe('streams on one feed', () => {
     const [slow, other] = [fixture.read(), fixture.read()];
     slow.block();
     for (let burst = 1; burst <= 4; burst += 1) {
-      for (let count = 0; count < 10; count += 1) fixture.write(['a/1'], 'x'.repeat(1_000));
+      for (let count = 0; count < 10; count += 1) fixture.log.write(['a/1'], 'x'.repeat(1_000));
       await hasLines(other, burst * 10);
     }
     slow.drain();

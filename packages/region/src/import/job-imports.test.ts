@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { newEvaluation } from '@steppe/domain';
 import { JOB_SUBMISSIONS, JOBS } from '@steppe/state';
+import { groupSpec } from '@steppe/testing';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import { jobVersion, jobVersions } from '../scheduling/job-rows.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
@@ -22,7 +23,7 @@ const version = (Version: number, changes: object = {}) => ({
   Version,
   JobModifyIndex: 10 + Version,
   SubmitTime: 1e9 * Version,
-  TaskGroups: [{ Name: 'run', Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' } }] }],
+  TaskGroups: [groupSpec({ Name: 'run' })],
   ...changes,
 });
 const load = (...Versions: object[]) => region.import('jobs', { Versions });

@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
+import { jobSpec } from '@steppe/testing';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { examineJob } from './admit-job.js';
 
@@ -22,9 +23,8 @@ test('a job with services for Consul has a warning while no node has Consul', as
     const group = {
       Name: 'web',
       Services: [{ Name: 'web', ...service }],
-      Tasks: [{ Name: 'main', Driver: 'raw_exec' }],
     };
-    const job = JOB_WIRE.decode({ ID: 'web', TaskGroups: [group] }, 'Job');
+    const job = JOB_WIRE.decode(jobSpec('web', { group }), 'Job');
     return examineJob(region.state.snapshot(), job, SETTINGS).warnings;
   };
   await region.addNode('n1');

@@ -2,6 +2,7 @@ import type { Job, JobKey } from '@steppe/domain';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { Leader, Leadership } from '@steppe/state';
+import { jobSpec } from '@steppe/testing';
 import { JobRegistry } from '../jobs/job-registry.js';
 import { childrenOf } from '../launches/job-children.js';
 import { JobDispatches } from '../launches/job-dispatches.js';
@@ -129,12 +130,7 @@ export class Launches extends RegionFixture {
 
   /** Registers a batch job with one task. @param changes - in API format */
   async submit(changes: object): Promise<void> {
-    const wire = {
-      ID: this.key.id,
-      Type: 'batch',
-      TaskGroups: [{ Name: 'run', Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' } }] }],
-      ...changes,
-    };
+    const wire = jobSpec(this.key.id, { job: { Type: 'batch', ...changes }, group: { Name: 'run' } });
     const job = canonicalJob(JOB_WIRE.decode(wire, 'Job'), { priority: 50, region: 'global' });
     await this.jobs.register(job, {
       enforceIndex: undefined,

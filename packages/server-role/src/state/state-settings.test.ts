@@ -1,12 +1,11 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stateSettings } from './state-settings.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-state-settings-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 test('reloads etcd certificates for each connection, and keeps the previous ones if a file is missing', () => {
   const caFile = join(directory, 'ca.pem');

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2Server } from 'node:http2';
 import { createServer as createHttp2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
@@ -17,7 +17,7 @@ afterEach(() => {
   for (const server of open.splice(0)) server.close();
 });
 
-async function listen(server: Server | Http2Server): Promise<number> {
+async function listen(server: Http2Server): Promise<number> {
   server.listen(0, HOST);
   await once(server, 'listening');
   open.push(server);
@@ -28,7 +28,8 @@ const checkOf = (check: object) => exampleCheck({ Type: 'http', Path: '/', ...ch
 const target = (port: number, signal = new AbortController().signal) => ({ host: HOST, port, signal });
 
 describe('an HTTP check', () => {
-  const serve = (answer: (request: IncomingMessage, response: ServerResponse) => void) => listen(createServer(answer));
+  const serve = async (answer: (request: IncomingMessage, response: ServerResponse) => void) =>
+    (await MockServer.start(answer)).port;
 
   test.each([
     [200, 'success', 'nomad: http ok'],
@@ -92,21 +93,22 @@ describe('an HTTP check', () => {
   });
 
   test('says that there was no answer in time, or no server', async () => {
-    const port = await serve(() => undefined);
+    const server = await MockServer.start();
+    const { port } = server;
     const abort = new AbortController();
     const running = runHttpCheck(checkOf({}), target(port, abort.signal));
     abort.abort();
     expect((await running).output).toBe(`nomad: connection to ${HOST}:${port} timed out`);
-    const [server] = open;
-    server?.close();
+    await server.close();
     expect((await runHttpCheck(checkOf({}), target(port))).output).toMatch(/^nomad: .*ECONNREFUSED/);
   });
 });
 
 test('a TCP check only connects', async () => {
-  const port = await listen(createServer());
+  const server = await MockServer.start();
+  const { port } = server;
   expect(await runTcpCheck(target(port))).toEqual({ status: 'success', statusCode: 0, output: 'nomad: tcp ok' });
-  open.splice(0).map((server) => server.close());
+  await server.close();
   expect((await runTcpCheck(target(port))).output).toMatch(/^connect ECONNREFUSED/);
 });
 

@@ -1,11 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { programOnPath, skipUnless } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { exampleCheck } from '../testing/example-check.js';
@@ -97,16 +96,12 @@ skipUnless(
   hasGo,
   'STEPPE_TEST_GO is not set',
 )("Go's client reports the same statuses", async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-go-'));
-  try {
-    writeFileSync(join(directory, 'main.go'), GO_CLIENT);
-    const urls = REPLIES.map((_, index) => `http://127.0.0.1:${port()}/${index}`);
-    const { stdout } = await promisify(execFile)('go', ['run', 'main.go', ...urls], { cwd: directory });
-    const statuses = stdout.trim().split('\n').map(Number);
-    expect(REPLIES.map(([name], index) => [name, statuses[index]])).toEqual(
-      REPLIES.map(([name, , status]) => [name, status]),
-    );
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const directory = createTempDirectory();
+  writeFileSync(join(directory, 'main.go'), GO_CLIENT);
+  const urls = REPLIES.map((_, index) => `http://127.0.0.1:${port()}/${index}`);
+  const { stdout } = await promisify(execFile)('go', ['run', 'main.go', ...urls], { cwd: directory });
+  const statuses = stdout.trim().split('\n').map(Number);
+  expect(REPLIES.map(([name], index) => [name, statuses[index]])).toEqual(
+    REPLIES.map(([name, , status]) => [name, status]),
+  );
 });

@@ -3,10 +3,8 @@ import { createKey } from '@steppe/certificates';
 import { caPin } from '@steppe/certificates/internal';
 import { SystemClock } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
-import { once } from 'node:events';
+import { MockServer } from '@steppe/testing';
 import type { ServerResponse } from 'node:http';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { problemsOf } from '../errors.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, newKeys } from '../steps/founding-keys.js';
@@ -28,21 +26,21 @@ test.each([
     clock.now(),
   );
   const paths: (string | undefined)[] = [];
-  const server = createServer({ key, cert }, (request, response) => {
-    paths.push(request.url);
-    response.end(JSON.stringify({ CA: pinned.ca + other.ca, Region: 'global', Time: new Date(clock.now() + skewMs) }));
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  try {
-    const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-    const token = { role: 'server', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
-    await expect(
-      enroll(endpoint, { token, key, name: 'alder', hosts: [] }, { clock, warn: () => undefined }),
-    ).rejects.toThrow(error);
-    expect(paths).toEqual(['/v1/join/ca']);
-  } finally {
-    server.close();
-  }
+  const server = await MockServer.start(
+    (request, response) => {
+      paths.push(request.url);
+      response.end(
+        JSON.stringify({ CA: pinned.ca + other.ca, Region: 'global', Time: new Date(clock.now() + skewMs) }),
+      );
+    },
+    { tls: { key, cert } },
+  );
+  const endpoint = { host: '127.0.0.1', port: server.port };
+  const token = { role: 'server', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
+  await expect(
+    enroll(endpoint, { token, key, name: 'alder', hosts: [] }, { clock, warn: () => undefined }),
+  ).rejects.toThrow(error);
+  expect(paths).toEqual(['/v1/join/ca']);
 });
 
 /** Enrolls a client at a server that refuses it. */
@@ -54,18 +52,21 @@ async function refusalOf(
   const authority = { certificate: pinned.ca, key: pinned.caKey };
   const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authority, clock.now());
   const time = new SimClock();
-  const server = createServer({ key, cert }, ({ url = '' }, response) => {
-    if (url !== '/v1/join/ca') answer(url, response, time);
-    else response.end(JSON.stringify({ CA: pinned.ca, Region: 'global', Time: new Date(time.now()) }));
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  const server = await MockServer.start(
+    ({ url = '' }, response) => {
+      if (url !== '/v1/join/ca') answer(url, response, time);
+      else response.end(JSON.stringify({ CA: pinned.ca, Region: 'global', Time: new Date(time.now()) }));
+    },
+    { tls: { key, cert } },
+  );
   const warnings: string[] = [];
-  const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const endpoint = { host: '127.0.0.1', port: server.port };
   const token = { role: 'client', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
   const host = { clock: time, warn: (line: string) => void warnings.push(line) };
-  const problems = await enroll(endpoint, { token, key, name: 'alder', hosts: [], node }, host)
-    .then(() => [], problemsOf)
-    .finally(() => server.close());
+  const problems = await enroll(endpoint, { token, key, name: 'alder', hosts: [], node }, host).then(
+    () => [],
+    problemsOf,
+  );
   return { ...problems[0], warnings };
 }
 

@@ -1,15 +1,13 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withLock } from './lock.js';
 import { startOf } from './processes.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-lock-'));
+const directory = createTempDirectory();
 const lock = (path: string): Promise<void> => withLock(path, new SystemClock(), () => Promise.resolve());
-
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test('the lock leaves nothing behind, not even the claim of a process that has ended', async () => {
   writeFileSync(join(directory, '.setup-99999999-1.lock'), '');

@@ -1,11 +1,10 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exposureOf } from './ownership.js';
 
-const directory = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-ownership-')));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 test('the innermost entry that others can change exposes a program, also behind a link', () => {
   const [bin, program, link] = [join(directory, 'bin'), join(directory, 'bin', 'node'), join(directory, 'link')];

@@ -1,17 +1,11 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
 import type { AgentRole } from '@steppe/certificates/internal';
 import { agentNames, caPin, issuerIn, namesIn } from '@steppe/certificates/internal';
-import { ownLoopbackHost } from '@steppe/testing';
+import { createTempDirectory, MockServer, ownLoopbackHost } from '@steppe/testing';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import type { Server } from 'node:https';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { processHost } from '../machine/setup-host.js';
 import { layoutOf } from '../plan/layout.js';
@@ -28,23 +22,15 @@ const read = (file: string): string => readFileSync(file, 'utf8');
 let dir = '';
 let address = '';
 let output = '';
-const servers: Server[] = [];
 beforeEach(() => {
-  [dir, address] = [mkdtempSync(join(tmpdir(), 'steppe-enlist-')), ownLoopbackHost()];
-});
-afterEach(() => {
-  for (const server of servers.splice(0)) server.close();
-  rmSync(dir, { recursive: true });
+  [dir, address] = [createTempDirectory(), ownLoopbackHost()];
 });
 
 /** A server that lets every machine join. */
 async function startCluster(keys: FoundingKeys) {
   const key = createKey();
   const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authorityOf(keys), Date.now());
-  const server = createServer({ key, cert }).listen(0, '127.0.0.1');
-  servers.push(server);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  const { port, raw: server } = await MockServer.start(undefined, { tls: { key, cert } });
   const reply = async (request: IncomingMessage): Promise<object> => {
     const common = { CA: keys.ca, Region: 'global', Time: new Date() };
     if (request.url === '/v1/join/ca') return common;

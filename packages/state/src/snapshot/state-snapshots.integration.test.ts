@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { createTempDirectory } from '@steppe/testing';
 import { unpackTar, packTar } from 'modern-tar';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -82,12 +82,11 @@ const altered = (change: (files: Files) => Partial<Files>) => async (content: Bu
 const replaced = (file: Buffer, text: string, by: string): Buffer =>
   Buffer.from(file.toString('latin1').replace(text, by), 'latin1');
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-snapshot-'));
+const folder = createTempDirectory();
 const cluster = new EtcdCluster({ network: '127.91.3' });
 beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(async () => {
   await cluster.stop();
-  rmSync(folder, { recursive: true });
 });
 
 const engines = [

@@ -1,8 +1,7 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -21,10 +20,9 @@ import { SIGNING_KEYS } from '../tables/signing-keys.js';
 import { imagePieces } from './state-image.js';
 import { EngineStateStore } from './state-store.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-unreadable-'));
+const directory = createTempDirectory();
 const stores: EngineStateStore[] = [];
 afterEach(() => Promise.all(stores.splice(0).map((store) => store.stop())));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 async function open(engineWith: (logger: RecordingLogger) => StateEngine = () => new MemoryEngine()) {
   const [clock, logger] = [new SimClock(), new RecordingLogger()];

@@ -1,15 +1,6 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, readFileSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTaskFile, writeTaskFile } from './task-file.js';
 import { taskPath } from './task-path.js';
@@ -58,9 +49,8 @@ describe('a path in a job', () => {
 describe('a file of a task', () => {
   let root = '';
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), 'steppe-files-'));
+    root = createTempDirectory();
   });
-  afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   test('is replaced only if its content is new, with its permissions', async () => {
     const place = { root, path: 'local/deep/a.conf' };
@@ -81,7 +71,7 @@ describe('a file of a task', () => {
   });
 
   test('never leads out of its directory, whatever links the task makes', async () => {
-    const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
+    const outside = createTempDirectory();
     mkdirSync(join(root, 'local'));
     writeFileSync(join(outside, 'secret'), 'secret');
     symlinkSync(outside, join(root, 'local/way'));
@@ -97,6 +87,5 @@ describe('a file of a task', () => {
       'new',
       'secret',
     ]);
-    rmSync(outside, { recursive: true });
   });
 });

@@ -1,22 +1,21 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import { JOB_WIRE } from '@steppe/domain';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, jobSpec } from '@steppe/testing';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DispatchPayloadHook } from './dispatch-payload-hook.js';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'steppe-payload-'));
+  root = createTempDirectory();
   mkdirSync(join(root, 'main/local'), { recursive: true });
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** Prepares the start of a task. @returns whether there was something to do */
 async function prepare(File: string | undefined, Payload: string | undefined): Promise<boolean> {
   const DispatchPayload = File === undefined ? undefined : { File };
-  const job = JOB_WIRE.decode({ Payload, TaskGroups: [{ Tasks: [{ Name: 'main', DispatchPayload }] }] }, 'Job');
+  const job = JOB_WIRE.decode(jobSpec('web', { job: { Payload }, task: { DispatchPayload } }), 'Job');
   const [group] = job.taskGroups;
   const [task] = group?.tasks ?? [];
   const directories = {

@@ -1,15 +1,13 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Fingerprint } from '@steppe/client';
 import type { SecretRequest } from '@steppe/extension';
-import { eventually, RecordingLogger, removeDirectory, SimClock } from '@steppe/testing';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';
 import { SecretPrograms } from './secret-programs.js';
 
-const root = mkdtempSync(join(tmpdir(), 'steppe-secret-programs-'));
-afterAll(() => removeDirectory(root));
+const root = createTempDirectory();
 
 const CALL = { namespace: 'shop', jobId: 'web', parentJobId: '', group: 'g', task: 't', allocationId: 'a', token: '' };
 const FINGERPRINT = `echo '{"type": "secrets", "version": "0.1.0"}'`;
@@ -17,7 +15,7 @@ const FINGERPRINT = `echo '{"type": "secrets", "version": "0.1.0"}'`;
 const LEAVES_CHILD = 'sleep 600 & echo $! > .next; mv .next .child';
 
 class Node {
-  readonly directory = mkdtempSync(join(root, 'node-'));
+  readonly directory = createTempDirectory(root);
   readonly clock = new SimClock();
   readonly logger = new RecordingLogger();
   readonly programs = new SecretPrograms({ directory: this.directory, taken: ['nomad'] }, this);

@@ -1,17 +1,16 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SecretRecords } from './secret-records.js';
 
 let directory: string;
 let events: string[];
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-records-'));
+  directory = createTempDirectory();
   mkdirSync(join(directory, 'alloc/web/secrets'), { recursive: true });
   events = [];
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function records(): SecretRecords {
   const root = join(directory, 'alloc/web');

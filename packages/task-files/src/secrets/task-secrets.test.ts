@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
 import type { SecretProvider } from '@steppe/extension';
-import { SeededRandom, SimClock } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, jobSpec, SeededRandom, SimClock } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TaskCaller } from '../calls/task-caller.js';
 import { SecretProviders } from './secret-providers.js';
@@ -12,7 +11,7 @@ import { TaskSecrets } from './task-secrets.js';
 const Secrets = [{ Name: 'db', Provider: 'safe', Path: '${NOMAD_JOB_ID}/db', Env: { role: 'reader' } }];
 const Env = { PASSWORD: '${secret.db.password}', PLAIN: 'text' };
 const Config = { work_dir: '${secret.db.directory}' };
-const job = JOB_WIRE.decode({ ID: 'shop', TaskGroups: [{ Tasks: [{ Name: 'web', Secrets, Env, Config }] }] }, 'Job');
+const job = JOB_WIRE.decode(jobSpec('shop', { task: { Name: 'web', Secrets, Env, Config } }), 'Job');
 
 let directory: string;
 let root: string;
@@ -20,14 +19,13 @@ let clock: SimClock;
 let events: string[];
 let end: AbortController;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
+  directory = createTempDirectory();
   root = join(directory, 'alloc/web');
   mkdirSync(join(root, 'secrets'), { recursive: true });
   clock = new SimClock();
   events = [];
   end = new AbortController();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function hookWith(read: SecretProvider['read'], name = 'safe', jobId = job.id): TaskSecrets {
   const definition = job.taskGroups[0]?.tasks[0];

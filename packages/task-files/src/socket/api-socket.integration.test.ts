@@ -1,9 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { ApiSocket } from './api-socket.js';
@@ -15,11 +13,10 @@ const limited = (perJob: number) => new SocketShares({ perJob, busy: 100, guaran
 let directory = '';
 let socket: ApiSocket | undefined;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-socket-'));
+  directory = createTempDirectory();
 });
 afterEach(() => {
   socket?.close();
-  rmSync(directory, { recursive: true });
 });
 
 test('pipelined requests count towards the share of their job, until their connection closes', async () => {

@@ -4,9 +4,8 @@ import type { Job } from '@steppe/domain';
 import { JOB_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import type { SecretStore } from '@steppe/extension/internal';
-import { eventually, SeededRandom, SimClock } from '@steppe/testing';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, SeededRandom, SimClock } from '@steppe/testing';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -32,7 +31,7 @@ export class TemplatedTask {
   isQueued = false;
   /** Runs after a rendering has taken its data, and delays its result. */
   duringRendering: (() => Promise<void>) | undefined;
-  readonly #root = mkdtempSync(join(tmpdir(), 'steppe-templates-'));
+  readonly #root = createTempDirectory();
   readonly #job: Job;
   readonly #settings: ReturnType<typeof templateSettings>;
   #end = new AbortController();
@@ -146,7 +145,6 @@ export class TemplatedTask {
   remove(): void {
     this.#end.abort();
     this.#hook.release();
-    rmSync(this.#root, { recursive: true, force: true });
   }
 
   #create({ isRestored = false } = {}): TaskTemplates {

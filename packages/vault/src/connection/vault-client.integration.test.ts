@@ -1,13 +1,8 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import type { VaultSettings } from '@steppe/config';
-import { eventually, SimClock } from '@steppe/testing';
-import { once } from 'node:events';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, MockServer, SimClock } from '@steppe/testing';
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { exampleSettings } from '../testing/example-settings.js';
@@ -18,15 +13,12 @@ const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../agent/test-fixtures/tls/${name}.pem`, import.meta.url));
 const pem = (name: string): Buffer => readFileSync(fixture(name));
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-vault-'));
+const directory = createTempDirectory();
 const clock = new SimClock();
-const servers: Server[] = [];
 let seen: IncomingMessage[] = [];
 afterEach(() => {
-  for (const server of servers.splice(0)) server.close().closeAllConnections();
   seen = [];
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const OK: RequestListener = (_, response) => response.end('{"ok":true}');
 const READ = { method: 'GET', path: 'secret/a', token: 'the-task-token' } as const;
@@ -34,10 +26,9 @@ const READ = { method: 'GET', path: 'secret/a', token: 'the-task-token' } as con
 /** @param tls - whether it has TLS, and asks for a client certificate */
 async function listen(respond: RequestListener, tls?: { readonly requestCert: boolean }): Promise<string> {
   const identity = { ca: pem('ca'), cert: pem('server-global'), key: pem('server-global-key') };
-  const server = tls === undefined ? createServer() : createTlsServer({ ...identity, ...tls });
-  servers.push(server.on('request', (request) => seen.push(request)).on('request', respond));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const server = await MockServer.start((request) => seen.push(request), { tls: tls && { ...identity, ...tls } });
+  server.raw.on('request', respond);
+  return server.url;
 }
 
 const clientOf = (address: string, settings: Partial<VaultSettings> = {}): VaultClient =>
@@ -55,11 +46,8 @@ test('requests have the namespace, except for the seal status', async () => {
 });
 
 test('the address may be a socket', async () => {
-  const path = join(directory, 'vault.sock');
-  const server = createServer(OK).listen(path);
-  servers.push(server);
-  await once(server, 'listening');
-  expect(await clientOf(`unix://${path}`).send(READ)).toEqual({ ok: true });
+  const { url } = await MockServer.start(OK, { socketPath: join(directory, 'vault.sock') });
+  expect(await clientOf(url).send(READ)).toEqual({ ok: true });
 });
 
 test.each([

@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { recordsDirectory } from '@steppe/client/files';
-import { removeDirectory, SimClock } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, SimClock } from '@steppe/testing';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TokenRecord } from './token-files.js';
 import { DiskTokenFiles } from './token-files.js';
@@ -14,13 +13,12 @@ const RECORD: TokenRecord = {
 
 let [allocations, taskDir, keyFile, recordFile] = ['', '', '', ''];
 beforeEach(() => {
-  allocations = mkdtempSync(join(tmpdir(), 'steppe-token-'));
+  allocations = createTempDirectory();
   taskDir = join(allocations, 'id', 'web');
   keyFile = join(taskDir, 'private', '.vault-token.key');
   recordFile = join(recordsDirectory(taskDir), 'vault-token');
   for (const name of ['secrets', 'private']) mkdirSync(join(taskDir, name), { recursive: true });
 });
-afterEach(() => removeDirectory(allocations));
 
 /** The files of a newly started agent. */
 const agent = (): DiskTokenFiles => new DiskTokenFiles(() => taskDir, { clock: new SimClock() });

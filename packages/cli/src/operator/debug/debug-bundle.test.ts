@@ -1,7 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DebugBundle } from './debug-bundle.js';
 import { directoryName } from './debug-targets.js';
@@ -11,10 +11,9 @@ const SECRET = 'not-for-anybody';
 let directory: string;
 let bundle: DebugBundle;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-bundle-'));
+  directory = createTempDirectory();
   bundle = new DebugBundle(directory, new Redactor([SECRET]));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
 

@@ -1,7 +1,7 @@
 import { createClient } from '@steppe/api/node';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ScriptedAgent } from '../../testing/scripted-agent.js';
 import { startScriptedAgent } from '../../testing/scripted-agent.js';
@@ -11,13 +11,12 @@ import { Redactor } from './redactor.js';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-session-'));
+  directory = createTempDirectory();
 });
 let agent: ScriptedAgent | undefined;
 afterEach(async () => {
   await agent?.stop();
   agent = undefined;
-  rmSync(directory, { recursive: true });
 });
 
 test('a report about something unhealthy is kept as it is, and an error as a text', async () => {

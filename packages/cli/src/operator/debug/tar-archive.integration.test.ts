@@ -1,16 +1,15 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { writeTarGz } from './tar-archive.js';
 
 let directory: string;
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-tar-'));
+  directory = createTempDirectory();
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('writeTarGz', () => {
   test('packs all files into one directory, readable only by the owner', async () => {

@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { removeDirectory, SeededRandom, skipUnless } from '@steppe/testing';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, SeededRandom, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { DiskAllocDirs } from '../alloc-dirs.js';
@@ -23,7 +22,7 @@ let sender: EphemeralDisks;
 let receiver: EphemeralDisks;
 
 beforeEach(async () => {
-  base = fs.mkdtempSync(join(tmpdir(), 'steppe-disks-'));
+  base = createTempDirectory();
   await new DiskAllocDirs(join(base, 'a')).make(OLD, TASKS);
   await new DiskAllocDirs(join(base, 'b')).make(NEW, TASKS);
   sender = new EphemeralDisks(join(base, 'a'));
@@ -31,7 +30,6 @@ beforeEach(async () => {
   data = join(base, 'a', OLD, 'alloc', 'data');
   arrived = join(base, 'b', NEW, 'alloc', 'data');
 });
-afterEach(() => removeDirectory(base));
 
 const upload = (): AsyncGenerator<Uint8Array> => sender.upload(OLD, { tasks: TASKS, wasSetUp: true });
 

@@ -1,19 +1,8 @@
-import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { eventually, RecordingLogger } from '@steppe/testing';
+import { createTempDirectory, eventually, RecordingLogger } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -37,11 +26,10 @@ const driverWith = (config = {}, options: Partial<ExecOptions> = {}) =>
 const driver = driverWith();
 const { detected, healthDescription } = await driver.fingerprint();
 
-const root = mkdtempSync(join(tmpdir(), 'steppe-exec-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = createTempDirectory();
 let allocation: string;
 beforeEach(() => {
-  allocation = mkdtempSync(join(root, 'alloc-'));
+  allocation = createTempDirectory(root);
   for (const name of ['alloc/logs', 'main/local', 'main/secrets', 'main/tmp', 'volume']) {
     mkdirSync(join(allocation, name), { recursive: true });
     chmodSync(join(allocation, name), 0o777);

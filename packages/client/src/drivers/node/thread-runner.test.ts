@@ -1,14 +1,13 @@
 import { expect, test } from '@jest/globals';
 import type { TaskResources } from '@steppe/domain';
-import { SimClock } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, SimClock } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startThread } from './thread-runner.js';
 
 test('a task that is killed before its thread runs has started and ended', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-thread-'));
+  const directory = createTempDirectory();
   const module = join(directory, 'blocked.mjs');
   writeFileSync(module, 'for (;;);');
   const clock = new SimClock();
@@ -30,5 +29,4 @@ test('a task that is killed before its thread runs has started and ended', async
   await clock.advance(1_000);
   const task = await starting;
   expect(await task.exit).toMatchObject({ reason: 'no heartbeat for 300 ms' });
-  rmSync(directory, { recursive: true });
 });

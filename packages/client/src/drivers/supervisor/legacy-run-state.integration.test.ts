@@ -1,10 +1,9 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { processId } from '@steppe/runtime';
-import { skipUnless } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordsDirectory } from '../../alloc-fs/records.js';
 import { importLegacyRunState } from './legacy-run-state.js';
@@ -17,13 +16,12 @@ let directory = '';
 let legacy = '';
 let child: ChildProcess | undefined;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-legacy-'));
+  directory = createTempDirectory();
   legacy = join(directory, 'a1/web/.steppe');
   mkdirSync(legacy, { recursive: true });
 });
 afterEach(() => {
   child?.kill('SIGKILL');
-  rmSync(directory, { recursive: true });
 });
 
 /** Starts a process that holds a file as shims hold the one for their exit status. */

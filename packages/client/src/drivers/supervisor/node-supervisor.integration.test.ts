@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { skipUnless } from '@steppe/testing';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
+import { chmodSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { NodeSupervisor } from './node-supervisor.js';
 import { PipeStore } from './pipe-store.js';
@@ -12,10 +11,9 @@ const NOBODY = 65_534;
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-supervisor-'));
+  folder = createTempDirectory();
   chmodSync(folder, 0o755);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs a command to its end on a system with limited `env` and `chroot` tools. */
 async function run(command: Partial<SupervisedCommand>) {

@@ -1,27 +1,16 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
-import {
-  closeSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
+import { closeSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { linkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RotatingFile } from './rotating-file.js';
 
 let root: string;
 let folder: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'steppe-logs-'));
+  root = createTempDirectory();
   folder = join(root, 'logs');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const open = (maxFiles = 3): RotatingFile => new RotatingFile({ folder, name: 'main.stdout', maxFiles, maxBytes: 4 });
 const content = (): Readonly<Record<string, string>> =>

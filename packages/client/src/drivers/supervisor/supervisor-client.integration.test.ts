@@ -1,8 +1,6 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { removeDirectory } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SupervisorClient } from './supervisor-client.js';
@@ -11,9 +9,8 @@ const PROGRAM = fileURLToPath(new URL('../../../dist/drivers/supervisor/task-sup
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-supervisor-'));
+  directory = createTempDirectory();
 });
-afterEach(() => removeDirectory(directory));
 
 test('drivers that need the supervisor at the same time start only one', async () => {
   const program = jest.fn(() => PROGRAM);

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { eventually, RecordingLogger, removeDirectory, skipUnless } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { canCreateNetworks, hasProgram, inside, NetworkMachine } from '../../testing/network-machine.js';
 import { NamespaceNetworks } from '../namespace-networks.js';
@@ -42,7 +41,7 @@ skipUnless(
   }
 
   beforeEach(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-firewall-'));
+    directory = createTempDirectory();
     machine = await new NetworkMachine().start();
     logger = new RecordingLogger();
     networks = new NamespaceNetworks({ run: machine.run, logger });
@@ -53,7 +52,6 @@ skipUnless(
   afterEach(async () => {
     delete process.env['DBUS_SYSTEM_BUS_ADDRESS'];
     await machine.stop();
-    removeDirectory(directory);
   });
 
   test.each(['iptables-nft', 'iptables-legacy'])('pass the catch-all rules of %s, and no others', async (iptables) => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
 import { NAMESPACE_WIRE } from '../../namespace/namespace.js';
 import { canonicalJob } from '../canonical-job.js';
 import type { Job } from '../job.js';
@@ -8,11 +9,10 @@ import type { JobLimits } from './job-problems.js';
 import { jobProblems } from './job-problems.js';
 import type { JobContext } from './job-context.js';
 
-const TASK = { Name: 'main', Driver: 'node' };
 const SECOND = 1e9;
 
 const jobOf = (changes: object = {}): Job =>
-  canonicalJob(JOB_WIRE.decode({ ID: 'web', TaskGroups: [{ Name: 'front', Tasks: [TASK] }], ...changes }, 'Job'), {
+  canonicalJob(JOB_WIRE.decode(jobSpec('web', { job: changes }), 'Job'), {
     priority: 50,
     region: 'global',
   });
@@ -20,9 +20,9 @@ const problems = (changes: object, limits: Partial<JobLimits> = {}): readonly st
   jobProblems(jobOf(changes), { maxPriority: 100, ...limits });
 const withGroup = (group: object, job: object = {}): object => ({
   ...job,
-  TaskGroups: [{ Name: 'front', Tasks: [TASK], ...group }],
+  TaskGroups: [groupSpec(group)],
 });
-const withTask = (task: object): object => withGroup({ Tasks: [{ ...TASK, ...task }] });
+const withTask = (task: object): object => withGroup({ Tasks: [taskSpec(task)] });
 
 describe('a job is valid', () => {
   test.each<[string, object]>([
@@ -66,7 +66,7 @@ describe('an invalid job is reported', () => {
   test.each<[object, string]>([
     [{ TaskGroups: [] }, 'Missing job task groups'],
     [{ ID: '..' }, 'Job ID cannot be ".."'],
-    [{ TaskGroups: [{ Tasks: [TASK] }] }, 'Job task group 1 missing name'],
+    [{ TaskGroups: [{ Tasks: [taskSpec()] }] }, 'Job task group 1 missing name'],
     [withGroup({ Tasks: [{ Driver: 'node' }] }), 'Task 1 missing name'],
     [{ UI: { Description: 'x'.repeat(1_001) } }, 'UI description must be under 1000 characters, currently 1001'],
     [{ Constraints: [{ LTarget: '${node.pool}', Operand: 'semver', RTarget: '1' }] }, 'Semver constraint is invalid: '],

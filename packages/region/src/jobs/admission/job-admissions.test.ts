@@ -5,6 +5,7 @@ import type { AdmissionRequest, AdmissionResult, JobAdmission } from '@steppe/ex
 import { Deferred } from '@steppe/runtime';
 import { failedDeployment } from '@steppe/scheduler';
 import { DEPLOYMENTS, JOBS } from '@steppe/state';
+import { jobSpec } from '@steppe/testing';
 import { Deployments } from '../../deployments/deployments.js';
 import { StateBackedDeploymentStore } from '../../deployments/state-backed-deployment-store.js';
 import { PeriodicJobs } from '../../launches/periodic-jobs.js';
@@ -33,11 +34,8 @@ beforeEach(async () => {
 afterEach(() => region.stop());
 
 function jobOf(changes: object = {}): Job {
-  const TaskGroups = [{ Name: 'front', Count: 2, Tasks: [{ Name: 'main', Driver: 'raw_exec' }] }];
-  return canonicalJob(JOB_WIRE.decode({ ID: 'web', TaskGroups, ...changes }, 'Job'), {
-    priority: 50,
-    region: 'global',
-  });
+  const spec = jobSpec('web', { job: changes, group: { Count: 2 } });
+  return canonicalJob(JOB_WIRE.decode(spec, 'Job'), { priority: 50, region: 'global' });
 }
 
 /** The services of a leader with these rules, which are named `a`, `b` and so on. */

@@ -2,13 +2,11 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { Secret } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import { eventually, RecordingLogger, skipUnless, TcpProxy } from '@steppe/testing';
+import { createTempDirectory, eventually, MockServer, RecordingLogger, skipUnless, TcpProxy } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EngineStateStore } from '../../store/state-store.js';
@@ -103,7 +101,7 @@ describeWithEtcd('etcd with users', () => {
 const describeWithTls = skipUnless(describe, HAS_ETCD && hasOpenssl, 'needs etcd and openssl');
 
 describeWithTls('etcd with TLS', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-etcd-tls-'));
+  const directory = createTempDirectory();
   const host = '127.91.5.1';
   const openssl = (...args: string[]) => expect(spawnSync('openssl', args, { cwd: directory }).status).toBe(0);
   const certificate = (name: string, extra: readonly string[]) =>
@@ -141,7 +139,6 @@ describeWithTls('etcd with TLS', () => {
   });
   afterAll(async () => {
     await cluster?.stop();
-    rmSync(directory, { recursive: true });
   });
 
   test('accepts a client with a certificate, and refuses one without', async () => {
@@ -230,21 +227,18 @@ describeWithEtcd('connection to etcd', () => {
 
   test('may use a proxy, which receives the host name', async () => {
     const asked: (string | undefined)[] = [];
-    const proxy = createServer();
-    proxy.on('connect', (request, near: Socket) => {
+    const proxy = await MockServer.start();
+    proxy.raw.on('connect', (request, near: Socket) => {
       asked.push(request.url, request.headers['proxy-authorization']);
       const far = connect(2379, host, () => near.write('HTTP/1.1 200 OK\r\n\r\n'));
       near.pipe(far).pipe(near);
       for (const socket of [near, far]) socket.on('error', () => undefined);
     });
-    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
-    const { port } = proxy.address() as AddressInfo;
-    const environment = { https_proxy: `http://me:secret@127.0.0.1:${port}` };
+    const environment = { https_proxy: `http://me:secret@127.0.0.1:${proxy.port}` };
     const client = clientOf({ addresses: ['etcd.example:2379'], environment });
     expect((await write(client, 'k')).succeeded).toBe(true);
     expect(asked).toEqual(['etcd.example:2379', `Basic ${Buffer.from('me:secret').toString('base64')}`]);
     client.close();
-    proxy.close();
   });
 
   test('is replaced before its stream numbers run out, without affecting calls or watches', async () => {

@@ -1,15 +1,14 @@
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
+import { createTempDirectory, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { open } from 'lmdb';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Mutation, StateImage } from '../../change/commit.js';
 import { ENGINE_CONFORMANCE } from '../../testing/engine-conformance.js';
 import { LmdbEngine } from './lmdb-engine.js';
 
-const root = mkdtempSync(join(tmpdir(), 'steppe-lmdb-'));
+const root = createTempDirectory();
 let places = 0;
 const newDir = () => join(root, `${(places += 1)}`);
 const engineIn = (folder: string, logger = silentLogger) => new LmdbEngine({ folder }, { logger });
@@ -23,8 +22,6 @@ async function opened(engine: LmdbEngine) {
   });
   return told;
 }
-
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 describe('LmdbEngine conforms', () => {
   test.each(ENGINE_CONFORMANCE)('$title', async (conformance) => {

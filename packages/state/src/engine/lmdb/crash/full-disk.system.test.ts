@@ -1,17 +1,15 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { RecordingLogger, skipUnless } from '@steppe/testing';
+import { createTempDirectory, RecordingLogger, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LmdbEngine } from '../lmdb-engine.js';
 import { bundleProgram } from './bundle-program.js';
 
-const disk = mkdtempSync(join(tmpdir(), 'steppe-full-disk-'));
+const disk = createTempDirectory();
 const isMounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', disk]).status === 0;
 afterAll(() => {
   if (isMounted) spawnSync('umount', ['-l', disk]);
-  rmSync(disk, { recursive: true });
 });
 
 const suite = skipUnless(describe, isMounted, 'needs root and mounts');
