@@ -38,3 +38,4 @@ export type { OidcCallback } from './oidc-browser.js';
 export { detachKeyPair } from './key-pair.js';
 export { killProcessesIn, killProcessTrees, listProcesses, signalAll } from './processes.js';
 export { deferCleanup } from './cleanup.js';
+export { readTextArchives } from './text-archive.js';

@@ -1,6 +1,5 @@
 import { parseJobFile } from '@steppe/domain';
-import { SeededRandom } from '@steppe/testing';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readTextArchives, SeededRandom } from '@steppe/testing';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
@@ -82,9 +81,9 @@ const PIECES = [
 export function fuzzJobFiles({ inputs, seed }: JobFuzzOptions): JobFuzzReport {
   const random = new SeededRandom(seed);
   const directory = join(root, 'packages/domain/test/job-language');
-  const sources = readdirSync(directory)
-    .filter((file) => /\.(hcl|job)$/.test(file))
-    .map((file) => readFileSync(join(directory, file), 'utf8'));
+  const sources = [...readTextArchives(directory)]
+    .filter(([file]) => /\.(hcl|job)$/.test(file))
+    .map(([, content]) => content.toString());
   let accepted = 0;
   let slowestMs = 0;
   let slowest = '';

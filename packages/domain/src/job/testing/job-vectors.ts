@@ -1,11 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { existsSync, readFileSync } from 'node:fs';
 import type { VariableSources } from '../file/variable-values.js';
+import { VECTOR_DIR, VECTOR_FILES } from './recorded-jobs.js';
 
-/** Directory of the recorded jobs, to which their paths are relative. */
-export const VECTOR_DIR = fileURLToPath(new URL('../../../test/job-language/', import.meta.url));
-
-/** A recorded job with the command that read it, see the README of that directory. */
+/** A recorded job with the command that read it, see the README beside the archives. */
 export interface JobVector {
   readonly name: string;
   /** File name of the source. */
@@ -20,26 +17,25 @@ export interface JobVector {
 
 /** All jobs with a recorded result of one kind, such as `json` or `error.txt`. */
 export function vectorsWith(result: string): readonly JobVector[] {
-  return readdirSync(VECTOR_DIR)
+  return [...VECTOR_FILES.keys()]
     .filter((file) => /\.(hcl|job)$/.test(file))
-    .toSorted()
     .map(vectorOf)
     .filter((vector) => vector.read(result) !== undefined);
 }
 
 function vectorOf(file: string): JobVector {
   const name = file.replace(/\.\w+$/, '');
-  const read = (extension: string): string | undefined => contentOf(`${name}.${extension}`);
+  const read = (extension: string): string | undefined => VECTOR_FILES.get(`${name}.${extension}`)?.toString();
   const args = linesOf(read('args'));
   const environment = linesOf(read('env')).map((line) => line.replace(/^NOMAD_VAR_/, '').split(/=(.*)/s));
   return {
     name,
     file,
-    source: contentOf(file) ?? '',
+    source: VECTOR_FILES.get(file)?.toString() ?? '',
     isApiForm: args.includes('-json'),
     variables: {
       environment: Object.fromEntries(environment) as Record<string, string>,
-      files: valuesOf('-var-file', args).map((path) => ({ name: path, text: contentOf(path) ?? '' })),
+      files: valuesOf('-var-file', args).map((path) => ({ name: path, text: readVariableFile(path) })),
       flags: valuesOf('-var', args),
       isStrict: !args.includes('-hcl2-strict=false'),
     },
@@ -47,8 +43,8 @@ function vectorOf(file: string): JobVector {
   };
 }
 
-const contentOf = (path: string): string | undefined =>
-  existsSync(VECTOR_DIR + path) ? readFileSync(VECTOR_DIR + path, 'utf8') : undefined;
+const readVariableFile = (path: string): string =>
+  existsSync(VECTOR_DIR + path) ? readFileSync(VECTOR_DIR + path, 'utf8') : '';
 
 const linesOf = (text = ''): readonly string[] => text.split('\n').filter((line) => line !== '');
 

@@ -1,17 +1,25 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readTextArchives } from '@steppe/testing';
+import { fileURLToPath } from 'node:url';
 import type { JobDocument } from '../document/job-document.js';
 import { parseJobFile } from '../file/parse-job-file.js';
 
-const DIRECTORY = new URL('../../../test/job-language/', import.meta.url);
+/** Directory of the recorded jobs, to which their paths are relative. */
+export const VECTOR_DIR = fileURLToPath(new URL('../../../test/job-language/', import.meta.url));
+
+/** The archived sources and results, by file name. */
+export const VECTOR_FILES: ReadonlyMap<string, Buffer> = readTextArchives(VECTOR_DIR);
 
 /** Names of all recorded jobs with a file of one kind, such as `canonical.json`. */
 export const vectorNames = (kind: string): readonly string[] =>
-  readdirSync(DIRECTORY)
+  [...VECTOR_FILES.keys()]
     .filter((file) => file.endsWith(`.${kind}`) && !file.slice(0, -kind.length - 1).includes('.'))
     .map((file) => file.slice(0, -kind.length - 1));
 
-export const vectorText = (name: string, kind: string): string =>
-  readFileSync(new URL(`${name}.${kind}`, DIRECTORY), 'utf8');
+export function vectorText(name: string, kind: string): string {
+  const content = VECTOR_FILES.get(`${name}.${kind}`);
+  if (content === undefined) throw new Error(`no archive has ${name}.${kind}`);
+  return content.toString();
+}
 
 /** Removes `null` values, which the recordings omit. Free-form maps stay unchanged. */
 export function withoutNulls(value: unknown): unknown {
@@ -30,7 +38,7 @@ const plainNumbers = (value: unknown): unknown =>
 
 /** The job of a record, as its author wrote it. */
 export function writtenJob(name: string): JobDocument {
-  if (existsSync(new URL(`${name}.json`, DIRECTORY))) {
+  if (VECTOR_FILES.has(`${name}.json`)) {
     return (JSON.parse(vectorText(name, 'json')) as { readonly Job: JobDocument }).Job;
   }
   const { job, error } = parseJobFile(vectorText(name, 'hcl'));
