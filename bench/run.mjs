@@ -1,12 +1,12 @@
-// `npm run bench [-- name …]`: runs all benchmarks or those named, and writes their results to docs/benchmarks.md.
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+// `npm run bench [-- name …]`: runs all benchmarks or those named, saves their results, and updates the tables of the manual.
+import { readdirSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { updatedPage } from './results-page.mjs';
+import { saveResult, updatePages } from './results-page.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
-const page = fileURLToPath(new URL('../docs/benchmarks.md', import.meta.url));
+const root = fileURLToPath(new URL('..', import.meta.url));
 const { status } = spawnSync('tsc', ['-b'], { cwd: here, stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
 
@@ -25,17 +25,13 @@ if (unknown !== undefined) {
   process.stderr.write(`unknown benchmark "${unknown}"; available: ${names.join(', ')}\n`);
   process.exit(1);
 }
-const results = new Map();
+const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`;
 // The soak takes half an hour, so it runs only when named.
 const isWanted = (name) => (wanted.length === 0 ? name !== 'soak' : wanted.includes(name));
 for (const name of names.filter(isWanted)) {
   const { run } = await import(`./dist/${name}.bench.js`);
   const result = withNomadVersion(await run());
   process.stdout.write(`## ${name}\n\n${result}\n\n`);
-  results.set(name, result);
+  saveResult(root, name, result, machine);
+  updatePages(root, names);
 }
-const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`;
-const note =
-  'Compare the ratios, because absolute values depend on the machine. Each baseline was measured in the same run, ' +
-  "and [the benchmarks' README](../bench/README.md) describes each method. Missed budgets are marked in bold.";
-writeFileSync(page, updatedPage(readFileSync(page, 'utf8'), results, names, { machine, note }));

@@ -30,7 +30,7 @@ export async function run(): Promise<string> {
       }),
     );
   return [
-    `One server with ACLs, and the simulated nodes of [scale](#scale). Each service job has ${JOB_SIZE} allocations, one system job runs on ` +
+    `One server with ACLs, and the simulated nodes of [scale](scale.md). Each service job has ${JOB_SIZE} allocations, one system job runs on ` +
       `every node, and for each ${JOBS_PER_BLOCKED} service jobs another is blocked. All figures are CPU time, because the machine is shared and ` +
       'other load distorts elapsed time. For the server it is that of the event loop, including the heartbeats and pings of the nodes meanwhile. ' +
       'The baselines are `/v1/jobs`, `/v1/job/:id/summary` and `steppe node status`.',

@@ -8,7 +8,6 @@ import type { ComparedAgent, Product } from './compared-agents.js';
 import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
 import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
-import { memoryOf, processTree } from './process-tree.js';
 import { median } from './statistics.js';
 import type { Batch } from './task-jobs.js';
 import { ask, CALM_MS, reached, register, runBatch, WITHIN_MS } from './task-jobs.js';
@@ -17,7 +16,6 @@ const SINGLE_ROUNDS = 7;
 const BATCH_ROUNDS = 2;
 const JOBS = 100;
 const TASKS = 200;
-const MIB = 1_048_576;
 
 interface Single {
   readonly answerMs: number;
@@ -29,8 +27,6 @@ interface Timings {
   readonly single: Single[];
   readonly jobs: Batch[];
   readonly tasks: Batch[];
-  /** Memory for each running task, without the task. */
-  readonly bytes: number[];
 }
 
 async function runSingle(agent: ComparedAgent, directory: string, id: string): Promise<Single> {
@@ -48,25 +44,6 @@ async function runSingle(agent: ComparedAgent, directory: string, id: string): P
   return { answerMs, runMs };
 }
 
-/** Measures what the agent and its helper processes need for each running task. */
-async function measureMemory(agent: ComparedAgent): Promise<number> {
-  const bytes = (): number =>
-    processTree(agent.pid)
-      .filter(({ name }) => name !== 'sleep')
-      .reduce((sum, { pid }) => sum + memoryOf(pid), 0);
-  const before = bytes();
-  await register(agent, { id: 'memory', type: 'service', count: TASKS, command: '/bin/sleep', args: ['100000'] });
-  await reached(agent, 'memory', 'Running', TASKS);
-  await pause(CALM_MS);
-  const after = bytes();
-  await ask(agent, '/v1/job/memory?purge=true', { method: 'DELETE' });
-  // The tasks would outlive their agent.
-  await eventually(WITHIN_MS, () => {
-    if (processTree(agent.pid).some(({ name }) => name === 'sleep')) throw new Error('not all tasks have ended');
-  });
-  return (after - before) / TASKS;
-}
-
 async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
   const agents = new Map<Product, ComparedAgent>();
   const options = { folder, driver: 'raw_exec', driverConfig: 'enabled = true' };
@@ -76,7 +53,7 @@ async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
     }
     const timings = new Map<Product, Timings>();
     for (const [product, agent] of agents) {
-      timings.set(product, { single: [], jobs: [], tasks: [], bytes: [] });
+      timings.set(product, { single: [], jobs: [], tasks: [] });
       await runSingle(agent, folder, 'warm-up');
     }
     /** Alternates between the agents, so that other load on the machine affects them equally. */
@@ -95,7 +72,6 @@ async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
     await rounds(BATCH_ROUNDS, async (agent, { tasks }, i) =>
       tasks.push(await runBatch(agent, `tasks-${i}`, 1, TASKS)),
     );
-    await rounds(1, async (agent, { bytes }) => bytes.push(await measureMemory(agent)));
     return timings;
   } finally {
     await Promise.all([...agents.values()].map((agent) => agent.stop()));
@@ -104,7 +80,6 @@ async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
 
 const inMs = (ms: number): string => `${ms.toFixed(0)} ms`;
 const perSecond = (rate: number): string => `${rate.toFixed(0)} per second`;
-const inMib = (bytes: number): string => `${(bytes / MIB).toFixed(2)} MiB`;
 
 const VALUES: readonly ComparedValue<Timings>[] = [
   {
@@ -148,13 +123,6 @@ const VALUES: readonly ComparedValue<Timings>[] = [
     valueOf: ({ tasks }) => median(tasks.map(({ cpuMsPerTask }) => cpuMsPerTask)),
     text: inMs,
     ratio: ['≤', 1],
-  },
-  {
-    name: `memory for each of ${TASKS} running tasks, without the task`,
-    valueOf: ({ bytes }) => median(bytes),
-    text: inMib,
-    ratio: ['≤', 1],
-    value: ['≤', MIB],
   },
 ];
 

@@ -22,7 +22,7 @@ export function curlSamples(markdown: string): readonly CurlSample[] {
 
 function requestOf(command: string): Omit<CurlSample, 'response'> {
   const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|\S+/g)].map(([bare, a, b]) => a ?? b ?? bare);
-  const unknown = words.find((word) => word.startsWith('-') && !/^-[XHdiDo]?$/.test(word));
+  const unknown = words.find((word) => word.startsWith('-') && !/^-[XHdiDoN]?$/.test(word));
   if (unknown !== undefined) throw new Error(`unknown option ${unknown} in: ${command}`);
   const valuesOf = (option: string): readonly string[] => words.filter((_, at) => words[at - 1] === option);
   const [method = 'GET'] = valuesOf('-X');

@@ -1,0 +1,238 @@
+// The tables of docs/benchmarks.md and the README. A figure names its workload, and the benchmark and row that have its values.
+
+/** A figure of which less is better. */
+const cost = (workload, benchmark, row, more = {}) => ({ workload, benchmark, row, ...more });
+/** A figure of which more is better. */
+const rate = (workload, benchmark, row, more = {}) => ({ workload, benchmark, row, isRate: true, ...more });
+
+const MICROSECONDS = { columns: ['Steppe, µs', 'Nomad, µs'], unit: 'µs' };
+const PER_SECOND = { unit: 'per second' };
+const LARGEST_REGION = { columns: ['5,000 nodes, 100,000 allocations'] };
+const SLOPE = { columns: ['slope of the second half, per minute'], unit: 'MB' };
+
+const TASK_START = cost(
+  'From submitting a job until its one `raw_exec` task runs',
+  'tasks',
+  'from registering a job until its task runs',
+);
+const TASKS_OF_ONE_JOB = rate(
+  'Short tasks finished on one node: one job of 200',
+  'tasks',
+  'a job with 200 short tasks: tasks finished',
+);
+const TASKS_OF_MANY_JOBS = rate(
+  'Short tasks finished on one node: 100 jobs of one',
+  'tasks',
+  '100 jobs with a short task: tasks finished',
+);
+const TASK_MEMORY = cost(
+  'Memory overhead for each of 50 running tasks, by proportional set size',
+  'task-memory',
+  'growth for each of 50 tasks',
+);
+const FIRST_REGISTRATIONS = rate(
+  'Job registrations on three servers, 32 writers: the first 1,000',
+  'registrations',
+  'three servers: jobs registered by 32 writers, up to job 1,000',
+);
+const NAMESPACE_WRITES = rate(
+  'Writes of namespaces on three servers, 32 writers',
+  'leader',
+  'acknowledged writes per second of 32 writers',
+  PER_SECOND,
+);
+const REGISTRATION_RESPONSE = cost(
+  'Response to a job registration, one server with 1,000 jobs',
+  'registrations',
+  'one server: response time, median of 100 after 1,000 jobs',
+);
+const HEALTH_REQUEST = cost('CPU time of `/v1/agent/health`, empty server', 'http', '/v1/agent/health', MICROSECONDS);
+const COMMAND = cost('The whole command `node status`, one node', 'start', 'time of `node status`');
+
+/** By the name in `<!-- generated: NAME -->`. A table without a `peer` shows budgets instead. */
+export const TABLES = {
+  summary: {
+    peer: 'Nomad',
+    figures: [
+      TASK_START,
+      TASKS_OF_ONE_JOB,
+      TASKS_OF_MANY_JOBS,
+      TASK_MEMORY,
+      FIRST_REGISTRATIONS,
+      NAMESPACE_WRITES,
+      REGISTRATION_RESPONSE,
+      COMMAND,
+      HEALTH_REQUEST,
+    ],
+  },
+  api: {
+    peer: 'Nomad',
+    figures: [
+      HEALTH_REQUEST,
+      cost('CPU time of `/v1/agent/members`, empty server', 'http', '/v1/agent/members', MICROSECONDS),
+      cost(
+        'CPU time of a page of 100 from 10,000 jobs, at a changing position',
+        'http',
+        '100 from a changing position',
+        MICROSECONDS,
+      ),
+      cost(
+        'CPU time of a changing filter that 100 of 10,000 jobs pass',
+        'http',
+        'a changing filter that 100 rows pass',
+        MICROSECONDS,
+      ),
+      rate(
+        '`/v1/metrics` as JSON with 10,000 jobs; Steppe encodes it once per collection interval',
+        'metrics',
+        '10000 jobs, JSON',
+        PER_SECOND,
+      ),
+      cost(
+        'From starting `agent -dev` until its node is ready',
+        'start',
+        'time until the node of `agent -dev` is ready',
+      ),
+      COMMAND,
+    ],
+  },
+  tasks: {
+    peer: 'Nomad',
+    figures: [
+      TASK_START,
+      cost(
+        'From submitting a job until its one container runs, on Podman',
+        'containers',
+        'from registering a job until its container runs',
+      ),
+      TASKS_OF_ONE_JOB,
+      TASKS_OF_MANY_JOBS,
+      cost('CPU time to plan 1,000 allocations on one node', 'scheduler', 'binpack'),
+    ],
+  },
+  writes: {
+    peer: 'Nomad',
+    figures: [
+      cost(
+        'Response to a job registration, newly started agent with both roles',
+        'tasks',
+        'response to the registration of a job, idle agent',
+      ),
+      REGISTRATION_RESPONSE,
+      FIRST_REGISTRATIONS,
+      rate(
+        'Job registrations on three servers, 32 writers: up to 10,000',
+        'registrations',
+        'three servers: jobs registered by 32 writers, up to job 10,000',
+      ),
+      NAMESPACE_WRITES,
+    ],
+  },
+  memory: {
+    peer: 'Nomad',
+    figures: [
+      cost('Resident memory of an idle `agent -dev`, which has no data directory', 'start', 'idle resident memory'),
+      TASK_MEMORY,
+    ],
+  },
+  growth: {
+    figures: [
+      cost('Growth of the live heap per minute, server', 'soak', 'server: live heap, MB', SLOPE),
+      cost('Growth of the live heap per minute, client agent', 'soak', 'client: live heap, MB', SLOPE),
+      cost('Growth of the live heap per minute, task supervisor', 'soak', 'supervisor: live heap, MB', SLOPE),
+    ],
+  },
+  interruptions: {
+    peer: 'Nomad',
+    figures: [
+      cost(
+        'From killing the leader of three servers until the next one has written',
+        'leader',
+        'time until the next leader has written, median of 6',
+      ),
+      cost(
+        'Downtime of one instance, updated to an image that takes 2 s to pull',
+        'image-updates',
+        'downtime of an update to an image that takes 2 s to pull',
+      ),
+      cost(
+        'A secret of three instances changes: requests lost',
+        'restarts',
+        '3 instances, `max_parallel = 1`: requests lost',
+      ),
+      cost(
+        'A secret of three instances changes: time until all have it',
+        'restarts',
+        '3 instances, `max_parallel = 1`: until all have the new secret',
+      ),
+      cost('Moving an ephemeral disk with one file of 1,000 MiB', 'disk-migration', 'one file of 1,000 MiB'),
+      cost('Moving an ephemeral disk with 50,000 files of 4 KiB', 'disk-migration', '50,000 files of 4 KiB'),
+    ],
+  },
+  scale: {
+    figures: [
+      rate(
+        'Allocations placed per second of CPU time, in jobs of 100',
+        'scale',
+        'allocations placed per second of CPU',
+        LARGEST_REGION,
+      ),
+      cost(
+        'Resident memory of the server, 20 s after the last placement',
+        'scale',
+        'RSS with the allocations, 20 s later',
+        LARGEST_REGION,
+      ),
+      cost('Highest resident memory of the server', 'scale', 'highest RSS', LARGEST_REGION),
+      cost(
+        'Slowest health request while placing, with 100 event streams and 1,000 blocking queries',
+        'scale',
+        'slowest health answer while placing, with 100 event streams and 1,000 blocking queries',
+        { columns: ['result'] },
+      ),
+    ],
+  },
+  profiling: {
+    figures: [
+      rate(
+        'Share of the request rate that remains during a CPU profile',
+        'profiling',
+        'CPU profile, 100 samples per second',
+        { columns: ['ratio'] },
+      ),
+      rate(
+        'Share of the request rate that remains with a heap profile each second',
+        'profiling',
+        'heap, once per second',
+        { columns: ['ratio'] },
+      ),
+    ],
+  },
+  libraries: {
+    peer: 'Peer',
+    figures: [
+      cost('`acl` beside CASL: a check against 100 exact rules', 'acl', 'check, 100 exact rules, ns', {
+        columns: ['steppe', 'CASL, types'],
+        unit: 'ns',
+      }),
+      cost('`acl` beside CASL: a check against 2 rules with patterns', 'acl', 'check, 2 pattern rules, ns', {
+        columns: ['steppe', 'CASL, conditions'],
+        unit: 'ns',
+      }),
+      cost('`gossip` beside serf: 16 members learn of a join', 'gossip', 'join, 16 members', {
+        columns: ['Steppe', 'serf'],
+      }),
+      cost('`gossip` beside serf: 16 members learn of a failure', 'gossip', 'failure detected, 16 members', {
+        columns: ['Steppe', 'serf'],
+      }),
+      cost('`log-stream` beside pino: writing a line as text', 'log-stream', 'line written as text, ns', {
+        columns: ['log hub', 'pino'],
+        unit: 'ns',
+      }),
+      cost('`log-stream` beside pino: writing a line as JSON', 'log-stream', 'line written as JSON, ns', {
+        columns: ['log hub', 'pino'],
+        unit: 'ns',
+      }),
+    ],
+  },
+};
