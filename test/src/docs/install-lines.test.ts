@@ -14,7 +14,7 @@ function withDependencies(name: string): readonly string[] {
   return [name, ...ours.flatMap((dependency) => withDependencies(dependency.slice('@steppe/'.length)))];
 }
 
-test.each(README_EXAMPLES.filter(({ name }) => name !== 'testing'))(
+test.each(README_EXAMPLES)(
   'the README of $name installs the tarballs that its example needs',
   ({ name, installs, imports, program }) => {
     // Programs that need most packages run an agent, and therefore the container.

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ownLoopbackHost, Program, programOnPath, removeDirectory, skipUnless } from '@steppe/testing';
+import { Program, removeDirectory } from '@steppe/testing';
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,9 +24,7 @@ beforeAll(async () => {
   }
   for (const { name, directory, program } of README_EXAMPLES) {
     symlinkSync(join(root, directory), join(project, 'node_modules/@steppe', name));
-    // The only example with a fixed port.
-    const source = name === 'etcd-members' ? program.replaceAll('127.0.0.1', ownLoopbackHost()) : program;
-    writeFileSync(join(project, `${name}.mts`), source);
+    writeFileSync(join(project, `${name}.mts`), program);
   }
   const samples = DOCUMENTS.find(({ path }) => path === 'README.md')?.samples ?? [];
   for (const [n, { text }] of samples.filter(({ language }) => language === 'ts').entries()) {
@@ -58,11 +56,7 @@ test('the examples of all READMEs compile in strict mode', async () => {
 });
 
 // The example of `api` needs an agent, so interop/api-client runs it.
-for (const example of README_EXAMPLES.filter(({ name }) => name !== 'api')) {
-  const canRun = example.name !== 'etcd-members' || programOnPath('etcd') !== undefined;
-  skipUnless(
-    test,
-    canRun,
-    'etcd is not installed',
-  )(`the example of ${example.name} prints what its README shows`, () => expectOutput(example));
-}
+test.each(README_EXAMPLES.filter(({ name }) => name !== 'api'))(
+  'the example of $name prints what its README shows',
+  expectOutput,
+);

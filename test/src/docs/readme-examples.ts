@@ -16,12 +16,9 @@ export interface ReadmeExample {
   readonly output: string;
 }
 
-/** The console and the agents' use of Consul are not libraries, and the example of the command line prints nothing of its own. */
-const WITHOUT_OUTPUT = new Set(['apps/console', 'packages/consul', 'packages/dns', 'packages/cli']);
-
-function exampleOf(directory: string): ReadmeExample {
+function readExample(directory: string): ReadmeExample {
   const readme = readFileSync(join(root, directory, 'README.md'), 'utf8');
-  const section = readme.split(/^## /m)[1] ?? '';
+  const section = readme.split(/^## /m).find((text) => text.startsWith('Smallest example\n')) ?? '';
   const blocks = [...section.matchAll(/^```(\w*)\n([^]*?)^```$/gm)];
   const first = (language: string): string => blocks.find((block) => block[1] === language)?.[2] ?? '';
   const program = first('ts');
@@ -35,7 +32,8 @@ function exampleOf(directory: string): ReadmeExample {
   };
 }
 
-/** The examples with which the READMEs of packages and apps begin. */
+/** The examples with which READMEs begin, except that of `cli`, which prints nothing of its own. */
 export const README_EXAMPLES: readonly ReadmeExample[] = workspaceDirs
-  .filter((directory) => /^(?:packages|apps)\//.test(directory) && !WITHOUT_OUTPUT.has(directory))
-  .map(exampleOf);
+  .filter((directory) => /^(?:packages|apps)\//.test(directory) && directory !== 'packages/cli')
+  .map(readExample)
+  .filter(({ program }) => program !== '');
