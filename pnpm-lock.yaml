@@ -722,6 +722,9 @@ importers:
       mime-types:
         specifier: 3.0.2
         version: 3.0.2
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -878,6 +881,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -900,6 +906,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1117,6 +1126,9 @@ importers:
       jose:
         specifier: 6.2.18
         version: 6.2.18
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1224,6 +1236,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1401,6 +1416,9 @@ importers:
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

@@ -55,11 +55,10 @@ export type { MemberWire } from './member/member.js';
 export type { Member, MemberStatus, ProtocolRange } from '@steppe/values/internal';
 
 export { coresText, parseCores } from './node/core-list.js';
-export { isDrainForced } from './node/node.js';
+export { isDrainForced } from './node/drain-deadline.js';
 export type {
   HostVolume,
   DrainRecord,
-  DrainStatus,
   DrainStrategy,
   DriverInfo,
   HostNetwork,
@@ -70,19 +69,20 @@ export type {
   NodeNetwork,
   NodeRegistration,
   NodeResources,
-  NodeStatus,
   ReservedResources,
-  SchedulingEligibility,
 } from './node/node.js';
 export type {
   AllocationIndexes,
   AllocationsQuery,
-  AllocReport,
   AssignedAllocation,
   HeartbeatReply,
   IdentityQuery,
   NodeCredentials,
+  NodeVolumes,
+  VolumesQuery,
 } from './node/node-messages.js';
+export type { AllocReport, ReportedService, VolumeReport } from './node/node-reports.js';
+export type { DrainStatus, NodeStatus, SchedulingEligibility } from './node/node-status.js';
 
 export { parseVolumeHcl } from './volume/parse-volume-hcl.js';
 export type { VolumeFile } from './volume/parse-volume-hcl.js';
@@ -91,22 +91,18 @@ export type { CheckResult } from './service/check-result.js';
 export { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from './service/service-registration.js';
 export type {
   ConsulServiceParts,
-  ReportedService,
   ServiceRegistration,
-  StoredService,
 } from './service/service-registration.js';
+export type { StoredService } from './service/stored-service.js';
 export { DYNAMIC_VOLUME_WIRE } from './volume/dynamic-volume.js';
 export { VOLUME_CLAIM_WIRE } from './volume/volume-claim.js';
 export type { VolumeClaim } from './volume/volume-claim.js';
 export type {
   DynamicVolume,
-  NodeVolumes,
-  StoredVolume,
   VolumeCapability,
-  VolumeReport,
-  VolumesQuery,
   VolumeStep,
 } from './volume/dynamic-volume.js';
+export type { StoredVolume } from './volume/stored-volume.js';
 
 export { encodeVariable, VARIABLE_WIRE } from './variable/variable.js';
 export type {

@@ -6,16 +6,17 @@ import { root } from '../workspace/workspace-dirs.js';
 
 const BASE = ['@steppe/runtime', '@steppe/values', 'lru-cache', 're2js'];
 const HCL = ['@steppe/hcl', '@steppe/values', 'bcryptjs', 'ipaddr.js', 'lru-cache', 'picomatch', 're2js', 'yaml'];
+const DOMAIN = [...HCL, 'valibot'];
 
 /** What installing a package installs besides. A new entry costs every user of that package. */
 const INSTALLED: Readonly<Record<string, readonly string[]>> = {
-  acl: [...BASE, ...HCL, '@steppe/domain', '@noble/hashes'],
+  acl: [...BASE, ...DOMAIN, '@steppe/domain', '@noble/hashes'],
   api: [],
-  domain: HCL,
+  domain: DOMAIN,
   gossip: [...BASE, 'ipaddr.js'],
   'log-stream': [...BASE, 'sonic-boom', 'atomic-sleep'],
   profiling: [...BASE, '@jridgewell/sourcemap-codec', 'pprof-format'],
-  scheduler: [...BASE, ...HCL, '@steppe/domain'],
+  scheduler: [...BASE, ...DOMAIN, '@steppe/domain'],
 };
 
 function dependenciesOf(directory: string): readonly string[] {
@@ -39,7 +40,7 @@ test.each(Object.entries(INSTALLED))(
     const files = execFileSync(process.execPath, [script, `@steppe/${name}`], options).split('\n');
     const loads = (pattern: RegExp): readonly string[] => files.filter((file) => pattern.test(file));
     expect(loads(new RegExp(`/packages/${name}/dist/index.js$`))).toHaveLength(1);
-    expect(loads(/\/node_modules\/(re2js|yaml|bcryptjs|picomatch|inversify)\//)).toEqual([]);
+    expect(loads(/\/node_modules\/(re2js|yaml|bcryptjs|picomatch|inversify|valibot)\//)).toEqual([]);
     if (!installed.includes('@steppe/hcl')) expect(loads(/\/packages\/(domain|hcl)\/dist\//)).toEqual([]);
   },
 );

@@ -7,7 +7,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { formatDurationMs } from '@steppe/values/internal';
-import type { NodeProof } from '../rpc/drain-methods.js';
+import type { NodeProof } from '../rpc/node-request.js';
 import { MAX_DRAIN_DEADLINE_MS, NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 
 export interface ShutdownDrainOptions extends DrainSettings {

@@ -3,9 +3,10 @@ import type { UsageSampler } from '@steppe/client/internal';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { UsageReport } from '@steppe/domain/internal';
 import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import { MAX_REPORTED_ALLOCATIONS } from '@steppe/domain/schema/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import { MAX_REPORTED_ALLOCATIONS, NodeReportUsage } from '../rpc/usage-methods.js';
+import { NodeReportUsage } from '../rpc/usage-methods.js';
 
 export interface UsageReporterDeps {
   readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers' | 'pendingRegistration'>;

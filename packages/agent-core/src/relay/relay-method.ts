@@ -1,53 +1,43 @@
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, integer, record, request, text } from '@steppe/domain/schema/internal';
 import { defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
-import { fields, integer, record, request, text } from '../rpc/schema-parts.js';
-
-/** An API request that one agent forwards to another, followed by its body. */
-export interface RelayRequest {
-  /** See `ApiCall.id`. */
-  readonly id: string;
-  readonly method: string;
-  /** Path and query as the first agent received them. */
-  readonly url: string;
-  /** `null` for an anonymous caller. The target agent checks it again. */
-  readonly authToken: string | null;
-  /** See `ForwardedHeader` and `FORWARDED_FOR`; absent if there are none. */
-  readonly headers?: Readonly<Record<string, string>>;
-  /** Number of agents that have forwarded the request, including the sender. */
-  readonly hops: number;
-}
-
-/** The header with `ApiCall.forwardedFor`. Agents set it; that of a caller is not forwarded. */
-export const FORWARDED_FOR = 'x-forwarded-for';
-
-/** Precedes the body of a forwarded reply: a length of 4 bytes, big-endian, and this object as JSON. */
-export interface RelayHead {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  /** Whether there is no body, which is known before the reply is sent to the client. Absent if there may be one. */
-  readonly isEmpty?: boolean;
-}
 
 /** Far above what the HTTP listener accepts for the request line and all headers. */
 const MAX_TEXT_LENGTH = 2 * 1_024 * 1_024;
 const HTTP_TOKEN = v.pipe(v.string(), v.regex(/^[\w!#$%&'*+.^`|~-]{1,128}$/, 'Invalid HTTP token'));
 
-const RELAY_REQUEST = fields<RelayRequest>({
+const RELAY_REQUEST = fields({
+  /** See `ApiCall.id`. */
   id: HTTP_TOKEN,
   method: HTTP_TOKEN,
+  /** Path and query as the first agent received them. */
   url: text(MAX_TEXT_LENGTH),
+  /** `null` for an anonymous caller. The target agent checks it again. */
   authToken: v.nullable(text(MAX_TEXT_LENGTH)),
+  /** See `ForwardedHeader` and `FORWARDED_FOR`; absent if there are none. */
   headers: v.exactOptional(record(text(MAX_TEXT_LENGTH), HTTP_TOKEN)),
-  // A forwarded request cannot claim to be direct, nor evade the hop limit.
+  /**
+   * Number of agents that have forwarded the request, including the sender. A forwarded request cannot claim to be
+   * direct, nor evade the hop limit.
+   */
   hops: integer(1, 255),
 });
+/** An API request that one agent forwards to another, followed by its body. */
+export interface RelayRequest extends Infer<typeof RELAY_REQUEST> {}
+
+/** The header with `ApiCall.forwardedFor`. Agents set it; that of a caller is not forwarded. */
+export const FORWARDED_FOR = 'x-forwarded-for';
 
 /** Node.js throws on any other status or header. */
-const RELAY_HEAD = fields<RelayHead>({
+const RELAY_HEAD = fields({
   status: integer(200, 599),
   headers: record(v.pipe(v.string(), v.regex(/^[\t\u0020-\u007e\u0080-\u00ff]*$/)), HTTP_TOKEN),
+  /** Whether there is no body, which is known before the reply is sent to the client. Absent if there may be one. */
   isEmpty: v.exactOptional(v.boolean()),
 });
+/** Precedes the body of a forwarded reply: a length of 4 bytes, big-endian, and this object as JSON. */
+export interface RelayHead extends Infer<typeof RELAY_HEAD> {}
 
 /** Forwards an API request to another agent, and returns head and body as bytes. Servers also call it on clients. */
 export const AgentApi = defineRpcStream<RelayRequest>('Agent.Api', {

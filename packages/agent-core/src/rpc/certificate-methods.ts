@@ -1,15 +1,16 @@
+import type { Infer } from '@steppe/domain/schema/internal';
+import { text } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import * as v from 'valibot';
-import type { NodeProof } from './drain-methods.js';
-import { nodeId } from './node-schema.js';
-import { fields, name, request, text } from './schema-parts.js';
+import { nodeRequest } from './node-request.js';
 
 const MAX_REQUEST_LENGTH = 8_192;
 
-export interface RenewalRequest extends NodeProof {
+const RENEWAL_REQUEST = nodeRequest({
   /** A certificate request in PEM. */
-  readonly request: string;
-}
+  request: text(MAX_REQUEST_LENGTH),
+});
+export interface RenewalRequest extends Infer<typeof RENEWAL_REQUEST> {}
 
 /** A new certificate, and the CAs that its issuer trusts; in PEM. */
 export interface IssuedCertificate {
@@ -23,7 +24,7 @@ export type JoinEndpoint = { readonly address: string; readonly pin: string } | 
 /** Issues a certificate for a registered node. */
 export const NodeRenewCertificate = defineRpcMethod<RenewalRequest, IssuedCertificate>('Node.RenewCertificate', {
   callers: ['client'],
-  schema: request(fields<RenewalRequest>({ nodeId, secretId: name, request: text(MAX_REQUEST_LENGTH) })),
+  schema: RENEWAL_REQUEST,
 });
 
 /** Asks a server whether machines can join through it. */

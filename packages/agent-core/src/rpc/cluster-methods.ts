@@ -5,26 +5,38 @@ import type {
   AssignedAllocation,
   HeartbeatReply,
   IdentityQuery,
-  NodeRegistration,
   NodeVolumes,
   SignedIdentity,
   VolumeReport,
   VolumesQuery,
 } from '@steppe/domain';
-import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import {
+  ALLOC_REPORT,
+  ALLOCATIONS_QUERY,
+  count,
+  fields,
+  HELD_IDENTITY,
+  IDENTITY_QUERY,
+  list,
+  MAX_NODE_ITEMS,
+  name,
+  NODE_INTRODUCTION,
+  NODE_REGISTRATION,
+  request,
+  truncatedText,
+  VOLUME_REPORT,
+  VOLUMES_QUERY,
+} from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
-import { nodeId, nodeRegistration } from './node-schema.js';
-import { allocReport, volumeReport } from './report-schemas.js';
-import { count, fields, list, name, request, truncatedText } from './schema-parts.js';
+import type { NodeProof } from './node-request.js';
+import { nodeRequest } from './node-request.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;
 
-/** Far above the number of allocations or volumes of a node. */
-const MAX_ITEMS = 65_536;
 const MAX_DESCRIPTION_LENGTH = 512;
-const MAX_JWT_LENGTH = 16_384;
 
 /** Earlier releases do not send `resolvesTokenReferences`. */
 export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences?: boolean }>(
@@ -38,65 +50,46 @@ export const StatusHasNodeConnection = defineRpcMethod<
   { readonly establishedMs: number | null }
 >('Status.HasNodeConn', { callers: ['server'] });
 
-/** Identifies and authenticates a node. */
-interface NodeProof {
-  readonly nodeId: string;
-  readonly secretId: string;
-}
-
-const proof = { nodeId, secretId: name };
-const epoch = v.exactOptional(name);
 const option = v.exactOptional(v.boolean());
-const waitMs = v.pipe(v.number(), v.minValue(0));
-/** Truncated, so that a node that needs no token is not refused for having a wrong one. */
-const jwt = v.exactOptional(truncatedText(MAX_JWT_LENGTH));
-const introduction = v.exactOptional(fields<NodeIntroduction>({ token: jwt, identity: jwt }));
-const heldIdentity = v.exactOptional(fields<HeldIdentity>({ keyId: name, issuedAtMs: count, expiresAtMs: count }));
-
 /** Only nodes that describe their identity get one. */
-type IdentityRequest = { readonly heldIdentity?: HeldIdentity };
-type RegisterRequest = IdentityRequest & {
-  readonly node: NodeRegistration;
-  readonly secretId: string;
-  readonly introduction?: NodeIntroduction;
-  /** Whether the node's agent is also a server. Ignored unless the caller is one. */
-  readonly isOfServer?: boolean;
-};
-type StatusRequest = NodeProof & IdentityRequest & { readonly status: string; readonly description?: string };
-type AllocationsRequest = NodeProof &
-  Pick<AllocationsQuery, 'minIndex' | 'onlyDeclaredTokens'> & { readonly ids: readonly string[] };
-type ReportsRequest<Report> = NodeProof & { readonly reports: readonly Report[] };
-type AllocReportsRequest = ReportsRequest<AllocReport> & { readonly epoch?: string };
+const heldIdentity = v.exactOptional(HELD_IDENTITY);
 
-/** Calls from client nodes. Servers that are not the leader forward them to the leader. */
-export const NodeRegister = defineRpcMethod<RegisterRequest, HeartbeatReply>('Node.Register', {
-  callers,
-  schema: request(
-    fields<RegisterRequest>({ node: nodeRegistration, secretId: name, introduction, heldIdentity, isOfServer: option }),
-  ),
-});
-export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('Node.UpdateStatus', {
-  callers,
-  schema: request(
-    fields<StatusRequest>({
-      ...proof,
-      status: name,
-      description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
-      heldIdentity,
-    }),
-  ),
-});
-const allocationsQuery = request(
-  fields<NodeProof & AllocationsQuery>({
-    ...proof,
-    minIndex: count,
-    maxWaitMs: waitMs,
-    count: v.exactOptional(count),
-    epoch,
-    withChanged: option,
-    onlyDeclaredTokens: option,
+const REGISTER_REQUEST = request(
+  fields({
+    node: NODE_REGISTRATION,
+    secretId: name,
+    introduction: v.exactOptional(NODE_INTRODUCTION),
+    heldIdentity,
+    /** Whether the node's agent is also a server. Ignored unless the caller is one. */
+    isOfServer: option,
   }),
 );
+const STATUS_REQUEST = nodeRequest({
+  status: name,
+  description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
+  heldIdentity,
+});
+const ALLOCATIONS_REQUEST = nodeRequest({
+  ids: list(name, MAX_NODE_ITEMS),
+  minIndex: count,
+  onlyDeclaredTokens: option,
+});
+const ALLOC_REPORTS = nodeRequest({
+  reports: list<AllocReport>(ALLOC_REPORT, MAX_NODE_ITEMS),
+  epoch: v.exactOptional(name),
+});
+const VOLUME_REPORTS = nodeRequest({ reports: list<VolumeReport>(VOLUME_REPORT, MAX_NODE_ITEMS) });
+
+/** Calls from client nodes. Servers that are not the leader forward them to the leader. */
+export const NodeRegister = defineRpcMethod<Infer<typeof REGISTER_REQUEST>, HeartbeatReply>('Node.Register', {
+  callers,
+  schema: REGISTER_REQUEST,
+});
+export const NodeUpdateStatus = defineRpcMethod<Infer<typeof STATUS_REQUEST>, HeartbeatReply>('Node.UpdateStatus', {
+  callers,
+  schema: STATUS_REQUEST,
+});
+const allocationsQuery = nodeRequest(ALLOCATIONS_QUERY.entries);
 export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery, AllocationIndexes>(
   'Node.GetClientAllocs',
   { callers, schema: allocationsQuery },
@@ -107,37 +100,28 @@ export const NodeWatchAllocs = defineRpcStream<NodeProof & AllocationsQuery, All
   schema: allocationsQuery,
 });
 export const AllocGetAllocs = defineRpcMethod<
-  AllocationsRequest,
+  Infer<typeof ALLOCATIONS_REQUEST>,
   { readonly allocations: readonly AssignedAllocation[] }
 >('Alloc.GetAllocs', {
   callers,
-  schema: request(
-    fields<AllocationsRequest>({ ...proof, ids: list(name, MAX_ITEMS), minIndex: count, onlyDeclaredTokens: option }),
-  ),
+  schema: ALLOCATIONS_REQUEST,
 });
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,
   { readonly identities: readonly SignedIdentity[] }
 >('Alloc.SignIdentities', {
   callers,
-  schema: request(
-    fields<NodeProof & IdentityQuery>({
-      ...proof,
-      allocId: name,
-      names: list(fields<IdentityQuery['names'][number]>({ task: v.string(), identity: name }), MAX_ITEMS),
-      minIndex: count,
-    }),
-  ),
+  schema: nodeRequest(IDENTITY_QUERY.entries),
 });
-export const NodeUpdateAlloc = defineRpcMethod<AllocReportsRequest, null>('Node.UpdateAlloc', {
+export const NodeUpdateAlloc = defineRpcMethod<Infer<typeof ALLOC_REPORTS>, null>('Node.UpdateAlloc', {
   callers,
-  schema: request(fields<AllocReportsRequest>({ ...proof, reports: list(allocReport, MAX_ITEMS), epoch })),
+  schema: ALLOC_REPORTS,
 });
 export const NodeGetVolumes = defineRpcMethod<NodeProof & VolumesQuery, NodeVolumes>('Node.GetVolumes', {
   callers,
-  schema: request(fields<NodeProof & VolumesQuery>({ ...proof, minIndex: count, maxWaitMs: waitMs })),
+  schema: nodeRequest(VOLUMES_QUERY.entries),
 });
-export const NodeUpdateVolumes = defineRpcMethod<ReportsRequest<VolumeReport>, null>('Node.UpdateVolumes', {
+export const NodeUpdateVolumes = defineRpcMethod<Infer<typeof VOLUME_REPORTS>, null>('Node.UpdateVolumes', {
   callers,
-  schema: request(fields<ReportsRequest<VolumeReport>>({ ...proof, reports: list(volumeReport, MAX_ITEMS) })),
+  schema: VOLUME_REPORTS,
 });

@@ -1,47 +1,36 @@
 import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { DISK_QUERY, list, MAX_NODE_ITEMS, name, PREDECESSORS_QUERY } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
-import * as v from 'valibot';
-import { nodeId } from './node-schema.js';
-import { count, fields, list, name, request } from './schema-parts.js';
+import type { NodeProof } from './node-request.js';
+import { nodeRequest } from './node-request.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;
-/** Far above the number of allocations of a node. */
-const MAX_ALLOCATIONS = 65_536;
-
-interface NodeProof {
-  readonly nodeId: string;
-  readonly secretId: string;
-}
-
-const proof = { nodeId, secretId: name };
-const common = { ...proof, minIndex: count };
 
 export const AllocGetPredecessors = defineRpcMethod<
   NodeProof & PredecessorsQuery,
   { readonly predecessors: readonly Predecessor[] }
 >('Alloc.GetPredecessors', {
   callers,
-  schema: request(
-    fields<NodeProof & PredecessorsQuery>({ ...common, allocId: name, maxWaitMs: v.pipe(v.number(), v.minValue(0)) }),
-  ),
+  schema: nodeRequest(PREDECESSORS_QUERY.entries),
 });
 
-type DemandsRequest = NodeProof & { readonly ids: readonly string[] };
+const DEMANDS_REQUEST = nodeRequest({ ids: list(name, MAX_NODE_ITEMS) });
 
 export const DiskGetDemands = defineRpcMethod<
-  DemandsRequest,
+  Infer<typeof DEMANDS_REQUEST>,
   { readonly demands: Readonly<Record<string, DiskDemand>> }
 >('Disk.GetDemands', {
   callers,
-  schema: request(fields<DemandsRequest>({ ...proof, ids: list(name, MAX_ALLOCATIONS) })),
+  schema: DEMANDS_REQUEST,
 });
 
 /** From the receiving node to any server, which authorizes it. */
 export const DiskRead = defineRpcStream<NodeProof & DiskQuery>('Disk.Read', {
   callers,
   items: 'bytes',
-  schema: request(fields<NodeProof & DiskQuery>({ ...common, allocId: name, predecessorId: name })),
+  schema: nodeRequest(DISK_QUERY.entries),
 });
 
 /** From that server to the one to which the sending node is connected, and from there to the node. */

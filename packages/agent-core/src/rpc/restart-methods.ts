@@ -1,15 +1,11 @@
 import type { SlotReply } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { name } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import type { NodeProof } from './drain-methods.js';
-import { nodeId } from './node-schema.js';
-import { fields, name, request } from './schema-parts.js';
+import { nodeRequest } from './node-request.js';
 
-type SlotRequest = NodeProof & { readonly allocId: string };
-
-const options = {
-  callers: ['server', 'client'] as const,
-  schema: request(fields<SlotRequest>({ nodeId, secretId: name, allocId: name })),
-};
+const options = { callers: ['server', 'client'] as const, schema: nodeRequest({ allocId: name }) };
+type SlotRequest = Infer<typeof options.schema>;
 
 /** The calls of rolling restarts. All are idempotent, and answered by the leader. Earlier releases lack them. */
 export const AllocAcquireRestartSlot = defineRpcMethod<SlotRequest, SlotReply>('Alloc.AcquireRestartSlot', options);

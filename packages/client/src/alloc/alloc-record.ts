@@ -1,24 +1,38 @@
 import type { Allocation, Job } from '@steppe/domain';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, fieldsFor, record } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
 import type { TaskRecord } from '../task/task-record.js';
+import { TASK_RECORD } from '../task/task-record.js';
 
+const NETWORK = fieldsFor<GroupNetwork>({
+  namespace: v.string(),
+  containerId: v.optional(v.string()),
+  address: v.string(),
+  hostname: v.string(),
+});
+
+/** What the node adds to an allocation and its job. */
+export const ALLOC_RECORD = fields({
+  tasks: record<TaskRecord>(TASK_RECORD),
+  /** When task tokens are due for renewal; missing in records that predate expiring tokens. */
+  renewals: v.exactOptional(record(v.number())),
+  /** The network of the group; missing if it uses the node's. */
+  network: v.exactOptional(NETWORK),
+  /** Data that hooks have stored, by name of the hook; missing if there is none. */
+  hooks: v.exactOptional(record(v.unknown())),
+  /** A restart of the allocation that is in progress, to be resumed after the agent restarts. */
+  restart: v.exactOptional(fields({ reason: v.string(), allTasks: v.boolean(), isFailure: v.boolean() })),
+  /** Id of the machine's boot in which the tasks were started; missing in records of earlier releases. */
+  boot: v.exactOptional(v.string()),
+  /** Digest of the last report that a server accepted; empty if there was none. */
+  acknowledged: v.string(),
+});
 /** Allocation state that survives a restart of the agent. Identity tokens are left out: the servers issue new ones. */
-export interface AllocRecord {
+export interface AllocRecord extends Infer<typeof ALLOC_RECORD> {
   readonly allocation: Allocation;
   readonly job: Job;
-  readonly tasks: Readonly<Record<string, TaskRecord>>;
-  /** When task tokens are due for renewal; missing in records that predate expiring tokens. */
-  readonly renewals?: Readonly<Record<string, number>>;
-  /** The network of the group; missing if it uses the node's. */
-  readonly network?: GroupNetwork;
-  /** Data that hooks have stored, by name of the hook; missing if there is none. */
-  readonly hooks?: Readonly<Record<string, unknown>>;
-  /** A restart of the allocation that is in progress, to be resumed after the agent restarts. */
-  readonly restart?: { readonly reason: string; readonly allTasks: boolean; readonly isFailure: boolean };
-  /** Id of the machine's boot in which the tasks were started; missing in records of earlier releases. */
-  readonly boot?: string;
-  /** Digest of the last report that a server accepted; empty if there was none. */
-  readonly acknowledged: string;
 }
 
 /** Stores allocation records. */

@@ -1,8 +1,8 @@
-import type { AnyWireField, AnyWireSchema } from '@steppe/domain';
-import { decimal, errorMessage, list, object, optional, text, textMap, wireSchema } from '@steppe/domain';
-import { decodeStored } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/domain';
+import { decodeStored, fields, NODE_RESOURCES, record } from '@steppe/domain/schema/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile } from '@steppe/runtime/internal';
+import * as v from 'valibot';
 import { readRecordFile } from '../host/record-file.js';
 import type { Fingerprint } from './fingerprinter.js';
 
@@ -16,6 +16,14 @@ export interface FingerprintStore {
 }
 
 const FORMAT = 1;
+
+/** A fingerprinter detects only some of the resources. Missing lists of networks are read as empty ones. */
+const RESOURCES = fields({
+  ...v.partial(v.object(NODE_RESOURCES.entries)).entries,
+  networks: NODE_RESOURCES.entries.networks,
+  interfaces: v.unwrap(NODE_RESOURCES.entries.interfaces),
+});
+const FINGERPRINT = fields({ attributes: record(v.string()), resources: v.exactOptional(RESOURCES) });
 
 export class FileFingerprintStore implements FingerprintStore {
   readonly #file: string;
@@ -31,11 +39,10 @@ export class FileFingerprintStore implements FingerprintStore {
       const stored = await readRecordFile(this.#file);
       const { format, fingerprints } = Object(stored) as Readonly<Record<string, unknown>>;
       if (format !== FORMAT) throw new Error(`unknown format ${JSON.stringify(format)}`);
-      const schema = fingerprintSchema();
       return new Map(
         Object.entries(Object(fingerprints) as object).map(([name, value]) => [
           name,
-          decodeStored<Fingerprint>(schema, value, { name }),
+          decodeStored(FINGERPRINT, value, { name }) as Fingerprint,
         ]),
       );
     } catch (error) {
@@ -57,25 +64,4 @@ export class FileFingerprintStore implements FingerprintStore {
   #warn(message: string, error: unknown): void {
     this.#logger.warn(message, { file: this.#file, error: errorMessage(error) });
   }
-}
-
-/** Built on demand, because the file is only read when a fingerprinter fails. */
-function fingerprintSchema(): AnyWireSchema {
-  const texts = (...keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, text('')]));
-  const amount = optional(decimal(''));
-  const cores: AnyWireField = { ...amount, type: { kind: 'list', of: { kind: 'decimal' } } };
-  const addresses = list('', wireSchema(texts('family', 'alias', 'address', 'reservedPorts')));
-  const device = wireSchema({ ...texts('mode', 'device', 'macAddress'), speedMbits: decimal(''), addresses });
-  const resources = wireSchema({
-    cpuShares: amount,
-    totalCores: amount,
-    coreMhz: amount,
-    reservableCores: cores,
-    disabledCores: cores,
-    memoryMb: amount,
-    diskMb: amount,
-    networks: list('', wireSchema({ ...texts('device', 'ip', 'cidr'), mbits: decimal('') })),
-    interfaces: list('', device),
-  });
-  return wireSchema({ attributes: textMap(''), resources: object('', resources) });
 }

@@ -1,14 +1,18 @@
-import type { TaskState } from '@steppe/domain';
+import { TASK_STATE_WIRE } from '@steppe/domain';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, plainSchema, record } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
 
-/** Task state that survives a restart of the agent. */
-export interface TaskRecord {
-  readonly state: TaskState;
+export const TASK_RECORD = fields({
+  state: plainSchema(TASK_STATE_WIRE),
   /** Lets the driver find the running task again. */
-  readonly handle?: Readonly<Record<string, unknown>>;
+  handle: v.exactOptional(record(v.unknown())),
   /** Handle of the latest run whose end has been handled. */
-  readonly before?: Readonly<Record<string, unknown>>;
+  before: v.exactOptional(record(v.unknown())),
   /** A stop in progress, to be resumed after the agent restarts. */
-  readonly stop?: { readonly isKill: boolean; readonly isFailure: boolean; readonly noShutdownDelay: boolean };
+  stop: v.exactOptional(fields({ isKill: v.boolean(), isFailure: v.boolean(), noShutdownDelay: v.boolean() })),
   /** Restarts in the current interval of the restart policy, and the end of the latest delay; Unix milliseconds. */
-  readonly restarts?: { readonly count: number; readonly sinceMs: number; readonly delayEndMs: number };
-}
+  restarts: v.exactOptional(fields({ count: v.number(), sinceMs: v.number(), delayEndMs: v.number() })),
+});
+/** Task state that survives a restart of the agent. */
+export interface TaskRecord extends Infer<typeof TASK_RECORD> {}

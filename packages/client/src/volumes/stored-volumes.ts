@@ -1,8 +1,7 @@
-import type { AnyWireSchema, StoredVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, errorMessage, text, wireSchema } from '@steppe/domain';
-import { decodeStored } from '@steppe/domain/internal';
+import type { StoredVolume } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
+import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 
-const VOLUME: AnyWireSchema = wireSchema({ ...DYNAMIC_VOLUME_WIRE.fields, step: text(''), problem: text('') });
 const REQUIRED = ['id', 'name', 'pluginId', 'hostPath'] as const;
 
 /** Decodes a node's list of volumes. An unreadable entry does not affect the others. */
@@ -15,7 +14,7 @@ export function decodeStoredVolumes(value: unknown): {
   const problems: string[] = [];
   for (const [at, entry] of value.entries()) {
     try {
-      volumes.push(decodeStored<StoredVolume>(VOLUME, entry, { name: `volumes[${at}]`, required: REQUIRED }));
+      volumes.push(decodeStored(STORED_VOLUME, entry, { name: `volumes[${at}]`, required: REQUIRED }));
     } catch (error) {
       problems.push(errorMessage(error));
     }

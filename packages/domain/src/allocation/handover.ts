@@ -45,24 +45,6 @@ export interface Predecessor {
   readonly wasSetUp: boolean;
 }
 
-/** A query for the predecessors of an allocation. */
-export interface PredecessorsQuery {
-  readonly allocId: string;
-  /** Minimum state index of the response. */
-  readonly minIndex: number;
-  /** How long to wait for all of them to end, in milliseconds. */
-  readonly maxWaitMs: number;
-}
-
-/** A request for the ephemeral disk of a predecessor on another node. */
-export interface DiskQuery {
-  /** The allocation that receives the data. */
-  readonly allocId: string;
-  readonly predecessorId: string;
-  /** Minimum state index of the response. */
-  readonly minIndex: number;
-}
-
 /** A server's instruction to a node to send the ephemeral disk of an allocation. */
 export interface DiskExport {
   readonly allocId: string;

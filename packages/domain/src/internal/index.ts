@@ -8,8 +8,17 @@ export type { FailedMetric } from '../allocation/alloc-metric.js';
 export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-cause.js';
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
-export { drainDeadlineMs } from '../node/node.js';
-export type { HeldIdentity, NodeIntroduction, RegionStamp } from '../node/node-messages.js';
+export { drainDeadlineMs } from '../node/drain-deadline.js';
+export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
+export { VERSION_TAG_WIRE } from '../job/job.js';
+export { LOCK_WIRE } from '../variable/variable.js';
+export type {
+  DiskQuery,
+  HeldIdentity,
+  NodeIntroduction,
+  PredecessorsQuery,
+  RegionStamp,
+} from '../node/node-messages.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
@@ -30,7 +39,7 @@ export {
 } from '../allocation/handover.js';
 export { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '../allocation/restart-slot.js';
 export type { SlotHolder, SlotReply } from '../allocation/restart-slot.js';
-export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '../allocation/handover.js';
+export type { DiskDemand, DiskExport, Predecessor } from '../allocation/handover.js';
 export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';
 export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';
 export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
@@ -63,8 +72,6 @@ export {
   encodeBindingRuleStub,
 } from '../acl/binding-rule.js';
 export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
-export { decodeStored } from '../wire/stored-value.js';
-export type { StoredOptions } from '../wire/stored-value.js';
 export { DRIVER_SETTINGS } from '../job/driver-settings.js';
 export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';
 export type { AllocationCause, CauseKind, CauseSource } from '../allocation/allocation-cause.js';
@@ -78,7 +85,8 @@ export {
 } from '../allocation/check-events.js';
 export type { FailingCheck } from '../allocation/check-events.js';
 export { capacityOf, reservationOf } from '../usage/usage.js';
-export type { Amounts, Reservation, Usage, UsagePoint, UsageReport } from '../usage/usage.js';
+export type { Amounts, UsageReport } from '../node/node-reports.js';
+export type { Reservation, Usage, UsagePoint } from '../usage/usage.js';
 export { NO_USAGE_HISTORY, USAGE_INTERVAL_MS, USAGE_POINTS, UsageRing, usageSlot } from '../usage/usage-ring.js';
 export type { UsageHistory } from '../usage/usage-ring.js';
 export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.js';

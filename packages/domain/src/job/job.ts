@@ -31,7 +31,7 @@ const UI_WIRE = wireSchema('JobUI', {
 });
 
 /** A user-defined name for a version of a job. */
-const VERSION_TAG_WIRE = wireSchema('JobVersionTag', {
+export const VERSION_TAG_WIRE = wireSchema('JobVersionTag', {
   name: text('Name'),
   description: text('Description'),
   /** Larger than a safe integer, so its last digits are not exact. */

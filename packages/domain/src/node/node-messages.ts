@@ -1,10 +1,20 @@
 import type { Secret } from '@steppe/values';
-import type { Allocation, ClientStatus, NetworkStatus } from '../allocation/allocation.js';
-import type { TaskState } from '../allocation/task-state.js';
+import * as v from 'valibot';
+import type { Allocation } from '../allocation/allocation.js';
 import type { Job } from '../job/job.js';
 import type { SignedIdentity } from '../job/task-identities.js';
-import type { ReportedService } from '../service/service-registration.js';
-import type { NodeStatus, SchedulingEligibility } from './node.js';
+import type { Infer, Schema } from '../schema/schema-parts.js';
+import { count, fields, list, name, truncatedText } from '../schema/schema-parts.js';
+import type { StoredVolume } from '../volume/stored-volume.js';
+import type { NodeStatus, SchedulingEligibility } from './node-status.js';
+
+/** Far above the number of allocations or volumes of a node. */
+export const MAX_NODE_ITEMS = 65_536;
+const MAX_JWT_LENGTH = 16_384;
+
+const waitMs: Schema<number> = v.pipe(v.number(), v.minValue(0));
+/** Truncated, so that a node that needs no token is not refused for having a wrong one. */
+const jwt = truncatedText(MAX_JWT_LENGTH);
 
 /** The id of a client node, and the secret with which it proves its identity to servers. */
 export interface NodeCredentials {
@@ -47,36 +57,39 @@ export interface HeartbeatReply {
   readonly identity?: string;
 }
 
-/** Describes the identity that a node has, so that the servers can renew it in time. It proves nothing. */
-export interface HeldIdentity {
+export const HELD_IDENTITY = fields({
   /** The root key that signed it; empty if the node has none, or asks for a new one. */
-  readonly keyId: string;
+  keyId: name,
   /** Unix milliseconds. */
-  readonly issuedAtMs: number;
-  readonly expiresAtMs: number;
-}
+  issuedAtMs: count,
+  expiresAtMs: count,
+});
+/** Describes the identity that a node has, so that the servers can renew it in time. It proves nothing. */
+export interface HeldIdentity extends Infer<typeof HELD_IDENTITY> {}
 
-/** What a node shows to servers that may not know it. Both are JWTs. */
-export interface NodeIntroduction {
-  readonly token?: string;
+export const NODE_INTRODUCTION = fields({
+  token: v.exactOptional(jwt),
   /** The last identity that the node got. */
-  readonly identity?: string;
-}
+  identity: v.exactOptional(jwt),
+});
+/** What a node shows to servers that may not know it. Both are JWTs. */
+export interface NodeIntroduction extends Infer<typeof NODE_INTRODUCTION> {}
 
-/** A node's request for {@link AllocationIndexes}, which waits for a change. */
-export interface AllocationsQuery {
+export const ALLOCATIONS_QUERY = fields({
   /** The index of the last answer; 0 for an answer at once. */
-  readonly minIndex: number;
-  readonly maxWaitMs: number;
+  minIndex: count,
+  maxWaitMs: waitMs,
   /** The number of allocations in the last answer, because those deleted since then have no index. */
-  readonly count?: number;
+  count: v.exactOptional(count),
   /** The epoch that `minIndex` belongs to. A server with another one answers at once. */
-  readonly epoch?: string;
+  epoch: v.exactOptional(name),
   /** Asks for the changed allocations in the same answer, which saves a call. */
-  readonly withChanged?: boolean;
+  withChanged: v.exactOptional(v.boolean()),
   /** Whether tasks that have no use for a token in their job get none, which saves an RSA signature for each. */
-  readonly onlyDeclaredTokens?: boolean;
-}
+  onlyDeclaredTokens: v.exactOptional(v.boolean()),
+});
+/** A node's request for {@link AllocationIndexes}, which waits for a change. */
+export interface AllocationsQuery extends Infer<typeof ALLOCATIONS_QUERY> {}
 
 /** The ids of a node's allocations, each with its `allocModifyIndex`. */
 export interface AllocationIndexes {
@@ -96,32 +109,44 @@ export interface AssignedAllocation {
   readonly identities: readonly SignedIdentity[];
 }
 
-/** Selects the identities of an allocation to sign again. */
-export interface IdentityQuery {
-  readonly allocId: string;
-  readonly names: readonly Omit<SignedIdentity, 'token'>[];
+export const IDENTITY_QUERY = fields({
+  allocId: name,
+  names: list(fields({ task: v.string(), identity: name }), MAX_NODE_ITEMS),
   /** Oldest state that may answer. */
-  readonly minIndex: number;
-}
+  minIndex: count,
+});
+/** Selects the identities of an allocation to sign again. */
+export interface IdentityQuery extends Infer<typeof IDENTITY_QUERY> {}
 
-/** What a node has decided about the health of an allocation. */
-interface ReportedHealth {
-  readonly isHealthy: boolean;
-  readonly atMs: number;
-  /** The deployment for which it was decided, because each asks anew. Earlier versions of Steppe do not send it. */
-  readonly deploymentId?: string;
-}
+export const PREDECESSORS_QUERY = fields({
+  /** Minimum state index of the response. */
+  minIndex: count,
+  allocId: name,
+  /** How long to wait for all of them to end, in milliseconds. */
+  maxWaitMs: waitMs,
+});
+/** A query for the predecessors of an allocation. */
+export interface PredecessorsQuery extends Infer<typeof PREDECESSORS_QUERY> {}
 
-/** Status of an allocation, as reported by its node. */
-export interface AllocReport {
-  readonly id: string;
-  readonly clientStatus: ClientStatus;
-  readonly clientDescription: string;
-  readonly taskStates: Readonly<Record<string, TaskState>>;
-  /** Missing if the group uses the node's network. */
-  readonly networkStatus?: NetworkStatus;
-  /** Whether the allocation is healthy; missing until its node has decided. */
-  readonly health?: ReportedHealth;
-  /** All services that the allocation offers now. Missing if it never offered any. */
-  readonly services?: readonly ReportedService[];
+export const DISK_QUERY = fields({
+  /** Minimum state index of the response. */
+  minIndex: count,
+  /** The allocation that receives the data. */
+  allocId: name,
+  predecessorId: name,
+});
+/** A request for the ephemeral disk of a predecessor on another node. */
+export interface DiskQuery extends Infer<typeof DISK_QUERY> {}
+
+export const VOLUMES_QUERY = fields({
+  /** The index of the last response; 0 returns immediately. */
+  minIndex: count,
+  maxWaitMs: waitMs,
+});
+/** A node's blocking query for its volumes. */
+export interface VolumesQuery extends Infer<typeof VOLUMES_QUERY> {}
+
+export interface NodeVolumes {
+  readonly index: number;
+  readonly volumes: readonly StoredVolume[];
 }

@@ -1,196 +1,267 @@
-import type { DynamicVolume } from '../volume/dynamic-volume.js';
+import * as v from 'valibot';
+import type { Infer, Schema } from '../schema/schema-parts.js';
+import {
+  amount,
+  count,
+  fields,
+  fieldsFor,
+  integer,
+  jsonBytes,
+  list,
+  name,
+  record,
+  text,
+  time,
+} from '../schema/schema-parts.js';
+import type { VolumeCapability } from '../volume/dynamic-volume.js';
+import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from './node-status.js';
 
-/** State of a client node as the servers see it. */
-export type NodeStatus = 'initializing' | 'ready' | 'down' | 'disconnected';
-export type SchedulingEligibility = 'eligible' | 'ineligible';
+// Nodes are not trusted, so everything that they say about themselves has a limit.
 
-/** An event in the life of a node; the ten newest are kept. */
-export interface NodeEvent {
-  readonly message: string;
-  readonly subsystem: string;
-  readonly details: Readonly<Record<string, string>>;
+/** Half of what etcd accepts, so that servers can still write the row to drain the node or mark it down. */
+const MAX_REGISTRATION_BYTES = 512 * 1_024;
+/** Highest number of processors that Linux supports. */
+const MAX_CORES = 8_192;
+const MAX_ADDRESSES = 4_096;
+/** Schedulers expand the ranges of reserved ports for each placement. */
+const MAX_RESERVED_PORTS = 2 ** 20;
+const MAX_PORT = 65_535;
+
+/** Ids are keys of the state, and appear in URLs. The registry rejects an empty one with Nomad's message. */
+export const nodeId: Schema<string> = v.pipe(v.string(), v.regex(/^[\w-]{0,128}$/, 'Invalid node ID'));
+
+/** Only limited by the size of the registration. */
+const longText = text(MAX_REGISTRATION_BYTES);
+const cores = list(integer(0, MAX_CORES - 1), MAX_CORES);
+
+const DRIVER = fields({
+  attributes: record(longText),
+  detected: v.boolean(),
+  healthy: v.boolean(),
+  healthDescription: longText,
   /** Unix milliseconds. */
-  readonly timestampMs: number;
-  readonly createIndex: number;
-}
-
+  updateTimeMs: time,
+});
 /** Whether a task driver is available and healthy on a node. */
-export interface DriverInfo {
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly detected: boolean;
-  readonly healthy: boolean;
-  readonly healthDescription: string;
-  /** Unix milliseconds. */
-  readonly updateTimeMs: number;
-}
+export interface DriverInfo extends Infer<typeof DRIVER> {}
 
-/** Resources of a node. */
-export interface NodeResources {
+/** Users can repeat a capability any number of times, which must not make the registration too large. */
+const CAPABILITIES: Schema<readonly VolumeCapability[]> = v.pipe(
+  v.array(fieldsFor<VolumeCapability>({ accessMode: name, attachmentMode: name })),
+  v.transform((all) => [...new Map(all.map((each) => [JSON.stringify(each), each])).values()]),
+);
+
+const HOST_VOLUME = fields({
+  path: longText,
+  readOnly: v.boolean(),
+  /** Only for volumes that were created through the API; the others are in the node's configuration. */
+  created: v.exactOptional(fields({ id: name, namespace: name, requestedCapabilities: CAPABILITIES })),
+});
+/** A directory that the node offers to jobs. */
+export interface HostVolume extends Infer<typeof HOST_VOLUME> {}
+
+const NETWORK = fields({
+  device: name,
+  ip: name,
+  cidr: name,
+  mbits: amount,
+});
+export interface NodeNetwork extends Infer<typeof NETWORK> {}
+
+const ADDRESS = fields({
+  family: v.picklist(['ipv4', 'ipv6']),
+  /** Host network that the address belongs to; `default` for the main interface. */
+  alias: name,
+  address: name,
+  /** Port list text of ports that the host network reserves. */
+  reservedPorts: longText,
+});
+/** An address on which ports can be reserved. */
+export interface NodeAddress extends Infer<typeof ADDRESS> {}
+
+const INTERFACE = fields({
+  /** `host`, `bridge` or `cni/NAME`. */
+  mode: name,
+  device: name,
+  macAddress: name,
+  /** Mbit/s; 0 for networks of groups. */
+  speedMbits: amount,
+  /** One entry for each pair of address and host network. */
+  addresses: list<NodeAddress>(ADDRESS, MAX_ADDRESSES),
+});
+/** An interface with addresses of the node, or a network of which groups can be a part. */
+export interface NodeInterface extends Infer<typeof INTERFACE> {}
+
+const HOST_NETWORK = fields({
+  name,
+  /** One or more ranges, separated by commas; empty for all addresses. */
+  cidr: longText,
+  /** Name of an interface; empty for all interfaces. */
+  interface: name,
+  /** Port list text. */
+  reservedPorts: longText,
+});
+/** Addresses of a node that jobs can select by a name, as configured. */
+export interface HostNetwork extends Infer<typeof HOST_NETWORK> {}
+
+export const NODE_RESOURCES = fields({
   /** Sum over all cores, MHz. */
-  readonly cpuShares: number;
-  readonly totalCores: number;
+  cpuShares: amount,
+  totalCores: integer(0, MAX_CORES),
   /** MHz of one core, on average; missing for nodes of earlier versions. */
-  readonly coreMhz?: number;
+  coreMhz: v.exactOptional(amount),
   /**
    * Numbers of the cores that tasks can reserve, in ascending order. Missing for nodes of earlier versions, which cannot
    * keep other tasks away from them.
    */
-  readonly reservableCores?: readonly number[];
+  reservableCores: v.exactOptional(cores),
   /** Numbers of the cores that no task may use; missing without any. */
-  readonly disabledCores?: readonly number[];
-  readonly memoryMb: number;
-  readonly diskMb: number;
+  disabledCores: v.exactOptional(cores),
+  memoryMb: amount,
+  diskMb: amount,
   /** Addresses of the node's main interface. */
-  readonly networks: readonly NodeNetwork[];
+  networks: list<NodeNetwork>(NETWORK, MAX_ADDRESSES),
   /**
    * Interfaces that groups can use: those on whose addresses they can reserve ports, and bridges. Missing in the
    * registration of earlier versions, which only offer `networks`.
    */
-  readonly interfaces?: readonly NodeInterface[];
-  readonly minDynamicPort: number;
-  readonly maxDynamicPort: number;
-}
+  interfaces: v.exactOptional(list<NodeInterface>(INTERFACE, MAX_ADDRESSES)),
+  minDynamicPort: integer(0, MAX_PORT),
+  maxDynamicPort: integer(0, MAX_PORT),
+});
+/** Resources of a node. */
+export interface NodeResources extends Infer<typeof NODE_RESOURCES> {}
 
-export interface NodeNetwork {
-  readonly device: string;
-  readonly ip: string;
-  readonly cidr: string;
-  readonly mbits: number;
-}
-
-/** A directory that the node offers to jobs. */
-export interface HostVolume {
-  readonly path: string;
-  readonly readOnly: boolean;
-  /** Only for volumes that were created through the API; the others are in the node's configuration. */
-  readonly created?: Pick<DynamicVolume, 'id' | 'namespace' | 'requestedCapabilities'>;
-}
-
-/** An interface with addresses of the node, or a network of which groups can be a part. */
-export interface NodeInterface {
-  /** `host`, `bridge` or `cni/NAME`. */
-  readonly mode: string;
-  readonly device: string;
-  readonly macAddress: string;
-  /** Mbit/s; 0 for networks of groups. */
-  readonly speedMbits: number;
-  /** One entry for each pair of address and host network. */
-  readonly addresses: readonly NodeAddress[];
-}
-
-/** An address on which ports can be reserved. */
-export interface NodeAddress {
-  readonly family: 'ipv4' | 'ipv6';
-  /** Host network that the address belongs to; `default` for the main interface. */
-  readonly alias: string;
-  readonly address: string;
-  /** Port list text of ports that the host network reserves. */
-  readonly reservedPorts: string;
-}
-
-/** Addresses of a node that jobs can select by a name, as configured. */
-export interface HostNetwork {
-  readonly name: string;
-  /** One or more ranges, separated by commas; empty for all addresses. */
-  readonly cidr: string;
-  /** Name of an interface; empty for all interfaces. */
-  readonly interface: string;
-  /** Port list text. */
-  readonly reservedPorts: string;
-}
-
-/** Resources that a node reserves for itself, out of its {@link NodeResources}. */
-export interface ReservedResources {
-  readonly cpuShares: number;
+const RESERVED_RESOURCES = fields({
+  cpuShares: amount,
   /** Numbers of cores; missing without any. They are also among {@link NodeResources.disabledCores}. */
-  readonly cores?: readonly number[];
-  readonly memoryMb: number;
-  readonly diskMb: number;
+  cores: v.exactOptional(cores),
+  memoryMb: amount,
+  diskMb: amount,
   /** Port list text such as `22,80,8500-8600`. */
-  readonly ports: string;
-}
+  ports: longText,
+});
+/** Resources that a node reserves for itself, out of its {@link NodeResources}. */
+export interface ReservedResources extends Infer<typeof RESERVED_RESOURCES> {}
 
-/** How a node is drained. */
-export interface DrainStrategy {
-  /** Milliseconds after which remaining allocations are stopped; 0 for no deadline, below 0 for immediately. */
-  readonly deadlineMs: number;
-  readonly ignoreSystemJobs: boolean;
-  /** Unix milliseconds. */
-  readonly startedAtMs: number;
-  /** When a running drain was last changed, Unix milliseconds. The deadline counts from then. */
-  readonly updatedAtMs?: number;
-}
+/** A registration can create the pool. */
+const nodePool: Schema<string> = v.pipe(v.string(), v.regex(/^[\w-]{1,128}$/, 'Invalid node pool name'));
 
-/** The deadline of a drain in Unix milliseconds; `undefined` if it has none or is forced from the start. */
-export const drainDeadlineMs = ({ deadlineMs, startedAtMs, updatedAtMs }: DrainStrategy): number | undefined =>
-  deadlineMs > 0 ? (updatedAtMs ?? startedAtMs) + deadlineMs : undefined;
-
-/** Whether all allocations must leave a draining node now. */
-export const isDrainForced = (drain: DrainStrategy, nowMs: number): boolean =>
-  drain.deadlineMs < 0 || nowMs >= (drainDeadlineMs(drain) ?? Infinity);
-
-export type DrainStatus = 'draining' | 'complete' | 'canceled';
-
-/** The latest drain of a node, finished or not. */
-export interface DrainRecord {
-  readonly status: DrainStatus;
-  /** Unix milliseconds. */
-  readonly startedAtMs: number;
-  readonly updatedAtMs: number;
-  /** Accessor ID of the token that requested it; empty if unknown. */
-  readonly accessorId: string;
-  readonly meta: Readonly<Record<string, string>>;
-}
-
-/** A client node, as it describes itself when it registers. */
-export interface NodeRegistration {
+const DESCRIPTION = fields({
   /** UUID. */
-  readonly id: string;
-  readonly datacenter: string;
-  readonly name: string;
-  readonly nodeClass: string;
-  readonly nodePool: string;
+  id: nodeId,
+  datacenter: name,
+  name,
+  nodeClass: name,
+  nodePool,
   /** `host:port` of the node's own HTTP API. */
-  readonly httpAddress: string;
-  readonly tlsEnabled: boolean;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly meta: Readonly<Record<string, string>>;
-  readonly drivers: Readonly<Record<string, DriverInfo>>;
+  httpAddress: name,
+  tlsEnabled: v.boolean(),
+  attributes: record(longText),
+  meta: record(longText),
+  drivers: record<DriverInfo>(DRIVER),
   /** By name; missing for nodes of earlier versions. */
-  readonly hostVolumes?: Readonly<Record<string, HostVolume>>;
-  readonly resources: NodeResources;
-  readonly reserved: ReservedResources;
-  /** By name; missing without any. */
-  readonly hostNetworks?: Readonly<Record<string, HostNetwork>>;
+  hostVolumes: v.exactOptional(record<HostVolume>(HOST_VOLUME)),
+  resources: NODE_RESOURCES,
+  reserved: RESERVED_RESOURCES,
   /** Whether the node is ineligible when it first registers; default false. */
-  readonly defaultIneligible?: boolean;
+  defaultIneligible: v.exactOptional(v.boolean()),
   /** Most allocations that the node runs at a time; missing or 0 for no limit. */
-  readonly maxAllocs?: number;
+  maxAllocs: v.exactOptional(count),
   /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
-  readonly gcVolumesOnNodeGc?: boolean;
+  gcVolumesOnNodeGc: v.exactOptional(v.boolean()),
   /** Whether ports get an IPv6 address where there are both kinds; default false. */
-  readonly prefersIpv6?: boolean;
+  prefersIpv6: v.exactOptional(v.boolean()),
+  /** By name; missing without any. */
+  hostNetworks: v.exactOptional(record<HostNetwork>(HOST_NETWORK)),
+});
+/** A client node, as it describes itself when it registers. */
+export interface NodeRegistration extends Infer<typeof DESCRIPTION> {}
+
+/** Adds the limits that concern several fields. */
+export const NODE_REGISTRATION: Schema<NodeRegistration> = v.pipe(
+  DESCRIPTION,
+  v.check(
+    (node) => jsonBytes(node) <= MAX_REGISTRATION_BYTES,
+    `the registration is larger than ${MAX_REGISTRATION_BYTES} bytes`,
+  ),
+  v.check(
+    ({ resources: { minDynamicPort, maxDynamicPort } }) => minDynamicPort <= maxDynamicPort,
+    'the range of dynamic ports is empty',
+  ),
+  v.check(
+    (node) => reservedPortCount(node) <= MAX_RESERVED_PORTS,
+    `more than ${MAX_RESERVED_PORTS} ports are reserved across all addresses`,
+  ),
+);
+
+/** Number of ports in all reserved ranges, including repeated ones. */
+function reservedPortCount({ reserved, resources: { interfaces = [] } }: NodeRegistration): number {
+  const ofAddresses = interfaces.flatMap(({ addresses }) => addresses.map(({ reservedPorts }) => reservedPorts));
+  let total = 0;
+  for (const [, from, to] of [reserved.ports, ...ofAddresses].join(',').matchAll(/(\d{1,5})-(\d{1,5})/g)) {
+    total += Math.max(0, Number(to) - Number(from) + 1);
+  }
+  return total;
 }
 
-/** A registered node: its own description and what the servers add to it. */
-export interface Node extends NodeRegistration {
-  readonly status: NodeStatus;
-  readonly statusDescription: string;
+const EVENT = fields({
+  message: v.string(),
+  subsystem: v.string(),
+  details: record(v.string()),
+  /** Unix milliseconds. */
+  timestampMs: v.number(),
+  createIndex: v.number(),
+});
+/** An event in the life of a node; the ten newest are kept. */
+export interface NodeEvent extends Infer<typeof EVENT> {}
+
+const DRAIN_STRATEGY = fields({
+  /** Milliseconds after which remaining allocations are stopped; 0 for no deadline, below 0 for immediately. */
+  deadlineMs: v.number(),
+  ignoreSystemJobs: v.boolean(),
+  /** Unix milliseconds. */
+  startedAtMs: v.number(),
+  /** When a running drain was last changed, Unix milliseconds. The deadline counts from then. */
+  updatedAtMs: v.exactOptional(v.number()),
+});
+/** How a node is drained. */
+export interface DrainStrategy extends Infer<typeof DRAIN_STRATEGY> {}
+
+const DRAIN_RECORD = fields({
+  status: v.picklist(DRAIN_STATUSES),
+  /** Unix milliseconds. */
+  startedAtMs: v.number(),
+  updatedAtMs: v.number(),
+  /** Accessor ID of the token that requested it; empty if unknown. */
+  accessorId: v.string(),
+  meta: record(v.string()),
+});
+/** The latest drain of a node, finished or not. */
+export interface DrainRecord extends Infer<typeof DRAIN_RECORD> {}
+
+export const NODE = fields({
+  ...DESCRIPTION.entries,
+  status: v.picklist(NODE_STATUSES),
+  statusDescription: v.string(),
   /** Unix seconds. */
-  readonly statusUpdatedAt: number;
-  readonly schedulingEligibility: SchedulingEligibility;
+  statusUpdatedAt: v.number(),
+  schedulingEligibility: v.picklist(SCHEDULING_ELIGIBILITIES),
   /** Set while the node is draining. */
-  readonly drain?: DrainStrategy;
-  readonly lastDrain?: DrainRecord;
-  readonly computedClass: string;
+  drain: v.exactOptional(DRAIN_STRATEGY),
+  lastDrain: v.exactOptional(DRAIN_RECORD),
+  computedClass: v.string(),
   /** Index of the last time its heartbeats stopped, and of its last allocation update; absent if there was none. */
-  readonly lastMissedHeartbeatIndex?: number;
-  readonly lastAllocUpdateIndex?: number;
+  lastMissedHeartbeatIndex: v.exactOptional(v.number()),
+  lastAllocUpdateIndex: v.exactOptional(v.number()),
   /** The root key that signed identities when the node last registered; absent if it asked for none. */
-  readonly identitySigningKeyId?: string;
+  identitySigningKeyId: v.exactOptional(v.string()),
   /** The name in the introduction token that admitted the node, which may have been renamed since. */
-  readonly introducedAs?: string;
-  readonly events: readonly NodeEvent[];
+  introducedAs: v.exactOptional(v.string()),
+  events: list<NodeEvent>(EVENT),
+});
+/** A registered node: its own description and what the servers add to it. */
+export interface Node extends Infer<typeof NODE> {
   readonly createIndex: number;
   readonly modifyIndex: number;
 }

@@ -1,5 +1,5 @@
 import type { Node } from '../node/node.js';
-import type { StoredService } from './service-registration.js';
+import type { StoredService } from './stored-service.js';
 
 /** The worst state of the checks of an instance, or `unreachable` while the servers have no news of its node. */
 type ServiceHealth = NonNullable<StoredService['health']> | 'unreachable';

@@ -32,17 +32,3 @@ export const CONSUL_SERVICE_WIRE = wireSchema('ConsulService', {
   status: text('Status'),
 });
 export type ConsulServiceParts = WireOf<typeof CONSUL_SERVICE_WIRE>;
-
-/** An instance as its node reports it. */
-export interface ReportedService extends Pick<ServiceRegistration, 'id' | 'serviceName' | 'tags' | 'address' | 'port'> {
-  /** Missing for the provider `nomad`. */
-  readonly consul?: ConsulServiceParts;
-  /** The worst state of its checks. Missing without checks, and from nodes of earlier releases. */
-  readonly health?: 'pending' | 'passing' | 'warning' | 'critical';
-}
-
-/** An instance as the state keeps it. */
-export interface StoredService extends ServiceRegistration, Pick<ReportedService, 'consul' | 'health'> {
-  /** Whether it was deleted through the API while its node still reports it. */
-  readonly isDeleted: boolean;
-}

@@ -1,4 +1,5 @@
 import type { AllocatedResources } from '../allocation/allocated-resources.js';
+import type { Amounts } from '../node/node-reports.js';
 
 /** The use of one resource; `null` stands for unknown. */
 export interface Usage {
@@ -12,18 +13,6 @@ export interface Usage {
 export interface UsagePoint {
   readonly cpu: Usage;
   readonly memory: Usage;
-}
-
-export interface Amounts {
-  readonly cpuMhz: number;
-  readonly memoryBytes: number;
-}
-
-/** The latest measurements of a node. */
-export interface UsageReport {
-  readonly host: Amounts;
-  /** Omits allocations that could not be measured. */
-  readonly allocations: readonly (Amounts & { readonly id: string })[];
 }
 
 /** What tasks have reserved, and their hard limits. */

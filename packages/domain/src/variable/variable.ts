@@ -17,7 +17,7 @@ const durationText = (name: string): WireField<number> => ({
   write: (value) => quote(formatDurationMs(value)),
 });
 
-const LOCK_WIRE = wireSchema('VariableLock', {
+export const LOCK_WIRE = wireSchema('VariableLock', {
   /** The lock id; whoever knows it holds the lock. */
   id: text('ID'),
   /** The lock expires if it is not renewed within twice this time. */

@@ -37,34 +37,6 @@ export const DYNAMIC_VOLUME_WIRE = wireSchema('HostVolume', {
 });
 export type DynamicVolume = WireOf<typeof DYNAMIC_VOLUME_WIRE>;
 
+export const VOLUME_STEPS = ['create', 'keep', 'delete'] as const;
 /** The pending operation of a node on a volume. `keep` means that it has been created. */
-export type VolumeStep = 'create' | 'keep' | 'delete';
-
-/** A volume with its pending operation. */
-export interface StoredVolume extends DynamicVolume {
-  readonly step: VolumeStep;
-  /** Why the operation failed; empty otherwise. */
-  readonly problem: string;
-}
-
-/** A node's result for a {@link VolumeStep}. */
-export interface VolumeReport {
-  readonly id: string;
-  readonly step: VolumeStep;
-  /** Empty if it succeeded. */
-  readonly problem: string;
-  readonly hostPath: string;
-  readonly capacityBytes: number;
-}
-
-/** A node's blocking query for its volumes. */
-export interface VolumesQuery {
-  /** The index of the last response; 0 returns immediately. */
-  readonly minIndex: number;
-  readonly maxWaitMs: number;
-}
-
-export interface NodeVolumes {
-  readonly index: number;
-  readonly volumes: readonly StoredVolume[];
-}
+export type VolumeStep = (typeof VOLUME_STEPS)[number];

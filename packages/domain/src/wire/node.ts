@@ -1,6 +1,7 @@
 import { msToNanoseconds } from '@steppe/values';
+import { drainDeadlineMs } from '../node/drain-deadline.js';
+import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
-import { drainDeadlineMs } from '../node/node.js';
 import { LEGACY_RESOURCES, NODE_RESOURCES, RESERVED_RESOURCES } from './node-resources.js';
 import { GO_ZERO_TIME_MS } from './timestamp.js';
 import type { WireView } from './wire-view.js';
@@ -75,7 +76,7 @@ const DRAIN_RECORD = objectView<DrainRecord>('DrainMetadata')({
   AccessorID: field(STRING, (drain) => drain.accessorId),
   Meta: field(STRING_MAP, (drain) => drain.meta),
   StartedAt: field(TIME, (drain) => drain.startedAtMs),
-  Status: field(enumOf('draining', 'complete', 'canceled'), (drain) => drain.status),
+  Status: field(enumOf(...DRAIN_STATUSES), (drain) => drain.status),
   UpdatedAt: field(TIME, (drain) => drain.updatedAtMs),
 });
 
@@ -91,8 +92,8 @@ const COMMON = fieldsOf<Node>()({
   Name: field(STRING, (node) => node.name),
   NodeClass: field(STRING, (node) => node.nodeClass),
   NodePool: field(STRING, (node) => node.nodePool),
-  SchedulingEligibility: field(enumOf('eligible', 'ineligible'), (node) => node.schedulingEligibility),
-  Status: field(enumOf('initializing', 'ready', 'down', 'disconnected'), (node) => node.status),
+  SchedulingEligibility: field(enumOf(...SCHEDULING_ELIGIBILITIES), (node) => node.schedulingEligibility),
+  Status: field(enumOf(...NODE_STATUSES), (node) => node.status),
   StatusDescription: field(STRING, (node) => node.statusDescription),
 });
 

@@ -1,32 +1,35 @@
-import type { AnyWireSchema } from '@steppe/domain';
-import { errorMessage, flag, integer, object, optional, text, textList, textMap, wireSchema } from '@steppe/domain';
-import { decodeStored } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/domain';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { decodeStored, fields, list, record } from '@steppe/domain/schema/internal';
 import { renameDurablySync, replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { VersionRecord } from '../versions/upgrade-rules.js';
+import * as v from 'valibot';
+import { VERSION_RECORD } from '../versions/upgrade-rules.js';
 
+const CLUSTER = fields({
+  id: v.string(),
+  epoch: v.number(),
+});
 /** An etcd cluster. Recovery from a loss of quorum starts a new epoch, which members of the older epoch join. */
-export interface Cluster {
-  readonly id: string;
-  readonly epoch: number;
-}
+export interface Cluster extends Infer<typeof CLUSTER> {}
 
-/** What a server persists about its etcd member. */
-export interface MemberRecord {
-  readonly version: 1;
-  readonly cluster: Cluster;
+const MEMBER_RECORD = fields({
+  version: v.number(),
+  cluster: CLUSTER,
   /** etcd's `--initial-cluster` as server ids, and its `--initial-cluster-state`. */
-  readonly first: { readonly members: readonly string[]; readonly state: 'new' | 'existing' };
+  first: fields({ members: list(v.string()), state: v.picklist(['new', 'existing']) }),
   /** Whether the server's single-server state has yet to be migrated to the cluster. */
-  readonly isEmpty: boolean;
+  isEmpty: v.boolean(),
   /** Whether the member has ever known a leader. One that has not holds no data. */
-  readonly hasWorked: boolean;
+  hasWorked: v.boolean(),
   /** Last known `host:port` of the other supervisors, by server id, so that all servers can start at once. */
-  readonly servers: Readonly<Record<string, string>>;
+  servers: record(v.string()),
   /** Absent until the member has been healthy, and in files of earlier releases. */
-  readonly etcd?: VersionRecord;
-}
+  etcd: v.exactOptional(VERSION_RECORD),
+});
+/** What a server persists about its etcd member. */
+export interface MemberRecord extends Infer<typeof MEMBER_RECORD> {}
 
 const FILE = 'member.json';
 /** etcd's data directory, relative to the member's directory. */
@@ -87,16 +90,6 @@ function readRecord(path: string): MemberRecord | undefined {
   return decodeMemberRecord(stored, path);
 }
 
-const RECORD_SCHEMA: AnyWireSchema = wireSchema({
-  version: integer(''),
-  cluster: object('', wireSchema({ id: text(''), epoch: integer('') })),
-  first: object('', wireSchema({ members: textList(''), state: text('') })),
-  isEmpty: flag(''),
-  hasWorked: flag(''),
-  servers: textMap(''),
-  etcd: object('', wireSchema({ last: text(''), previous: optional(text('')) })),
-});
-
 /**
  * Decodes `member.json`. A server must not start without it, because it would bootstrap a second cluster.
  * @throws an `Error` that names the file and how to recover
@@ -108,7 +101,7 @@ export function decodeMemberRecord(stored: string, path: string): MemberRecord {
     ({ version } = Object(value) as { readonly version?: unknown });
     if (typeof version !== 'number' || version <= 1) {
       const required = ['version', 'cluster', 'first', 'isEmpty', 'hasWorked'] as const;
-      const record = decodeStored<MemberRecord>(RECORD_SCHEMA, value, { name: 'notes', required });
+      const record = decodeStored(MEMBER_RECORD, value, { name: 'notes', required });
       if (record.cluster.id === '') throw new Error('the cluster id is missing');
       return record;
     }

@@ -1,11 +1,15 @@
 import { parseVersion } from '@steppe/domain';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
 
-/** The etcd versions that have run successfully on a member's data. */
-export interface VersionRecord {
-  readonly last: string;
+export const VERSION_RECORD = fields({
+  last: v.string(),
   /** The last release of the minor version before it. */
-  readonly previous?: string;
-}
+  previous: v.exactOptional(v.string()),
+});
+/** The etcd versions that have run successfully on a member's data. */
+export interface VersionRecord extends Infer<typeof VERSION_RECORD> {}
 
 /** The versions that are known to have written a member's data. */
 export interface DataVersions extends Partial<VersionRecord> {

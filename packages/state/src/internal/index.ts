@@ -19,3 +19,4 @@ export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';
 export type { ImportRecord } from '../tables/imports.js';
 export { IMPORT_RECORDS, importKey } from '../tables/imports.js';
 export { SERVICE_EXISTENCE } from '../tables/services.js';
+export { checkedJsonCodec } from '../table/checked-json-codec.js';

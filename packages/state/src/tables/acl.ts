@@ -1,6 +1,5 @@
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import {
-  decimal,
   decodeAclPolicy,
   decodeAclRole,
   decodeAclToken,
@@ -8,10 +7,12 @@ import {
   encodeAclRole,
   encodeAclToken,
   secretDigest,
-  text,
-  wireSchema,
 } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';
 
@@ -82,41 +83,37 @@ export const ACL_ROLES = defineTable<AclRole>({
   indexes: { name: { values: ({ name }) => name, unique: true } },
 });
 
-/** The stored part of a one-time token. Only the caller who requested it ever sees the secret. */
-export interface OneTimeTokenRow {
-  readonly accessorId: string;
+const ONE_TIME_TOKEN_ROW = fields({
+  accessorId: v.string(),
   /** See {@link secretDigest}. */
-  readonly digest: string;
+  digest: v.string(),
   /** Unix milliseconds. */
-  readonly expiresAtMs: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  expiresAtMs: v.number(),
+});
+/** The stored part of a one-time token. Only the caller who requested it ever sees the secret. */
+export interface OneTimeTokenRow extends Infer<typeof ONE_TIME_TOKEN_ROW>, RowIndexes {}
 
 /** By accessor ID; each has at most one. */
 export const ONE_TIME_TOKENS = defineTable<OneTimeTokenRow>({
   name: 'one_time_tokens',
   isBuiltIn: true,
   key: ({ accessorId }) => accessorId,
-  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'accessorId', 'digest'), expiresAtMs: decimal('') }), [
-    'digest',
-  ]),
+  codec: checkedJsonCodec(ONE_TIME_TOKEN_ROW, ['digest']),
   indexes: { secret: { values: ({ digest }) => digest, unique: true } },
 });
 
+const ACL_BOOTSTRAP_ROW = fields({
+  accessorId: v.string(),
+});
 /** Records that the first management token was created. A reset has to name the index of this row. */
-export interface AclBootstrap {
-  readonly accessorId: string;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+export interface AclBootstrap extends Infer<typeof ACL_BOOTSTRAP_ROW>, RowIndexes {}
 
 /** At most one row, with the key {@link ACL_BOOTSTRAP_KEY}. */
 export const ACL_BOOTSTRAP = defineTable<AclBootstrap>({
   name: 'acl_bootstrap',
   isBuiltIn: true,
   key: () => ACL_BOOTSTRAP_KEY,
-  codec: checkedJsonCodec(wireSchema({ accessorId: text('') }), []),
+  codec: checkedJsonCodec(ACL_BOOTSTRAP_ROW, []),
   // Without the row, anybody could bootstrap again.
   placeholder: () => ({ accessorId: '' }),
 });

@@ -1,39 +1,35 @@
-import type { SchedulingEligibility } from '@steppe/domain';
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import { SCHEDULING_ELIGIBILITIES } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 
-/** What remains of a node that was garbage-collected or purged, to decide whether it may register again. */
-export interface FormerNode {
-  readonly nodeId: string;
-  readonly name: string;
+const FORMER_NODE_ROW = fields({
+  nodeId: v.string(),
+  name: v.string(),
   /** The name in its introduction token; empty if there was none. */
-  readonly introducedAs: string;
-  readonly nodePool: string;
+  introducedAs: v.string(),
+  nodePool: v.string(),
   /** Digest of the secret with which it may return; empty after a purge. */
-  readonly digest: string;
+  digest: v.string(),
   /** Unix milliseconds. */
-  readonly leftAtMs: number;
+  leftAtMs: v.number(),
   /** Its last purge, which it may have returned from since; 0 if there was none. */
-  readonly purgedAtMs: number;
-  /** Its eligibility when it was collected. Earlier releases did not record it. */
-  readonly schedulingEligibility?: SchedulingEligibility;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  purgedAtMs: v.number(),
+  /** Its eligibility when it was collected; empty if an earlier release did not record it. */
+  schedulingEligibility: v.picklist([...SCHEDULING_ELIGIBILITIES, '']),
+});
+/** What remains of a node that was garbage-collected or purged, to decide whether it may register again. */
+export interface FormerNode extends Infer<typeof FORMER_NODE_ROW>, RowIndexes {}
 
 /** By the ID of the node. */
 export const FORMER_NODES = defineTable<FormerNode>({
   name: 'former_nodes',
   isBuiltIn: true,
   key: ({ nodeId }) => nodeId,
-  codec: checkedJsonCodec(
-    wireSchema({
-      ...fieldsOf(text, 'nodeId', 'name', 'introducedAs', 'nodePool', 'digest', 'schedulingEligibility'),
-      ...fieldsOf(decimal, 'leftAtMs', 'purgedAtMs'),
-    }),
-    ['nodeId', 'leftAtMs', 'purgedAtMs'],
-  ),
+  codec: checkedJsonCodec(FORMER_NODE_ROW, ['nodeId', 'leftAtMs', 'purgedAtMs']),
   indexes: {
     purgedName: {
       values: ({ name, introducedAs, purgedAtMs }) =>

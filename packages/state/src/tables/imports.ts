@@ -1,19 +1,22 @@
-import { text, textList, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, list } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** Records the import of an object. An object with a higher modify index than its record has changed since. */
-export interface ImportRecord extends RowIndexes {
+const IMPORT_RECORD_ROW = fields({
   /** Such as `variables`. */
-  readonly kind: string;
+  kind: v.string(),
   /** The key of the object in its table. */
-  readonly key: string;
+  key: v.string(),
   /** Identifies the source's version of the object. */
-  readonly revision: string;
+  revision: v.string(),
   /** The parts of the object that were not copied. */
-  readonly omissions: readonly string[];
-}
+  omissions: list(v.string()),
+});
+/** Records the import of an object. An object with a higher modify index than its record has changed since. */
+export interface ImportRecord extends Infer<typeof IMPORT_RECORD_ROW>, RowIndexes {}
 
 export const importKey = ({ kind, key }: Pick<ImportRecord, 'kind' | 'key'>): string => `${kind} ${key}`;
 
@@ -22,9 +25,5 @@ export const IMPORT_RECORDS = defineTable<ImportRecord>({
   name: 'import_records',
   isBuiltIn: true,
   key: importKey,
-  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'kind', 'key', 'revision'), omissions: textList('') }), [
-    'kind',
-    'key',
-    'revision',
-  ]),
+  codec: checkedJsonCodec(IMPORT_RECORD_ROW, ['kind', 'key', 'revision']),
 });

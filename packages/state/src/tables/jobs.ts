@@ -1,56 +1,45 @@
-import type { Job, JobKey, JobSubmission, ScalingEvent } from '@steppe/domain';
-import {
-  decimal,
-  flag,
-  JOB_SUBMISSION_WIRE,
-  JOB_WIRE,
-  list,
-  map,
-  object,
-  optional,
-  SCALING_EVENT_WIRE,
-  text,
-  wireSchema,
-} from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf, numberList } from '../table/stored-fields.js';
+import type { Job, JobKey } from '@steppe/domain';
+import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE } from '@steppe/domain';
+import { VERSION_TAG_WIRE } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, list, plainSchema, record } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 
 /** Identifies a job in keys and indexes. A namespace contains no slash, and a job ID no space. */
 export const jobKey = ({ namespace, id }: JobKey): string => `${namespace}/${id}`;
 
-/** Fields of a job version that change after it was written. They override those in the stored version. */
-export interface VersionMarks extends Partial<Pick<Job, 'stable' | 'versionTag'>> {}
+/** The fields of a {@link JobKey}. */
+export const JOB_KEY = { namespace: v.string(), id: v.string() };
 
-/** Status of a job. Its specification is in {@link JOB_VERSIONS}. */
-export interface JobRow extends JobKey {
+const VERSION_MARKS = fields({
+  stable: v.exactOptional(v.boolean()),
+  versionTag: v.optional(plainSchema(VERSION_TAG_WIRE)),
+});
+/** Fields of a job version that change after it was written. They override those in the stored version. */
+export interface VersionMarks extends Infer<typeof VERSION_MARKS> {}
+
+const JOB_ROW = fields({
+  ...JOB_KEY,
   /** The newest version. */
-  readonly version: number;
+  version: v.number(),
   /** `pending`, `running` or `dead`. */
-  readonly status: string;
+  status: v.string(),
   /** By version. */
-  readonly marks?: Readonly<Record<string, VersionMarks>>;
+  marks: v.exactOptional(record<VersionMarks>(VERSION_MARKS)),
   /** Old versions that are kept only because allocations use them. */
-  readonly dropped?: readonly number[];
+  dropped: v.exactOptional(list(v.number())),
   /**
    * Set for an imported job that must not run. A `held` job waits for its release, a `partial` one for the rest of its
    * versions, and one that had `ended` before the import for a new version.
    */
-  readonly imported?: 'partial' | 'held' | 'ended';
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
-
-const KEY = fieldsOf(text, 'namespace', 'id');
-const TAG = wireSchema({ ...fieldsOf(text, 'name', 'description'), taggedTimeNs: decimal('') });
-const JOB_ROW = wireSchema({
-  ...KEY,
-  version: decimal(''),
-  status: text(''),
-  marks: optional(map('', wireSchema({ stable: optional(flag('')), versionTag: object('', TAG) }))),
-  dropped: optional(numberList()),
-  imported: optional(text('')),
+  imported: v.exactOptional(v.picklist(['partial', 'held', 'ended'])),
 });
+/** Status of a job. Its specification is in {@link JOB_VERSIONS}. */
+export interface JobRow extends Infer<typeof JOB_ROW>, RowIndexes {}
 
 /** By {@link jobKey}. */
 export const JOBS = defineTable<JobRow>({
@@ -106,29 +95,30 @@ export const JOB_VERSIONS = defineTable<Job>({
   },
 });
 
+const JOB_SUBMISSION_ROW = fields({
+  ...plainSchema(JOB_SUBMISSION_WIRE).entries,
+  ...JOB_KEY,
+  version: v.number(),
+});
 /** Source text of job versions, by {@link jobVersionKey}, if it was submitted. */
-export interface JobSubmissionRow extends JobKey, JobSubmission {
-  readonly version: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+export interface JobSubmissionRow extends Infer<typeof JOB_SUBMISSION_ROW>, RowIndexes {}
 
 export const JOB_SUBMISSIONS = defineTable<JobSubmissionRow>({
   name: 'job_submissions',
   isBuiltIn: true,
   key: (row) => jobVersionKey(row, row.version),
-  codec: checkedJsonCodec(wireSchema({ ...JOB_SUBMISSION_WIRE.fields, ...KEY, version: decimal('') }), ['source']),
+  codec: checkedJsonCodec(JOB_SUBMISSION_ROW, ['source']),
   indexes: { job: { values: jobKey } },
 });
 
-/** Scaling events of a task group, newest first. */
-export interface ScalingEventsRow extends JobKey {
-  readonly group: string;
+const SCALING_EVENTS_ROW = fields({
+  ...JOB_KEY,
+  group: v.string(),
   /** The newest event has the `createIndex` 0. It stands for the row's last write, whose index is unknown in advance. */
-  readonly events: readonly ScalingEvent[];
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  events: list(plainSchema(SCALING_EVENT_WIRE)),
+});
+/** Scaling events of a task group, newest first. */
+export interface ScalingEventsRow extends Infer<typeof SCALING_EVENTS_ROW>, RowIndexes {}
 
 export const scalingEventsKey = (job: JobKey, group: string): string => `${jobKey(job)} ${group}`;
 
@@ -137,6 +127,6 @@ export const SCALING_EVENTS = defineTable<ScalingEventsRow>({
   name: 'scaling_events',
   isBuiltIn: true,
   key: (row) => scalingEventsKey(row, row.group),
-  codec: checkedJsonCodec(wireSchema({ ...KEY, group: text(''), events: list('', SCALING_EVENT_WIRE) }), []),
+  codec: checkedJsonCodec(SCALING_EVENTS_ROW, []),
   indexes: { job: { values: jobKey } },
 });

@@ -1,33 +1,29 @@
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** Lets machines join the region in one role until it expires. */
-export interface JoinToken {
-  readonly id: string;
+const JOIN_TOKEN_ROW = fields({
+  id: v.string(),
   /** See `secretDigest`; the secret itself is not stored. */
-  readonly digest: string;
-  readonly role: 'server' | 'client';
+  digest: v.string(),
+  role: v.picklist(['server', 'client']),
   /** The pool that its clients are admitted to; empty for servers. */
-  readonly nodePool: string;
-  readonly description: string;
-  readonly createdAtMs: number;
-  readonly expiresAtMs: number;
+  nodePool: v.string(),
+  description: v.string(),
+  createdAtMs: v.number(),
+  expiresAtMs: v.number(),
   /** 0 unless it is revoked. */
-  readonly revokedAtMs: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  revokedAtMs: v.number(),
+});
+/** Lets machines join the region in one role until it expires. */
+export interface JoinToken extends Infer<typeof JOIN_TOKEN_ROW>, RowIndexes {}
 
 export const JOIN_TOKENS = defineTable<JoinToken>({
   name: 'join_tokens',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: checkedJsonCodec(
-    wireSchema({
-      ...fieldsOf(text, 'id', 'digest', 'role', 'nodePool', 'description'),
-      ...fieldsOf(decimal, 'createdAtMs', 'expiresAtMs', 'revokedAtMs'),
-    }),
-    ['id', 'digest', 'role', 'expiresAtMs', 'revokedAtMs'],
-  ),
+  codec: checkedJsonCodec(JOIN_TOKEN_ROW, ['id', 'digest', 'role', 'expiresAtMs', 'revokedAtMs']),
 });

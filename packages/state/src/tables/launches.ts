@@ -1,38 +1,41 @@
-import type { JobKey } from '@steppe/domain';
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
-import { jobKey } from './jobs.js';
+import { JOB_KEY, jobKey } from './jobs.js';
 
-const KEY = fieldsOf(text, 'namespace', 'id');
-
-/** The last launch of a periodic job. Another leader continues from there. */
-export interface PeriodicLaunchRow extends JobKey, RowIndexes {
+const PERIODIC_LAUNCH_ROW = fields({
+  ...JOB_KEY,
   /** Unix milliseconds; initially the job's registration time. */
-  readonly launchMs: number;
-}
+  launchMs: v.number(),
+});
+/** The last launch of a periodic job. Another leader continues from there. */
+export interface PeriodicLaunchRow extends Infer<typeof PERIODIC_LAUNCH_ROW>, RowIndexes {}
 
 /** By {@link jobKey}. */
 export const PERIODIC_LAUNCHES = defineTable<PeriodicLaunchRow>({
   name: 'periodic_launches',
   isBuiltIn: true,
   key: jobKey,
-  codec: checkedJsonCodec(wireSchema({ ...KEY, launchMs: decimal('') }), ['launchMs']),
+  codec: checkedJsonCodec(PERIODIC_LAUNCH_ROW, ['launchMs']),
 });
 
-/** How many jobs were launched from a periodic or parameterized one, by status. */
-export interface JobChildrenRow extends JobKey, RowIndexes {
-  readonly pending: number;
-  readonly running: number;
+const JOB_CHILDREN_ROW = fields({
+  ...JOB_KEY,
+  pending: v.number(),
+  running: v.number(),
   /** Includes those that were deleted since. */
-  readonly dead: number;
-}
+  dead: v.number(),
+});
+/** How many jobs were launched from a periodic or parameterized one, by status. */
+export interface JobChildrenRow extends Infer<typeof JOB_CHILDREN_ROW>, RowIndexes {}
 
 /** By {@link jobKey} of the parent. */
 export const JOB_CHILDREN = defineTable<JobChildrenRow>({
   name: 'job_children',
   isBuiltIn: true,
   key: jobKey,
-  codec: checkedJsonCodec(wireSchema({ ...KEY, ...fieldsOf(decimal, 'pending', 'running', 'dead') }), []),
+  codec: checkedJsonCodec(JOB_CHILDREN_ROW, []),
 });

@@ -1,23 +1,24 @@
 import type { Node } from '@steppe/domain';
-import { text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, NODE } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
-import { STORED_NODE } from './node-schema.js';
 
-/** Proves that a node is the one that first registered under its ID. */
-export interface NodeSecret {
-  readonly nodeId: string;
+const NODE_SECRET_ROW = fields({
+  nodeId: v.string(),
   /** See `secretDigest`; the secret itself is not stored. */
-  readonly digest: string;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  digest: v.string(),
+});
+/** Proves that a node is the one that first registered under its ID. */
+export interface NodeSecret extends Infer<typeof NODE_SECRET_ROW>, RowIndexes {}
 
 export const NODE_SECRETS = defineTable<NodeSecret>({
   name: 'node_secrets',
   isBuiltIn: true,
   key: ({ nodeId }) => nodeId,
-  codec: checkedJsonCodec(wireSchema(fieldsOf(text, 'nodeId', 'digest')), ['digest']),
+  codec: checkedJsonCodec(NODE_SECRET_ROW, ['digest']),
   // No secret has this digest. Without the row, any client agent could impersonate the node.
   placeholder: ({ key }) => ({ nodeId: key, digest: '0'.repeat(64) }),
   indexes: { secret: { values: ({ digest }) => digest } },
@@ -28,7 +29,7 @@ export const NODES = defineTable<Node>({
   name: 'nodes',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: checkedJsonCodec(STORED_NODE, ['status', 'schedulingEligibility', 'resources', 'reserved']),
+  codec: checkedJsonCodec(NODE, ['status', 'schedulingEligibility', 'resources', 'reserved']),
   indexes: {
     status: { values: ({ status }) => status },
     pool: { values: ({ nodePool }) => nodePool },

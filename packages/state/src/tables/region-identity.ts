@@ -1,17 +1,19 @@
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** Distinguishes the state of a region from every other one, and from itself before a restore. */
-export interface RegionIdentity {
-  readonly id: string;
+const REGION_IDENTITY_ROW = fields({
+  id: v.string(),
   /** Changes with every restore. */
-  readonly epoch: string;
+  epoch: v.string(),
   /** Index of the restored snapshot if that had no identity; otherwise 0. */
-  readonly legacyIndex: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  legacyIndex: v.number(),
+});
+/** Distinguishes the state of a region from every other one, and from itself before a restore. */
+export interface RegionIdentity extends Infer<typeof REGION_IDENTITY_ROW>, RowIndexes {}
 
 export const REGION_IDENTITY_KEY = 'region';
 
@@ -20,5 +22,5 @@ export const REGION_IDENTITY = defineTable<RegionIdentity>({
   name: 'region_identity',
   isBuiltIn: true,
   key: () => REGION_IDENTITY_KEY,
-  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'id', 'epoch'), legacyIndex: decimal('') }), ['id', 'epoch']),
+  codec: checkedJsonCodec(REGION_IDENTITY_ROW, ['id', 'epoch']),
 });

@@ -1,27 +1,25 @@
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** Held by an allocation from its rolling restart until it is healthy again. */
-export interface RestartSlot {
-  readonly allocId: string;
+const RESTART_SLOT_ROW = fields({
+  allocId: v.string(),
   /** Identifies namespace, job and group. */
-  readonly group: string;
+  group: v.string(),
   /** When the slot is freed at the latest, Unix milliseconds. */
-  readonly deadlineAtMs: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  deadlineAtMs: v.number(),
+});
+/** Held by an allocation from its rolling restart until it is healthy again. */
+export interface RestartSlot extends Infer<typeof RESTART_SLOT_ROW>, RowIndexes {}
 
 /** By the ID of the allocation. */
 export const RESTART_SLOTS = defineTable<RestartSlot>({
   name: 'restart_slots',
   isBuiltIn: true,
   key: ({ allocId }) => allocId,
-  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'allocId', 'group'), ...fieldsOf(decimal, 'deadlineAtMs') }), [
-    'allocId',
-    'group',
-    'deadlineAtMs',
-  ]),
+  codec: checkedJsonCodec(RESTART_SLOT_ROW, ['allocId', 'group', 'deadlineAtMs']),
   indexes: { group: { values: ({ group }) => group } },
 });

@@ -1,15 +1,8 @@
 import type { StoredService } from '@steppe/domain';
-import {
-  CONSUL_SERVICE_WIRE,
-  decimal,
-  flag,
-  object,
-  optional,
-  SERVICE_REGISTRATION_WIRE,
-  text,
-  wireSchema,
-} from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, STORED_SERVICE } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
@@ -22,15 +15,7 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
   name: 'service_instances',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: checkedJsonCodec(
-    wireSchema({
-      ...SERVICE_REGISTRATION_WIRE.fields,
-      consul: object('', CONSUL_SERVICE_WIRE),
-      health: optional(text('')),
-      isDeleted: flag(''),
-    }),
-    ['namespace', 'serviceName', 'allocId', 'address'],
-  ),
+  codec: checkedJsonCodec(STORED_SERVICE, ['namespace', 'serviceName', 'allocId', 'address']),
   indexes: {
     allocation: { values: ({ allocId }) => allocId },
     job: { values: ({ namespace, jobId }) => `${namespace}/${jobId}` },
@@ -38,20 +23,19 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
   },
 });
 
+const SERVICE_ROW = fields({
+  namespace: v.string(),
+  serviceName: v.string(),
+  instances: v.number(),
+});
 /** A service with at least one instance. It changes with each of them, so that readers can wait for a single service. */
-export interface ServiceRow extends RowIndexes {
-  readonly namespace: string;
-  readonly serviceName: string;
-  readonly instances: number;
-}
+export interface ServiceRow extends Infer<typeof SERVICE_ROW>, RowIndexes {}
 
 export const SERVICES = defineTable<ServiceRow>({
   name: 'services',
   isBuiltIn: true,
   key: serviceKey,
-  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'namespace', 'serviceName'), instances: decimal('') }), [
-    'instances',
-  ]),
+  codec: checkedJsonCodec(SERVICE_ROW, ['instances']),
   indexes: { name: { values: ({ serviceName }) => serviceName } },
 });
 

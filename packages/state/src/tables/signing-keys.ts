@@ -1,32 +1,37 @@
-import { decimal, optional, Secret, text, textMap, wireSchema } from '@steppe/domain';
+import { Secret } from '@steppe/domain';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, record } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { RowAccessError } from '../table/stored-change.js';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
-import type { RowCodec } from '../table/table.js';
+import type { RowCodec, RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** A root key: it signs the tokens of running tasks and encrypts variables, or did so in the past. */
-export interface SigningKey {
+const SIGNING_KEY_ROW = fields({
   /** UUID by which tokens refer to the key. */
-  readonly id: string;
+  id: v.string(),
   /**
    * `active` for the one key in use, `prepublished` for a future one, `rekeying` while the variables of an old key are
    * encrypted with the active one.
    */
-  readonly state: 'active' | 'inactive' | 'prepublished' | 'rekeying';
+  state: v.picklist(['active', 'inactive', 'prepublished', 'rekeying']),
   /** Name in JSON Web Algorithms, `RS256`. */
-  readonly algorithm: string;
+  algorithm: v.string(),
   /** The public key as a JSON Web Key. */
-  readonly publicKey: Readonly<Record<string, string>>;
+  publicKey: record(v.string()),
+  /** As {@link KeyProtection.seal} returns it. */
+  privateKey: v.string(),
+  /** Unix milliseconds. */
+  createTimeMs: v.number(),
+  /** When a prepublished key becomes active, in Unix milliseconds; absent for other keys. */
+  publishTimeMs: v.exactOptional(v.number()),
+  /** When the key stopped signing, in Unix milliseconds; 0 while it is active. */
+  retiredAtMs: v.number(),
+});
+/** A root key: it signs the tokens of running tasks and encrypts variables, or did so in the past. */
+export interface SigningKey extends Omit<Infer<typeof SIGNING_KEY_ROW>, 'privateKey'>, RowIndexes {
   /** PKCS #8, PEM. */
   readonly privateKey: Secret;
-  /** Unix milliseconds. */
-  readonly createTimeMs: number;
-  /** When a prepublished key becomes active, in Unix milliseconds; absent for other keys. */
-  readonly publishTimeMs?: number;
-  /** When the key stopped signing, in Unix milliseconds; 0 while it is active. */
-  readonly retiredAtMs: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
 }
 
 type Content = Omit<SigningKey, 'createIndex' | 'modifyIndex'>;
@@ -41,15 +46,7 @@ export interface KeyProtection {
 /** Prefix of an encrypted private key. */
 export const ENCRYPTED = 'encrypted:';
 
-const STORED = checkedJsonCodec<Omit<Content, 'privateKey'> & { readonly privateKey: string }>(
-  wireSchema({
-    ...fieldsOf(text, 'id', 'state', 'algorithm', 'privateKey'),
-    ...fieldsOf(decimal, 'createTimeMs', 'retiredAtMs'),
-    publicKey: textMap(''),
-    publishTimeMs: optional(decimal('')),
-  }),
-  ['state', 'algorithm', 'publicKey', 'privateKey'],
-);
+const STORED = checkedJsonCodec(SIGNING_KEY_ROW, ['state', 'algorithm', 'publicKey', 'privateKey']);
 
 export const signingKeyCodec = (protection: KeyProtection): RowCodec<Content> => ({
   encode: (row) => STORED.encode({ ...row, privateKey: protection.seal(row.privateKey.reveal(), row.id) }),

@@ -1,34 +1,33 @@
-import type { VariableKey, VariableLock } from '@steppe/domain';
-import { decimal, object, text, wireSchema } from '@steppe/domain';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import type { VariableKey } from '@steppe/domain';
+import { LOCK_WIRE } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, plainSchema } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
-/** A variable with encrypted items. */
-export interface VariableRow extends VariableKey {
+const VARIABLE_ROW = fields({
+  namespace: v.string(),
+  path: v.string(),
   /** Index of the last write that changed the variable. Unlike `modifyIndex`, it ignores rekeying. */
-  readonly valueIndex: number;
-  readonly createTimeMs: number;
-  readonly modifyTimeMs: number;
+  valueIndex: v.number(),
+  createTimeMs: v.number(),
+  modifyTimeMs: v.number(),
   /** The root key that encrypts the items. */
-  readonly keyId: string;
+  keyId: v.string(),
   /** Nonce, encrypted items and authentication tag, base64. */
-  readonly sealed: string;
+  sealed: v.string(),
   /** Missing while nobody holds a lock. */
-  readonly lock?: VariableLock;
+  lock: v.exactOptional(plainSchema(LOCK_WIRE)),
   /** End of the lock delay after an expired lock, in Unix milliseconds; 0 if there is none. */
-  readonly delayedUntilMs: number;
-  readonly createIndex: number;
-  readonly modifyIndex: number;
-}
+  delayedUntilMs: v.number(),
+});
+/** A variable with encrypted items. */
+export interface VariableRow extends Infer<typeof VARIABLE_ROW>, RowIndexes {}
 
 /** A namespace contains no slash. */
 export const variableKey = ({ namespace, path }: VariableKey): string => `${namespace}/${path}`;
-
-const VARIABLE_ROW = wireSchema({
-  ...fieldsOf(text, 'namespace', 'path', 'keyId', 'sealed'),
-  ...fieldsOf(decimal, 'valueIndex', 'createTimeMs', 'modifyTimeMs', 'delayedUntilMs'),
-  lock: object('', wireSchema({ id: text(''), ...fieldsOf(decimal, 'ttlMs', 'delayMs') })),
-});
 
 /** By {@link variableKey}. */
 export const VARIABLES = defineTable<VariableRow>({

@@ -1,7 +1,7 @@
 import type { StoredVolume, VolumeClaim } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, text, wireSchema } from '@steppe/domain';
 import { STORED_VOLUME_CLAIM_WIRE } from '@steppe/domain/internal';
-import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
+import { STORED_VOLUME } from '@steppe/domain/schema/internal';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';
@@ -11,11 +11,7 @@ export const HOST_VOLUMES = defineTable<StoredVolume>({
   name: 'host_volumes',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: checkedJsonCodec(wireSchema({ ...DYNAMIC_VOLUME_WIRE.fields, ...fieldsOf(text, 'step', 'problem') }), [
-    'name',
-    'nodeId',
-    'step',
-  ]),
+  codec: checkedJsonCodec(STORED_VOLUME, ['name', 'nodeId', 'step']),
   indexes: { node: { values: ({ nodeId }) => nodeId } },
 });
 

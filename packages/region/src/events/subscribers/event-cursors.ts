@@ -1,30 +1,30 @@
-import { decimal, text, wireSchema } from '@steppe/domain';
-import { decodeStored } from '@steppe/domain/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields } from '@steppe/domain/schema/internal';
 import type { RowIndexes } from '@steppe/state';
 import { defineTable } from '@steppe/state';
+import { checkedJsonCodec } from '@steppe/state/internal';
+import * as v from 'valibot';
 
-/** A position in the history of a region. */
-export interface Position {
+const POSITION = fields({
   /** The subscriber has handled all events up to this index. */
-  readonly index: number;
+  index: v.number(),
   /** The epoch of the region that the index belongs to. */
-  readonly epoch: string;
-}
+  epoch: v.string(),
+});
+/** A position in the history of a region. */
+export interface Position extends Infer<typeof POSITION> {}
 
-interface EventCursorRow extends Position, RowIndexes {
+const CURSOR_ROW = fields({
+  ...POSITION.entries,
   /** Name of the subscriber. */
-  readonly name: string;
-}
-
-const STORED = wireSchema({ name: text(''), index: decimal(''), epoch: text('') });
+  name: v.string(),
+});
+interface EventCursorRow extends Infer<typeof CURSOR_ROW>, RowIndexes {}
 
 /** The progress of event subscribers, by name. Another leader continues from there. */
 export const EVENT_CURSORS = defineTable<EventCursorRow>({
   name: 'event_cursors',
   isBuiltIn: true,
   key: ({ name }) => name,
-  codec: {
-    encode: (row) => JSON.stringify(row),
-    decode: (stored) => decodeStored(STORED, JSON.parse(stored), { name: 'row', required: ['name', 'index', 'epoch'] }),
-  },
+  codec: checkedJsonCodec(CURSOR_ROW, ['name', 'index', 'epoch']),
 });

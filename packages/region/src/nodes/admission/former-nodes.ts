@@ -41,7 +41,7 @@ export function purgeCollectedNode(tx: StateTransaction, nodeId: string, nowMs: 
 /** The eligibility with which a collected node returns; `undefined` for a new or purged one. */
 export function formerEligibility(reader: StateReader, nodeId: string): Node['schedulingEligibility'] | undefined {
   const former = reader.get(FORMER_NODES, nodeId);
-  return former?.digest === '' ? undefined : former?.schedulingEligibility;
+  return former?.digest === '' ? undefined : former?.schedulingEligibility || undefined;
 }
 
 /** When a node with this ID or name was last purged, Unix milliseconds; 0 if none was. */

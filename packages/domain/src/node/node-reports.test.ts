@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import type { AllocReport, TaskState } from '@steppe/domain';
 import * as v from 'valibot';
-import { allocReport } from './report-schemas.js';
-import { jsonBytes } from './schema-parts.js';
+import type { TaskState } from '../allocation/task-state.js';
+import { jsonBytes } from '../schema/schema-parts.js';
+import type { AllocReport } from './node-reports.js';
+import { ALLOC_REPORT } from './node-reports.js';
 
 function reportOf(tasks: readonly string[], text: string): AllocReport {
   const event = { type: 'Driver', timeMs: 1.5, message: text, displayMessage: text, details: { driver_message: text } };
@@ -15,12 +16,12 @@ function reportOf(tasks: readonly string[], text: string): AllocReport {
 
 test('tasks may have any name', () => {
   const report = reportOf(['constructor', 'prototype', '__proto__', 'задача'], 'text');
-  expect(JSON.stringify(v.parse(allocReport, report))).toBe(JSON.stringify(report));
+  expect(JSON.stringify(v.parse(ALLOC_REPORT, report))).toBe(JSON.stringify(report));
 });
 
 test.each([1, 5, 50])('long events of %d tasks are cut, and the states stay', (count) => {
   const tasks = Array.from({ length: count }, (_, n) => `task-${n}`);
-  const decoded = v.parse(allocReport, reportOf(tasks, 'x'.repeat(100_000)));
+  const decoded = v.parse(ALLOC_REPORT, reportOf(tasks, 'x'.repeat(100_000)));
   expect(jsonBytes(decoded)).toBeLessThan(512 * 1_024);
   expect(Object.keys(decoded.taskStates)).toEqual(tasks);
 });

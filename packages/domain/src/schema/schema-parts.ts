@@ -1,3 +1,4 @@
+import { isObject } from '@steppe/values/internal';
 import * as v from 'valibot';
 
 /** Names and ids. Above every limit that the configuration or a job has for them. */
@@ -7,11 +8,19 @@ const MAX_TIME_MS = 2 ** 43;
 
 export type Schema<T> = v.GenericSchema<unknown, T>;
 
-/** A schema for each field of a type, so that a new field does not compile until it is decoded. */
-type Fields<T> = { readonly [Key in keyof T]-?: Schema<T[Key]> };
+/** The type that a schema describes. */
+export type Infer<S extends v.GenericSchema> = v.InferOutput<S>;
 
-/** An object with the named fields. All others are dropped, which lets newer agents add some. */
-export const fields = <T>(entries: Fields<T>): Schema<T> =>
+export interface Fields<Entries extends v.ObjectEntries>
+  extends Schema<Readonly<Infer<v.ObjectSchema<Entries, undefined>>>> {
+  readonly entries: Entries;
+}
+
+/** An object with read-only fields. All others are dropped, which lets newer agents add some. */
+export const fields = <Entries extends v.ObjectEntries>(entries: Entries): Fields<Entries> => v.object(entries);
+
+/** Like {@link fields}, for a type that exists already. A new field of it does not compile until it has a schema. */
+export const fieldsFor = <T>(entries: { readonly [Key in keyof T]-?: Schema<T[Key]> }): Schema<T> =>
   v.object(entries as v.ObjectEntries) as Schema<unknown> as Schema<T>;
 
 /** The schema of a whole request. It stops at the first issue, because a message can contain a million. */
@@ -40,19 +49,19 @@ export const amount: Schema<number> = v.pipe(v.nullable(v.number(), 0), v.transf
 /** Unix milliseconds. */
 export const time: Schema<number> = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
 
-export const list = <T>(item: Schema<T>, maxLength: number): Schema<readonly T[]> =>
-  v.pipe(v.array(item), v.maxLength(maxLength));
+export const list = <T>(item: Schema<T>, maxLength?: number): Schema<readonly T[]> =>
+  maxLength === undefined ? v.array(item) : v.pipe(v.array(item), v.maxLength(maxLength));
 
 /** A map with any keys. Valibot's own `record` drops keys such as `constructor`, which is a valid name for a task. */
-export const record = <T>(value: Schema<T>, key: Schema<string> = name): Schema<Readonly<Record<string, T>>> =>
-  v.pipe(
-    v.custom<object>(
-      (input) => typeof input === 'object' && input !== null && !Array.isArray(input),
-      'Invalid type: Expected Object',
-    ),
+export function record<T>(value: Schema<T>, key: Schema<string> = name): Schema<Readonly<Record<string, T>>> {
+  const schema = v.pipe(
+    v.custom<object>(isObject, 'Invalid type: Expected Object'),
     v.transform((input: object): Map<unknown, unknown> => new Map(Object.entries(input))),
     v.map(key, value),
     v.transform((entries: Map<string, T>) => Object.fromEntries(entries)),
   );
+  // These are the properties of Valibot's record that `decodeStored` reads.
+  return Object.assign(schema, { type: 'record' as string, value });
+}
 
 export const jsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));

@@ -1,0 +1,24 @@
+/**
+ * Valibot schemas of RPC requests and stored records. Not a public API. The other entries export only their types, so
+ * that commands and libraries start without loading Valibot.
+ * @packageDocumentation
+ */
+export { NODE, NODE_REGISTRATION, NODE_RESOURCES, nodeId } from '../node/node.js';
+export {
+  ALLOCATIONS_QUERY,
+  DISK_QUERY,
+  HELD_IDENTITY,
+  IDENTITY_QUERY,
+  MAX_NODE_ITEMS,
+  NODE_INTRODUCTION,
+  PREDECESSORS_QUERY,
+  VOLUMES_QUERY,
+} from '../node/node-messages.js';
+export { ALLOC_REPORT, MAX_REPORTED_ALLOCATIONS, USAGE_REPORT, VOLUME_REPORT } from '../node/node-reports.js';
+export { STORED_SERVICE } from '../service/stored-service.js';
+export { STORED_VOLUME } from '../volume/stored-volume.js';
+export { plainSchema } from './plain-schema.js';
+export type { PlainSchema } from './plain-schema.js';
+export { count, fields, fieldsFor, integer, list, name, record, request, text, truncatedText } from './schema-parts.js';
+export type { Fields, Infer, Schema } from './schema-parts.js';
+export { decodeStored } from './stored-value.js';
