@@ -700,6 +700,9 @@ importers:
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -788,9 +791,6 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
-      '@steppe/services':
-        specifier: workspace:*
-        version: link:../services
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
@@ -822,6 +822,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1190,6 +1193,9 @@ importers:
       proxy-from-env:
         specifier: 2.1.0
         version: 2.1.0
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1366,7 +1372,13 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
+      '@steppe/consul':
+        specifier: workspace:*
+        version: link:../consul
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
@@ -1388,12 +1400,18 @@ importers:
       '@steppe/config':
         specifier: workspace:*
         version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1478,6 +1496,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -1546,6 +1567,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

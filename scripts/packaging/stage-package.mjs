@@ -41,9 +41,10 @@ export async function stagePackage({ folder, manifest }, target) {
       require: { types: commonJsPath(types), default: commonJsPath(script) },
     },
   ]);
+  const external = Object.keys(manifest.dependencies ?? {});
   const imports = {};
   for (const [name, library] of Object.entries(manifest.imports ?? {})) {
-    const { entry, metafile } = await bundleLibrary({ library, folder, target });
+    const { entry, metafile } = await bundleLibrary({ library, folder, target, external });
     imports[name] = entry;
     bundled.push(metafile);
   }

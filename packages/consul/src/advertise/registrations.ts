@@ -1,9 +1,9 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import type { ConsulClient } from '@steppe/services/internal';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
-import { readConsul } from '../read-consul.js';
+import type { ConsulClient } from '../client/consul-client.js';
+import { readConsul } from '../client/read-consul.js';
 import type { AgentService } from './agent-services.js';
 import { ownerOf } from './agent-services.js';
 

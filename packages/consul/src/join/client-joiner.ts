@@ -1,7 +1,7 @@
 import type { ConsulSettings } from '@steppe/config';
 import type { Clock, Logger } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
-import { ConsulClient } from '@steppe/services/internal';
+import { ConsulClient } from '../client/consul-client.js';
 import { Notices } from '../notices.js';
 import { ServerCatalog } from './server-catalog.js';
 

@@ -1,12 +1,12 @@
 import { errorMessage } from '@steppe/domain';
-import type { ConsulClient } from '@steppe/services/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import * as v from 'valibot';
 import type { PortTag } from '../agent-names.js';
 import { idPrefix, REGION_KEY } from '../agent-names.js';
+import type { ConsulClient } from '../client/consul-client.js';
 import type { Notices } from '../notices.js';
-import { readConsul, statusIn } from '../read-consul.js';
+import { readConsul, statusIn } from '../client/read-consul.js';
 
 interface CatalogQuery {
   readonly service: string;

@@ -5,8 +5,8 @@ import type { Membership } from '@steppe/gossip';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
-import { ConsulClient } from '@steppe/services/internal';
 import { joinHostPort } from '@steppe/values/internal';
+import { ConsulClient } from '../client/consul-client.js';
 import { Notices } from '../notices.js';
 import { ServerCatalog } from './server-catalog.js';
 

@@ -1,7 +1,7 @@
+import { ConsulClient } from '#consul-client';
 import type { ConsulSettings } from '@steppe/config';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
-import { ConsulClient } from './consul-client.js';
 import { ConsulFingerprinter } from './consul-fingerprinter.js';
 import { ConsulRegistry } from './consul-registry.js';
 import { ConsulSync } from './consul-sync.js';

@@ -1,8 +1,10 @@
+import type { ConsulClient } from '#consul-client';
+import { readConsul } from '#consul-client';
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
+import { jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { abortable, raceDeadline } from '@steppe/runtime/internal';
-import { isObject } from '@steppe/values/internal';
-import type { ConsulClient } from './consul-client.js';
+import * as v from 'valibot';
 import type { ConsulSync } from './consul-sync.js';
 
 interface ConsulFingerprinterDeps {
@@ -16,6 +18,12 @@ const CONFIGURED = { 'consul.configured': 'true' };
 /** How long the start of the agent waits for Consul. */
 const START_WAIT_MS = 1_000;
 const MAX_ATTRIBUTE_LENGTH = 256;
+
+const ATTRIBUTE = v.pipe(
+  lenient.text,
+  v.transform((text) => text.slice(0, MAX_ATTRIBUTE_LENGTH)),
+);
+const AGENT = v.object({ Config: jsonObject({ Version: ATTRIBUTE, Datacenter: ATTRIBUTE, NodeName: ATTRIBUTE }) });
 
 /** `consul.version` and other attributes of the node's Consul agent, for the constraints of jobs. */
 export class ConsulFingerprinter implements Fingerprinter {
@@ -44,18 +52,15 @@ export class ConsulFingerprinter implements Fingerprinter {
 
   /** @returns `undefined` if Consul does not describe itself; the sync logs why */
   async #read(): Promise<Fingerprint | undefined> {
-    const self = await this.#deps.client.read('/v1/agent/self').catch(() => undefined);
-    const config = isObject(self) ? self['Config'] : undefined;
-    if (!isObject(config)) return undefined;
+    const self = await readConsul(this.#deps.client, '/v1/agent/self', AGENT).catch(() => undefined);
+    if (self === undefined) return undefined;
     return {
       attributes: {
         ...CONFIGURED,
-        'consul.version': attribute(config['Version']),
-        'consul.datacenter': attribute(config['Datacenter']),
-        'unique.consul.name': attribute(config['NodeName']),
+        'consul.version': self.Config.Version,
+        'consul.datacenter': self.Config.Datacenter,
+        'unique.consul.name': self.Config.NodeName,
       },
     };
   }
 }
-
-const attribute = (value: unknown): string => (typeof value === 'string' ? value.slice(0, MAX_ATTRIBUTE_LENGTH) : '');

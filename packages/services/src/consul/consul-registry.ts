@@ -1,3 +1,4 @@
+import type { ConsulClient } from '#consul-client';
 import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
@@ -10,7 +11,6 @@ import type { WatchedCheck } from '../checks/watched-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
 import { consulCheckId } from './consul-check-id.js';
-import type { ConsulClient } from './consul-client.js';
 import { consulService } from './consul-service.js';
 import type { ConsulSync } from './consul-sync.js';
 import { ScriptReport } from './script-report.js';

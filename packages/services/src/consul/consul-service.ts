@@ -1,5 +1,7 @@
 import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
+import { lenient } from '@steppe/domain/decoding/internal';
 import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
+import * as v from 'valibot';
 import { checkAddress } from '../checks/check-target.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import { consulCheckId } from './consul-check-id.js';
@@ -7,22 +9,26 @@ import { consulCheckId } from './consul-check-id.js';
 /** Prefix of the ids of services that nodes register. */
 export const SERVICE_ID_PREFIX = '_nomad-task-';
 
-interface TaggedAddress {
-  readonly Address: string;
-  readonly Port: number;
-}
+const TAGGED_ADDRESS = lenient.object({ Address: lenient.text, Port: lenient.number });
+type TaggedAddress = v.InferOutput<typeof TAGGED_ADDRESS>;
 
-/** A service as Consul's agent keeps it. */
-export interface ConsulServiceFields {
-  readonly Kind?: string;
-  readonly Tags?: readonly string[] | null;
-  readonly Port?: number;
-  readonly Address?: string;
-  readonly Meta?: Readonly<Record<string, string>> | null;
-  readonly TaggedAddresses?: Readonly<Record<string, TaggedAddress>> | null;
-  readonly EnableTagOverride?: boolean;
-  readonly Weights?: { readonly Passing: number; readonly Warning: number } | null;
-}
+/** A service as Consul's agent lists it. A field that is only compared must not make the whole list unreadable. */
+export const KNOWN_SERVICE = v.object({
+  ID: v.string(),
+  Service: v.string(),
+  Kind: lenient.text,
+  Tags: lenient.list(v.string()),
+  Port: lenient.number,
+  Address: lenient.text,
+  Meta: lenient.map(v.string()),
+  TaggedAddresses: lenient.map(TAGGED_ADDRESS),
+  EnableTagOverride: lenient.flag,
+  Weights: v.fallback(v.nullable(v.object({ Passing: v.number(), Warning: v.number() })), null),
+});
+export type KnownService = v.InferOutput<typeof KNOWN_SERVICE>;
+
+/** The fields that a registration shares with a listed service. */
+export type ConsulServiceFields = Readonly<Partial<Omit<KnownService, 'ID' | 'Service'>>>;
 
 /** The registration of a service. Fields without a value are missing. */
 export interface ConsulService extends ConsulServiceFields {

@@ -1,10 +1,10 @@
+import { ConsulClient } from '#consul-client';
 import { afterEach, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, FakeConsul, RecordingLogger, SimClock } from '@steppe/testing';
 import { exampleConsulSettings } from '../testing/consul-settings.js';
 
-import { ConsulClient } from './consul-client.js';
 import type { ConsulService } from './consul-service.js';
 import { ConsulSync } from './consul-sync.js';
 

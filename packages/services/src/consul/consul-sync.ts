@@ -1,14 +1,15 @@
+import type { ConsulClient } from '#consul-client';
+import { readConsul } from '#consul-client';
 import { errorMessage } from '@steppe/domain';
+import { jsonMap } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, Deferred } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
-import { isObject } from '@steppe/values/internal';
+import * as v from 'valibot';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
-import type { ConsulClient } from './consul-client.js';
-import type { ConsulService } from './consul-service.js';
-import { SERVICE_ID_PREFIX } from './consul-service.js';
-import type { KnownService } from './service-difference.js';
+import type { ConsulService, KnownService } from './consul-service.js';
+import { KNOWN_SERVICE, SERVICE_ID_PREFIX } from './consul-service.js';
 import { isDifferent } from './service-difference.js';
 
 export interface ConsulSyncDeps {
@@ -26,11 +27,11 @@ const RECOVERY_GRACE_MS = 60_000;
 /** Maximum age of cached check states, milliseconds. */
 const STATES_MS = 500;
 
-interface KnownCheck {
-  readonly CheckID: string;
-  readonly ServiceID: string;
-  readonly Status: string;
-}
+const KNOWN_CHECK = v.object({ CheckID: v.string(), ServiceID: v.string(), Status: v.string() });
+type KnownCheck = v.InferOutput<typeof KNOWN_CHECK>;
+
+const KNOWN_CHECKS = jsonMap(KNOWN_CHECK);
+const KNOWN_SERVICES = jsonMap(KNOWN_SERVICE);
 
 /** The input of one sync. */
 interface Plan {
@@ -156,7 +157,7 @@ export class ConsulSync {
     const hasChanged = this.#hasChanged;
     this.#hasChanged = false;
     try {
-      const services = await this.#readTable<KnownService>('/v1/agent/services', ['ID', 'Service']);
+      const services = await readConsul(this.#deps.client, '/v1/agent/services', KNOWN_SERVICES);
       this.#isReachable = true;
       // Services that change during this sync belong to the next one.
       const wanted = new Map(this.#wanted);
@@ -225,19 +226,9 @@ export class ConsulSync {
   }
 
   async #readChecks(): Promise<Readonly<Record<string, KnownCheck>>> {
-    const checks = await this.#readTable<KnownCheck>('/v1/agent/checks', ['CheckID', 'ServiceID', 'Status']);
+    const checks = await readConsul(this.#deps.client, '/v1/agent/checks', KNOWN_CHECKS);
     this.#states = new Map(Object.values(checks).map(({ CheckID, Status }) => [CheckID, stateOf(Status)]));
     return checks;
-  }
-
-  /** Reads entries by id. @param texts - the fields that must be strings; the others are only compared */
-  async #readTable<T>(path: string, texts: readonly (keyof T & string)[]): Promise<Readonly<Record<string, T>>> {
-    const isEntry = (entry: unknown): boolean =>
-      isObject(entry) && texts.every((key) => typeof entry[key] === 'string');
-    const isTable = (body: unknown): body is Record<string, T> => isObject(body) && Object.values(body).every(isEntry);
-    const body = await this.#deps.client.read(path);
-    if (!isTable(body)) throw new Error(`Consul's response to GET ${path} is malformed`);
-    return body;
   }
 
   #report(failures: readonly unknown[]): void {

@@ -1,3 +1,4 @@
+import type { ConsulClient } from '#consul-client';
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
@@ -9,7 +10,6 @@ import type { PlacedCheck } from '../checks/check-target.js';
 import { scriptTask } from '../checks/check-target.js';
 import { runScriptCheck } from '../checks/script-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
-import type { ConsulClient } from './consul-client.js';
 
 interface ScriptReportDeps {
   readonly allocation: AllocHookContext;

@@ -1,11 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ConsulService, ConsulServiceFields } from './consul-service.js';
-
-/** A service as Consul's agent lists it. */
-export interface KnownService extends ConsulServiceFields {
-  readonly ID: string;
-  readonly Service: string;
-}
+import type { ConsulService, ConsulServiceFields, KnownService } from './consul-service.js';
 
 /** Consul adds these itself. */
 const OWN_ADDRESSES: ReadonlySet<string> = new Set(['lan_ipv4', 'lan_ipv6', 'wan_ipv4', 'wan_ipv6']);
@@ -19,7 +13,7 @@ export function isDifferent(known: KnownService, wanted: ConsulService, tags: 'c
   const mayKeepTags = tags === 'keep' && wanted.EnableTagOverride === true;
   return (
     known.Service !== wanted.Name ||
-    (!mayKeepTags && !isDeepStrictEqual(new Set(known.Tags ?? []), new Set(wanted.Tags ?? []))) ||
+    (!mayKeepTags && !isDeepStrictEqual(new Set(known.Tags), new Set(wanted.Tags ?? []))) ||
     !isDeepStrictEqual(comparable(known, wanted), comparable(wanted, wanted))
   );
 }

@@ -2,10 +2,12 @@ import type { ConsulApi, TaskApiReply } from '@steppe/client';
 import type { ConsulSettings } from '@steppe/config';
 import { consulUrl } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { HttpRequest } from '@steppe/runtime/http/internal';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { readFile } from 'node:fs/promises';
+import * as v from 'valibot';
 
 /** Consul waits at most ten minutes for changes. */
 const MAX_WAIT_MS = 11 * 60_000;
@@ -46,12 +48,7 @@ export class ConsulClient implements ConsulApi {
   /** Returns the body of a GET request. Rejects if Consul is unreachable, or responds with a status other than 200. */
   async read(path: string): Promise<unknown> {
     const body = await this.#ask({ method: 'GET', path });
-    try {
-      return JSON.parse(body);
-    } catch {
-      // The parser's error would quote the body.
-      throw new Error(`Consul's response to GET ${path} is not JSON`);
-    }
+    return decodeJson(v.unknown(), body, { subject: `Consul's response to GET ${path}` });
   }
 
   /** Sends a PUT request. Rejects as {@link ConsulClient.read}. */

@@ -11,7 +11,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { exampleConsulSettings } from '../testing/consul-settings.js';
+import { exampleSettings } from '../testing/example-settings.js';
 
 import { ConsulClient } from './consul-client.js';
 
@@ -25,7 +25,7 @@ afterEach(() => {
 });
 
 const clientOf = (settings: Partial<ConsulSettings>): ConsulClient =>
-  new ConsulClient(exampleConsulSettings(settings), { clock: new SystemClock() });
+  new ConsulClient(exampleSettings(settings).settings, { clock: new SystemClock() });
 
 describe('with TLS', () => {
   const own = { certFile: fixture('client.pem'), keyFile: fixture('client-key.pem') };
@@ -87,7 +87,7 @@ describe('with a broken Consul', () => {
     open.push({ close: () => server.close().closeAllConnections() });
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const clock = new SimClock();
-    return { client: new ConsulClient(exampleConsulSettings({ address }), { clock }), clock };
+    return { client: new ConsulClient(exampleSettings({ address }).settings, { clock }), clock };
   }
 
   test.each([

@@ -2,4 +2,5 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
-export { ConsulClient } from '../consul/consul-client.js';
+export { ConsulClient } from '../client/consul-client.js';
+export { readConsul } from '../client/read-consul.js';
