@@ -21,8 +21,9 @@ export const SLOT_LEASE_MS = 30_000;
 /** How many allocations of a group may restart at once for a changed template or token; `Infinity` for all. */
 export function restartLimit({ type }: Pick<Job, 'type'>, { count = 1, update }: TaskGroup): number {
   const maxParallel = update?.maxParallel ?? 0;
+  const size = Math.max(count, update?.canary ?? 0);
   // The count of a system job is per node.
-  const isLimited = maxParallel > 0 && (type === 'system' || (type === 'service' && count > maxParallel));
+  const isLimited = maxParallel > 0 && (type === 'system' || (type === 'service' && size > maxParallel));
   return isLimited ? maxParallel : Infinity;
 }
 

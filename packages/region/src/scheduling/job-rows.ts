@@ -1,5 +1,6 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import { isClientTerminal, jobStatus } from '@steppe/domain';
+import { isDisplaced } from '@steppe/scheduler/internal';
 import type { JobRow, StateReader, StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
@@ -183,7 +184,7 @@ function deleteUnused(tx: StateTransaction, key: JobKey, versions: readonly Job[
   if (versions.length === 0) return [];
   const inUse = new Set<number>();
   for (const allocation of allocationsOfJob(tx, key)) {
-    if (!isClientTerminal(allocation)) inUse.add(allocation.jobModifyIndex);
+    if (!isClientTerminal(allocation) || passesOnVersion(allocation)) inUse.add(allocation.jobModifyIndex);
   }
   for (const { version, modifyIndex } of versions) {
     tx.delete(JOB_SUBMISSIONS, jobVersionKey(key, version));
@@ -191,3 +192,7 @@ function deleteUnused(tx: StateTransaction, key: JobKey, versions: readonly Job[
   }
   return versions.flatMap(({ version, modifyIndex }) => (inUse.has(modifyIndex) ? [version] : []));
 }
+
+/** While a deployment is held, the replacement of a failed or lost allocation gets its version. */
+const passesOnVersion = (ended: Allocation): boolean =>
+  ended.jobType === 'service' && ended.nextAllocation === '' && (ended.desiredStatus === 'run' || isDisplaced(ended));

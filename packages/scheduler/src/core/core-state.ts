@@ -25,7 +25,7 @@ export interface CoreLookup {
   allocationsOfJob(key: JobKey): Iterable<Allocation>;
   allocationsOfEvaluation(id: string): Iterable<Allocation>;
   allocationsOfNode(id: string): Iterable<Allocation>;
-  /** Default: none. */
+  /** Without it, all deployments of a job's current version are kept, and none of earlier versions. */
   deploymentsOfJob?(key: JobKey): Iterable<Deployment>;
 }
 

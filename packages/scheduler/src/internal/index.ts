@@ -9,3 +9,4 @@ export { diskDemand } from '../core/disk-demand.js';
 export { obsoletedBy } from '../leader/eval-feed.js';
 export { holdsSlot, isJobOver } from '../core/needed-records.js';
 export { DESCRIPTIONS } from '../reconcile/descriptions.js';
+export { isDisplaced } from '../reconcile/replacement-history.js';

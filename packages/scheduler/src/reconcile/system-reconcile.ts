@@ -188,6 +188,7 @@ function missingAllocations(
     if (!isReady(node) || !isNodeOf(node, job)) continue;
     for (const group of job.taskGroups) {
       const fallback = fallbacks.get(group);
+      if (fallback !== undefined && !isNodeOf(node, fallback.version.job)) continue;
       for (let index = 0; index < (group.count ?? 1); index += 1) {
         const name = allocationName(job.id, group.name, index);
         const place = `${node.id}\0${name}`;

@@ -30,7 +30,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
   }
   for (const allocation of written) {
     if (allocation.createIndex !== state.index) continue;
-    checkPlacement(view, allocation);
+    checkPlacement(view, allocation, before);
     recordCount(view, allocation);
   }
   for (const id of keysOf(DEPLOYMENTS)) {

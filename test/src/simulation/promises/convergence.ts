@@ -11,7 +11,8 @@ import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specO
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
-  'no room': /cannot be placed|No (client )?node/,
+  'no room': /(cannot|could not) be placed|No (client )?node/,
+  'late node': /could not be placed/,
   'failed task': /Task "main"|has failed|keep failing|not healthy|nhealthy/,
   'disconnected node': /disconnected/,
   'interrupted work': /drain|lost|node is down|interrupted/,
@@ -111,7 +112,10 @@ function countGaps(subject: Group): readonly Reason[] {
   const done = Math.max(names.size, running.length);
   const detail = `${groupKey(job, group)} has ${done} of ${count}`;
   if (running.length > count) throw new Violation('a group has no surplus', detail);
-  if (hold === undefined && names.size < running.length) throw new Violation('no name is held twice', detail);
+  // A promoted canary shares its name until the old allocation can be updated.
+  const updated = running.filter((each) => isCurrent(each, job)).map(({ name }) => name);
+  if (hold === undefined && new Set(updated).size < updated.length)
+    throw new Violation('no name is held twice', detail);
   const stray =
     hasStickyVolume(group) && running.find(({ name }) => Number(name.slice(name.indexOf('[') + 1, -1)) >= count);
   if (stray) throw new Violation('a sticky group keeps its lowest indexes', label(stray));
@@ -176,12 +180,12 @@ function canaryGaps(subject: Group, deployment: Deployment | undefined): readonl
   return excuses;
 }
 
-/** Troubles that the health may name even if they cost the group no allocation. */
-function troublesOf(subject: Group): readonly Reason[] {
+/** Problems that the health may name even if they cost the group no allocation. */
+function otherProblems(subject: Group): readonly Reason[] {
   const { view, job, allocations, hold } = subject;
   const isFull = (spec: Spec): boolean =>
     nodesWithRoom(view, spec).length < Math.max(1, isOnEveryNode(job) ? view.state.count(NODES) : 0);
-  const troubles: readonly (Reason | false | undefined)[] = [
+  const problems: readonly (Reason | false | undefined)[] = [
     hold !== 'awaits promotion' && hold,
     (hold !== undefined || isOnEveryNode(job)) &&
       (candidates(subject).some(isFull) || hasStickyVolume(subject.group)) &&
@@ -189,16 +193,19 @@ function troublesOf(subject: Group): readonly Reason[] {
     allocations.some((each) => each.clientStatus === 'failed' || each.deploymentStatus?.healthy === false) &&
       'failed task',
     allocations.some((each) => isLive(each) && each.clientStatus === 'unknown') && 'disconnected node',
+    job.type === 'sysbatch' &&
+      view.state.rows(NODES).some((node) => node.modifyIndex >= job.jobModifyIndex) &&
+      'late node',
     job.type === 'sysbatch' && allocations.some((each) => !isDone(subject, each)) && 'interrupted work',
   ];
-  return troubles.flatMap((each) => each || []);
+  return problems.flatMap((each) => each || []);
 }
 
 function checkHealth(groups: readonly Group[], reasons: readonly Reason[], { status, reason }: JobHealth): void {
   const detail = `${groups[0]?.job.id} is ${status} (${reason}); true: ${[...new Set(reasons)].join(', ') || 'nothing'}`;
   if (status === 'healthy' || status === 'complete' || status === 'stopped' || reason.includes('was reverted')) {
     if (reasons.length > 0) throw new Violation('health does not hide what a job lacks', detail);
-  } else if (![...reasons, ...groups.flatMap(troublesOf)].some((each) => REASONS[each].test(reason))) {
+  } else if (![...reasons, ...groups.flatMap(otherProblems)].some((each) => REASONS[each].test(reason))) {
     throw new Violation('health names a true reason', detail);
   }
 }

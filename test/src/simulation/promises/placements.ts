@@ -2,24 +2,16 @@
 import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
-import {
-  allocationsOf,
-  allocationsOn,
-  deploymentOf,
-  groupIn,
-  isCanary,
-  isLive,
-  jobIn,
-  label,
-  versionOf,
-} from '../rows.js';
+import { allocationsOf, allocationsOn, deploymentOf, groupIn, isCanary, isLive, jobIn, label } from '../rows.js';
 import type { View } from './ledger.js';
 import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey } from './ledger.js';
 import { hasStickyVolume, isAllowedOn, isVolumeFor, nodesWithRoom, shortage, specOf } from './room.js';
 
-export function checkPlacement(view: View, placed: Allocation): void {
+export function checkPlacement(view: View, placed: Allocation, before: View['state']): void {
   const { state, ledger } = view;
-  if (jobIn(state, placed.jobId)?.stop !== false) throw new Violation('a stopped job does not run', label(placed));
+  // The stop may follow the plan in one group commit.
+  if ([before, state].every((each) => jobIn(each, placed.jobId)?.stop !== false))
+    throw new Violation('a stopped job does not run', label(placed));
   if (ledger.finished.has(workKey(placed))) throw new Violation('finished work does not run again', label(placed));
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
     throw new Violation('a version is promoted once', label(placed));
@@ -43,8 +35,12 @@ function checkFit(view: View, placed: Allocation): void {
 
 /** A canary shares its name with the allocation that it is to replace, and so does the replacement of an unknown one. */
 function checkName(view: View, placed: Allocation): void {
+  // The policy is that of the job when the plan was made, whichever version it places.
+  const policy = groupIn(jobIn(view.state, placed.jobId), placed.taskGroup)?.disconnect;
   const mayReplace = (other: Allocation): boolean =>
-    [placed, other].some((each) => specOf(view, each).group.disconnect?.replace !== false) ||
+    policy?.replace !== false ||
+    hasJustChanged(view, placed.jobId) ||
+    specOf(view, other).group.disconnect?.replace !== false ||
     ![placed.id, ''].includes(other.nextAllocation);
   const twin = allocationsOf(view.state, placed.jobId).find(
     (other) =>
@@ -72,7 +68,7 @@ function checkRejection(view: View, placed: Allocation): void {
     ...(previous && hadSlot && !isOnEveryNode(job) ? [previous] : []),
   ];
   const older = rivals.find(
-    (each) => each.jobModifyIndex < placed.jobModifyIndex && groupIn(versionOf(state, each), group.name),
+    (each) => each.jobModifyIndex < placed.jobModifyIndex && each.jobModifyIndex >= job.createIndex,
   );
   if (older !== undefined)
     throw new Violation('a rejected version does not spread', `${label(placed)} after ${label(older)}`);

@@ -85,8 +85,10 @@ function placementFailure(group: string, evaluation: Evaluation, job: Job): Omit
     ...Object.keys(constraintFiltered),
   ];
   const why = causes[0] === undefined ? plain : messageForReaders(causes[0], job);
+  // Nothing evaluates such a job again, so the cause may be gone.
+  const hasEnded = job.type === 'sysbatch' && job.status === 'dead';
   return {
-    reason: `Group ${quoted(group)} cannot be placed: ${why}`,
+    reason: `Group ${quoted(group)} ${hasEnded ? 'could not' : 'cannot'} be placed: ${why}`,
     group,
     evaluationId: evaluation.id,
     sinceMs: evaluation.createTimeMs,
