@@ -1,25 +1,33 @@
 // The configuration of all tests. Each package names this file in the `jest` field of its manifest.
-import { join, sep } from 'node:path';
-import { testPattern, workspaceDirectories } from './scripts/test-tiers.mjs';
-import { ensureVmModules } from './tooling/jest/vm-modules.mjs';
+import { basename, join, resolve, sep } from 'node:path';
+import { resultsFile, testPattern, workspaceDirectories } from './tooling/jest/tiers.mjs';
+import { ensureVmModules, VM_MODULES_FLAGS } from './tooling/jest/vm-modules.mjs';
 
-await ensureVmModules();
+const tier = process.env.STEPPE_TEST_TIER;
+/** Only turbo guarantees that the prebundled packages are up to date. */
+const isTurboTask = tier !== undefined && process.env.TURBO_HASH !== undefined;
+
+// Jest's workers inherit these flags. A larger young generation makes the many short-lived objects of tests cheaper to collect.
+if (isTurboTask) process.execArgv.push(...VM_MODULES_FLAGS, '--max-semi-space-size=32');
+else await ensureVmModules();
 
 // Agents under test must not find the container engine of this machine. Tests of containers start their own.
 process.env.DOCKER_HOST = 'unix:///nonexistent/docker.sock';
 process.env.CONTAINER_HOST = 'unix:///nonexistent/podman.sock';
 
-const root = import.meta.dirname;
-const all = workspaceDirectories(root);
-const current = all.find((directory) => (process.cwd() + sep).startsWith(join(root, directory, sep)));
+const rootDir = import.meta.dirname;
+const workspace = workspaceDirectories(rootDir);
+const current = workspace.find((directory) => (process.cwd() + sep).startsWith(join(rootDir, directory, sep)));
+const directories = current === undefined ? workspace : [current];
 
-export default {
-  roots: (current === undefined ? all : [current]).map((directory) => `<rootDir>/${directory}/src`),
-  testRegex: testPattern(process.env.STEPPE_TEST_TIER),
+/** Loads every package from its sources, so that nothing has to be built after an edit. */
+const sourceProject = {
+  rootDir,
+  roots: directories.map((directory) => `<rootDir>/${directory}/src`),
+  testRegex: testPattern(tier),
   cacheDirectory: '<rootDir>/.cache/jest',
   testEnvironment: '<rootDir>/tooling/jest/environment.mjs',
   testEnvironmentOptions: { customExportConditions: ['@steppe/source', 'node', 'node-addons'] },
-  testSequencer: '<rootDir>/tooling/jest/sequencer.mjs',
   setupFilesAfterEnv: ['<rootDir>/tooling/jest/setup.mjs'],
   extensionsToTreatAsEsm: ['.ts'],
   transform: { '\\.c?ts$': '<rootDir>/tooling/jest/transformer.mjs' },
@@ -28,5 +36,41 @@ export default {
     '^(\\.{1,2}/.*)\\.js$': '$1',
     '^(\\.{1,2}/.*)\\.cjs$': ['$1.cts', '$1.cjs'],
   },
-  testTimeout: 300_000,
+};
+
+const bundlePaths = (entry) =>
+  ['packages', 'apps'].map((parent) => `<rootDir>/${parent}/$1/.cache/prebundled/${entry}.mjs`);
+
+/** Loads one package from its sources, and the others from the bundles of `tooling/jest/prebundle.mjs`. */
+function prebundledProject(directory) {
+  const other = `^@steppe/(?!${basename(directory)}(?:/|$))([\\w-]+)`;
+  return {
+    ...sourceProject,
+    id: basename(directory),
+    roots: [`<rootDir>/${directory}/src`],
+    moduleNameMapper: {
+      ...sourceProject.moduleNameMapper,
+      [`${other}$`]: bundlePaths('index'),
+      [`${other}/([\\w-]+)$`]: bundlePaths('$2'),
+      [`${other}/(?!programs/)([\\w-]+)/([\\w-]+)$`]: bundlePaths('$2.$3'),
+      '^inversify$': '<rootDir>/.cache/prebundled/inversify.mjs',
+    },
+  };
+}
+
+const wholeTier = {
+  projects: directories.map(prebundledProject),
+  // Turbo runs the unit tests of several packages at once. Other tests mostly wait, so four of them can share two cores.
+  maxWorkers: tier === 'unit' ? 1 : 4,
+  // Node.js never frees the modules of a test file. The limit also makes Jest use a worker when there is only one.
+  workerIdleMemoryLimit: '768MB',
+  passWithNoTests: true,
+  reporters: ['default', ['<rootDir>/tooling/jest/results-reporter.mjs', { file: resolve(resultsFile(tier)) }]],
+};
+
+export default {
+  ...(isTurboTask ? wholeTier : sourceProject),
+  testSequencer: '<rootDir>/tooling/jest/sequencer.mjs',
+  // Well above what any test takes, so that a busy machine fails none.
+  testTimeout: tier === 'unit' || tier === 'integration' ? 300_000 : 900_000,
 };

@@ -1,13 +1,10 @@
 // Turns Jest's results into one report for each tier, and stores the reports so that one summary can cover several commands.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
-
-/** Written by Jest in each package. Turbo restores it with the cached log, so the summary of a cached run is complete. */
-export const RESULTS_FILE = '.cache/test-results.json';
+import { delimiter, dirname, join, sep } from 'node:path';
 
 /** Deletes earlier results, so that a suite that does not run is not counted. */
 export function clearResults(root, suites) {
-  for (const { directory } of suites) rmSync(join(root, directory, RESULTS_FILE), { force: true });
+  for (const { resultsFile } of suites) rmSync(join(root, resultsFile), { force: true });
 }
 
 /**
@@ -15,8 +12,8 @@ export function clearResults(root, suites) {
  * failed.
  */
 export function readResults(root, suites) {
-  return suites.flatMap(({ directory, files }) => {
-    const results = readJson(join(root, directory, RESULTS_FILE))?.testResults ?? [];
+  return suites.flatMap(({ resultsFile, files }) => {
+    const results = readJson(join(root, resultsFile))?.testResults ?? [];
     return files.map((file) => {
       // Turbo shares its cache between worktrees, so the path may have another root.
       const result = results.find(({ name }) => name.replaceAll(sep, '/').endsWith(`/${file}`));
@@ -63,3 +60,55 @@ export function loadReport(root, name) {
 }
 
 const readJson = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined);
+
+/**
+ * Returns a failed entry for each program in `STEPPE_REQUIRED_PEERS` that is not on the path, or that a skipped test did not find.
+ * Tests skip themselves without a peer, so CI would otherwise pass after a failed installation.
+ * @param entries - of the reports so far
+ */
+export function missingPeers(entries, { STEPPE_REQUIRED_PEERS = '', PATH = '' }) {
+  const reasons = new Set(entries.flatMap((entry) => entry.skipReasons));
+  const isOnPath = (peer) => PATH.split(delimiter).some((directory) => existsSync(join(directory, peer)));
+  return STEPPE_REQUIRED_PEERS.split(/\s+/)
+    .filter((peer) => peer !== '' && (!isOnPath(peer) || reasons.has(`${peer} is not installed`)))
+    .map((peer) => checkEntry(`peer ${peer}`, false, 'is in STEPPE_REQUIRED_PEERS, but is not installed'));
+}
+
+const SLOWEST_FILES = 20;
+
+/**
+ * Formats the entries of reports: the slowest files, the reasons for skipped tests, the failures and the totals. Failures come
+ * late, where a truncated log still has them.
+ * @returns `{ text, ok }`
+ */
+export function summarize(entries) {
+  const sum = (count) => entries.reduce((total, entry) => total + count(entry), 0);
+  const failed = sum((entry) => entry.failed);
+  const skipped = sum((entry) => entry.skipReasons.length);
+  const sections = [
+    table('Slowest files:', slowest(entries)),
+    table('Skipped:', skipCounts(entries)),
+    ...entries.filter((entry) => entry.failed > 0).map(({ name, message }) => `failed: ${name}\n${message}`.trim()),
+    `${sum((entry) => entry.passed)} passed, ${failed} failed, ${skipped} skipped`,
+  ];
+  return { text: `\n${sections.filter(Boolean).join('\n\n')}\n`, ok: failed === 0 };
+}
+
+function slowest(entries) {
+  return entries
+    .filter(({ seconds }) => seconds !== undefined)
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST_FILES)
+    .map(({ name, seconds }) => [`${seconds.toFixed(1)} s`, name]);
+}
+
+function skipCounts(entries) {
+  const counts = new Map();
+  for (const reason of entries.flatMap((entry) => entry.skipReasons)) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  return [...counts].toSorted((a, b) => b[1] - a[1]).map(([reason, count]) => [String(count), reason]);
+}
+
+function table(heading, rows) {
+  if (rows.length === 0) return '';
+  return [heading, ...rows.map(([figure, label]) => `${figure.padStart(9)}  ${label}`)].join('\n');
+}

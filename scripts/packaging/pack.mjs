@@ -1,11 +1,8 @@
 // Writes tarballs of the published packages and apps.
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { publishedManifest } from './manifest.mjs';
-import { publishedReadme } from './readme.mjs';
-import { stageApp } from './stage-app.mjs';
-import { stagePackage } from './stage-package.mjs';
+import { basename, join, posix } from 'node:path';
+import { stageApp, stagePackage } from './stage.mjs';
 import { publishedPackages, readJson } from './workspace.mjs';
 
 /** Lists the tarballs of a directory in the order in which they can be published. */
@@ -57,4 +54,49 @@ export async function pack(root, output) {
   }));
   writeFileSync(join(output, LIST), `${JSON.stringify(list, null, 2)}\n`);
   return packedIn(output);
+}
+
+/** Fields that only matter in the repository. */
+const OURS = new Set(['private', 'scripts', 'devDependencies', 'files', 'jest']);
+
+/**
+ * The manifest of a package as its users install it.
+ * @param changes - fields that differ in the published package
+ * @param version - shared by all packages, so it also replaces `workspace:*`
+ */
+function publishedManifest(manifest, changes, version) {
+  const kept = Object.fromEntries(Object.entries(manifest).filter(([field]) => !OURS.has(field)));
+  const published = { name: manifest.name, version, ...kept, ...withoutExports(changes.exports), ...changes };
+  for (const field of ['dependencies', 'peerDependencies']) {
+    if (published[field] === undefined) continue;
+    published[field] = Object.fromEntries(
+      Object.entries(published[field]).map(([name, range]) => [name, range === 'workspace:*' ? version : range]),
+    );
+  }
+  return published;
+}
+
+/** Tells tools that do not know `exports` where the entries are: old versions of TypeScript and of bundlers. */
+function withoutExports(exports) {
+  const entries = Object.entries(exports).filter(([, entry]) => typeof entry === 'object');
+  const { require: main } = exports['.'];
+  const others = entries.filter(([name]) => name !== '.');
+  return {
+    main: main.default,
+    types: main.types,
+    ...(others.length > 0 && {
+      typesVersions: { '*': Object.fromEntries(others.map(([name, { require }]) => [name.slice(2), [require.types]])) },
+    }),
+  };
+}
+
+/**
+ * The README of a package as its users install it. A tarball has none of the files that relative links point to, so each
+ * link becomes its text and the path in the repository.
+ * @param directory - directory of the package in the repository, such as `packages/acl`
+ */
+function publishedReadme(text, directory) {
+  return text.replaceAll(/^```[^]*?^```|\[([^\]]+)\]\((?!https?:|#)([^)\s]+)\)/gm, (match, label, target) =>
+    target === undefined ? match : `${label} (\`${posix.join(directory, target)}\` in the repository)`,
+  );
 }

@@ -1,15 +1,19 @@
-// Jest's environment for Node.js, with the guard of unit tests and three patches that save CPU time. Without one of them, the
-// tests of packages/region take longer by 28 % (code-cache.mjs), 33 % (the global object) or 57 % (test-keys.mjs).
+// Jest's environment for Node.js, with the guard of unit tests and the search for leaked processes.
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+import { markDescendants, reapDescendants } from './leaked-processes.mjs';
 import { reuseTestKeys } from './test-keys.mjs';
-import { tierOf } from '../../scripts/test-tiers.mjs';
+import { tierOf } from './tiers.mjs';
 import { guardUnitTest } from './unit-guard.mjs';
 
 reuseTestKeys();
 
 export default class SteppeEnvironment extends TestEnvironment {
+  #testPath;
   #stopGuard;
+  #mark;
   #previousDirectory = process.cwd();
   /** `deferCleanup` of `@steppe/testing` fills this list. */
   #cleanups = [];
@@ -24,8 +28,11 @@ export default class SteppeEnvironment extends TestEnvironment {
       vm.createContext = createContext;
     }
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
-    process.chdir(context.testPath.replace(/(.*)[\\/]src[\\/].*/, '$1'));
+    this.#testPath = context.testPath;
+    // A test runs in the directory of its package, wherever Jest was started.
+    process.chdir(packageDirectory(dirname(context.testPath)));
     if (tierOf(context.testPath) === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
+    else this.#mark = markDescendants();
   }
 
   handleTestEvent({ name }, state) {
@@ -37,7 +44,13 @@ export default class SteppeEnvironment extends TestEnvironment {
     // A file that fails to load has no `run_finish`.
     this.#stopGuard?.();
     for (const cleanup of this.#cleanups) cleanup();
+    if (this.#mark !== undefined) await reapDescendants(this.#mark, this.#testPath);
     process.chdir(this.#previousDirectory);
     await super.teardown();
   }
+}
+
+function packageDirectory(directory) {
+  const parent = dirname(directory);
+  return parent === directory || existsSync(join(directory, 'package.json')) ? directory : packageDirectory(parent);
 }

@@ -5,7 +5,7 @@ import inspector from 'node:inspector';
 import { parse } from 'node:path';
 import vm from 'node:vm';
 
-const FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'];
+export const VM_MODULES_FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'];
 
 /** If this process is Jest and lacks the flag, runs the same command with it and exits with its code. */
 export async function ensureVmModules() {
@@ -13,7 +13,9 @@ export async function ensureVmModules() {
   if (vm.SourceTextModule !== undefined || parse(process.argv[1] ?? '').name !== 'jest') return;
   // The new process takes over the debugger's port.
   inspector.close();
-  const jest = spawn(process.execPath, [...FLAGS, ...process.execArgv, ...process.argv.slice(1)], { stdio: 'inherit' });
+  const jest = spawn(process.execPath, [...VM_MODULES_FLAGS, ...process.execArgv, ...process.argv.slice(1)], {
+    stdio: 'inherit',
+  });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => jest.kill(signal));
   const [code] = await once(jest, 'exit');
   process.exit(code ?? 1);

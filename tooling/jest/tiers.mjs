@@ -1,24 +1,25 @@
 // The tier of a test file is in its name: `name.test.ts`, `name.integration.test.ts` or `name.system.test.ts`. Property tests and
 // simulations have `prop` and `sim` in place of `test`.
 import { existsSync, readdirSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join, sep } from 'node:path';
 
-/**
- * How many test files of a tier run at once: `packages` is the number of packages, each with one Jest worker, and `workers` the
- * number of Jest workers of `test/`, which runs beside them. Unit tests only compute. The others mostly wait, so two of them
- * share a core; with five on two cores, tests miss their deadlines.
- */
-export const CONCURRENCY = {
-  unit: { packages: availableParallelism(), workers: 1 },
-  integration: { packages: 2, workers: 2 },
-  system: { packages: 1, workers: 3 },
-};
+export const TIERS = ['unit', 'integration', 'system'];
 
-export const TIERS = Object.keys(CONCURRENCY);
+/** Files of these tiers that CI runs again on a second version of Node.js. They start the built programs and load extensions. */
+const SMOKE_TESTS = [
+  'e2e/lifecycle',
+  'e2e/job-files',
+  'e2e/template-renderer',
+  'extensions/loading',
+  'extensions/provided-modules',
+];
 
-/** Matches the test files of a tier, or of all tiers. */
+/** Where a run of a tier leaves its results, relative to the directory in which Jest started. */
+export const resultsFile = (tier) => `.cache/${tier}-results.json`;
+
+/** Matches the test files of a tier, of `smoke`, or of all tiers. */
 export function testPattern(tier) {
+  if (tier === 'smoke') return `test/src/(${SMOKE_TESTS.join('|')})\\.\\w+\\.test\\.ts$`;
   if (tier !== undefined && !TIERS.includes(tier)) throw new Error(`unknown tier "${tier}"; use ${TIERS.join(', ')}`);
   const infix = tier === 'unit' ? '(?<!\\.integration|\\.system)' : `\\.${tier}`;
   return `${tier === undefined ? '' : infix}\\.(test|prop|sim)\\.ts$`;
@@ -35,14 +36,17 @@ export function workspaceDirectories(root) {
   return [...nested, 'test', 'bench'].filter((directory) => existsSync(join(root, directory, 'package.json')));
 }
 
-/** The packages that have tests of a tier, as `{ directory, files }`. Paths are relative to the root. */
+/** The packages that have tests of a tier, as `{ directory, resultsFile, files }`. Paths are relative to the root. */
 export function suitesOf(root, tier) {
+  const pattern = new RegExp(testPattern(tier));
   return workspaceDirectories(root)
     .map((directory) => ({
       directory,
+      // Each package runs its own unit tests. The other tiers run from the root.
+      resultsFile: join(tier === 'unit' ? directory : '', resultsFile(tier)),
       files: readdirSync(join(root, directory, 'src'), { recursive: true })
-        .filter((name) => tierOf(name) === tier)
-        .map((name) => `${directory}/src/${name.replaceAll(sep, '/')}`),
+        .map((name) => `${directory}/src/${name.replaceAll(sep, '/')}`)
+        .filter((path) => pattern.test(path)),
     }))
     .filter(({ files }) => files.length > 0);
 }
