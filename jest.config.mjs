@@ -61,7 +61,8 @@ function prebundledProject(directory) {
 const wholeTier = {
   projects: directories.map(prebundledProject),
   // Turbo runs the unit tests of several packages at once. Other tests mostly wait, so four of them can share two cores.
-  maxWorkers: tier === 'unit' ? 1 : 4,
+  // On macOS, they would compete for the ports of its one loopback address.
+  maxWorkers: tier === 'unit' || process.platform === 'darwin' ? 1 : 4,
   // Node.js never frees the modules of a test file. The limit also makes Jest use a worker when there is only one.
   workerIdleMemoryLimit: '768MB',
   passWithNoTests: true,

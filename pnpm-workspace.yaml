@@ -21,6 +21,9 @@ ignoredOptionalDependencies:
 publicHoistPattern:
   - '@biomejs/biome'
   - '@jest/globals'
+  - '@jest/test-sequencer'
+  - '@swc/core'
+  - '@swc/jest'
   - '@types/express'
   - '@types/mime-types'
   - '@types/node'
@@ -29,6 +32,7 @@ publicHoistPattern:
   - 'fast-check'
   - 'inversify'
   - 'jest'
+  - 'jest-environment-node'
   - 'jscpd'
   - 'knip'
   - 'oxlint'

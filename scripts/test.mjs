@@ -26,9 +26,9 @@ const root = join(import.meta.dirname, '..');
 const runs = join(root, '.turbo/runs');
 const args = process.argv.slice(2);
 const parts = args.filter((arg) => !arg.startsWith('-'));
-const label = args.find((arg) => arg.startsWith('--label='));
-const flags = args.filter((arg) => arg.startsWith('-') && arg !== label);
-const reportName = (part) => (label === undefined ? part : `${label.split('=')[1]}-${part}`);
+const label = args.find((arg) => arg.startsWith('--label='))?.split('=')[1];
+const flags = args.filter((arg) => arg.startsWith('-') && !arg.startsWith('--label='));
+const reportName = (part) => (label === undefined ? part : `${label}-${part}`);
 
 if (!flags.includes('--summary')) await runParts();
 const entries = parts.flatMap((part) => loadReport(root, reportName(part)));
@@ -55,6 +55,7 @@ async function runParts() {
   if (code !== 0 && reports.flat().every(({ failed }) => failed === 0)) {
     reports[0].push(checkEntry('turbo', false, 'exited with an error although all tests passed'));
   }
+  if (label !== undefined) for (const entry of reports.flat()) entry.name += ` (${label})`;
   for (const [index, part] of parts.entries()) saveReport(root, reportName(part), reports[index]);
 }
 

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/run installs its peers from Debian, as root. The tests create mounts, cgroups, networks and containers.
     container:
       image: node:20-bookworm
@@ -27,3 +27,16 @@ jobs:
       - name: Let Git read the checkout, which belongs to another user
         run: git config --system --add safe.directory '*'
       - run: .ci/run
+
+  # .ci/run tests this version only where micromamba is installed.
+  node-lts:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: lts/*
+      - run: npm run test:unit -- smoke

@@ -41,6 +41,7 @@ export async function stagePackage({ folder, manifest }, target) {
       require: { types: commonJsPath(types), default: commonJsPath(script) },
     },
   ]);
+  const external = Object.keys(manifest.dependencies ?? {});
   const imports = {};
   for (const [name, library] of Object.entries(manifest.imports ?? {})) {
     const { entry, metafile } = await bundleLibrary({ library, folder, target, external });
@@ -136,12 +137,14 @@ const REQUIRE =
 /**
  * Bundles a library that users cannot install as it is, in both module formats.
  * @param folder - the package that uses it
+ * @param external - the dependencies of that package, which the bundle shares with it
  * @returns the entry of the package's `imports` that replaces the library, and what esbuild knows about the bundle
  */
 async function bundleLibrary({ library, folder, target, external }) {
   const common = {
     stdin: { contents: `export * from '${library}';`, resolveDir: folder },
     bundle: true,
+    external,
     platform: 'node',
     target: 'node20.19',
     metafile: true,

@@ -33,6 +33,7 @@ export async function reapDescendants(mark, testPath) {
       kill(pid);
       killed.add(pid);
     }
+    await delay(POLL_MS);
     leaked = findMarked(mark).filter(({ pid }) => !killed.has(pid));
   }
 }

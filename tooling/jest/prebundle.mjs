@@ -19,6 +19,15 @@ const sourceUrls = {
     }),
 };
 
+/** A `.cts` module loads a library on first use. Most tests never use it, so they should not compile it. Express is the exception. */
+const lazyLibraries = {
+  name: 'lazy libraries',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\w/ }, ({ path, importer }) =>
+      importer.endsWith('.cts') && path !== 'express' ? { external: true } : undefined,
+    ),
+};
+
 /** The entries of the package by the names of their bundles, such as `index`, `di` and `http.internal`. */
 function readEntries() {
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -42,9 +51,8 @@ await build({
   target: 'node20.19',
   sourcemap: true,
   sourcesContent: false,
-  keepNames: true,
   conditions: ['@steppe/source'],
-  plugins: [lmdbBinary, sourceUrls],
+  plugins: [lmdbBinary, sourceUrls, lazyLibraries],
   // CommonJS dependencies call `require` for Node's own modules.
   banner: {
     js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",

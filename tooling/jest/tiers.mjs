@@ -6,7 +6,7 @@ import { join, sep } from 'node:path';
 export const TIERS = ['unit', 'integration', 'system'];
 
 /** Files of these tiers that CI runs again on a second version of Node.js. They start the built programs and load extensions. */
-const SMOKE_TESTS = [
+export const SMOKE_TESTS = [
   'e2e/lifecycle',
   'e2e/job-files',
   'e2e/template-renderer',

@@ -18,8 +18,12 @@ export function ownLoopbackNetwork(): string {
   throw new Error('failed to reserve a loopback network');
 }
 
-/** Returns an unused loopback address, so that several agents can use the same fixed ports. */
+/**
+ * Returns an unused loopback address, so that several agents can use the same fixed ports. On macOS it always returns 127.0.0.1,
+ * because no other one can be bound there by default.
+ */
 export function ownLoopbackHost(): string {
+  if (process.platform === 'darwin') return '127.0.0.1';
   const index = hosts % HOSTS_PER_NETWORK;
   if (index === 0) current = ownLoopbackNetwork();
   hosts += 1;

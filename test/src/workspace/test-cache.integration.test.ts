@@ -15,32 +15,35 @@ interface PlannedTask {
 }
 
 const GENERATED: ReadonlySet<string> = new Set(['.git', '.cache', '.turbo', 'node_modules', 'dist', 'tarballs']);
-const FROM_OUTSIDE = ['@steppe/test#test', '@steppe/docs-extending#test'];
+const SUITES = ['test:unit', 'jest:integration'];
+const FROM_OUTSIDE = ['@steppe/test#test:unit', '@steppe/docs-extending#test:unit', '//#jest:integration'];
 
 /** Files are edited in a copy, because other suites are using the checkout. */
 let copy: string;
-let suiteCommand: (tier: string, args: readonly string[]) => { readonly args: string[]; readonly env: Variables };
 let before: readonly PlannedTask[];
 
-beforeAll(async () => {
-  ({ suiteCommand } = (await import(join(root, 'scripts/suites.mjs'))) as { suiteCommand: typeof suiteCommand });
+beforeAll(() => {
   copy = mkdtempSync(join(tmpdir(), 'steppe-test-cache-'));
   cpSync(root, copy, { recursive: true, filter: (path) => path === root || !GENERATED.has(basename(path)) });
   before = plan();
 });
 afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
-/** The commands that turbo would run for a tier. */
-function plan(variables: Variables = {}, tier = 'unit'): readonly PlannedTask[] {
-  const command = suiteCommand(tier, ['--dry=json']);
-  const output = execFileSync(join(root, 'node_modules/.bin/turbo'), command.args, {
+/** The tasks that turbo would run for the given ones. */
+function dryRun(tasks: readonly string[], variables: Variables = {}): readonly PlannedTask[] {
+  const output = execFileSync(join(root, 'node_modules/.bin/turbo'), ['run', ...tasks, '--dry=json'], {
     cwd: copy,
-    env: { PATH: process.env['PATH'], TURBO_TELEMETRY_DISABLED: '1', ...command.env, ...variables },
+    env: { PATH: process.env['PATH'], TURBO_TELEMETRY_DISABLED: '1', ...variables },
     encoding: 'utf8',
     stdio: 'pipe',
     maxBuffer: 2 ** 28,
   });
   return (JSON.parse(output) as { tasks: PlannedTask[] }).tasks.filter((task) => task.command !== '<NONEXISTENT>');
+}
+
+/** The suites of `npm test`. */
+function plan(variables: Variables = {}): readonly PlannedTask[] {
+  return dryRun(SUITES, variables).filter(({ task }) => SUITES.includes(task));
 }
 
 function invalidated(after: readonly PlannedTask[]): readonly string[] {
@@ -59,15 +62,30 @@ function invalidatedBy(path: string): readonly string[] {
   }
 }
 
-test('suites run no build steps, which would rewrite files under the suites of other turbo processes', () => {
-  expect(new Set(before.map(({ task }) => task))).toEqual(new Set(['test']));
+test('unit tests need no build', () => {
+  const tasks = new Set(dryRun(['test:unit']).map(({ task }) => task));
+  expect(tasks).toEqual(new Set(['test:unit', 'prebundle', 'jest:inversify']));
+});
+
+test('the integration tier waits for every build, so that none rewrites a file under a running test', () => {
+  const awaited = dryRun(['jest:integration']).map(({ taskId }) => taskId);
+  expect(
+    dryRun(['build', 'bundle', 'prebundle'])
+      .map(({ taskId }) => taskId)
+      .filter((id) => !awaited.includes(id)),
+  ).toEqual([]);
+});
+
+test('a test file invalidates the unit tests of no other package', () => {
+  const suites = invalidatedBy('packages/hcl/src/functions/functions.test.ts');
+  expect(new Set(suites)).toEqual(new Set(['@steppe/hcl#test:unit', ...FROM_OUTSIDE]));
 });
 
 test('a source file invalidates the suites that depend on its package, and no others', () => {
   const suites = invalidatedBy('packages/hcl/src/index.ts');
-  const dependents = ['hcl', 'domain', 'region', 'server'].map((name) => `@steppe/${name}#test`);
+  const dependents = ['hcl', 'domain', 'region', 'server'].map((name) => `@steppe/${name}#test:unit`);
   expect(suites).toEqual(expect.arrayContaining([...dependents, ...FROM_OUTSIDE]));
-  expect(suites).not.toContain('@steppe/values#test');
+  expect(suites).not.toContain('@steppe/values#test:unit');
 });
 
 test.each([
@@ -81,7 +99,7 @@ test.each([
 });
 
 test('the scripts that run tests invalidate every suite', () => {
-  expect(invalidatedBy('scripts/jest.mjs')).toHaveLength(before.length);
+  expect(invalidatedBy('tooling/jest/environment.mjs')).toHaveLength(before.length);
 });
 
 test('a switch for more tests invalidates every suite', () => {
@@ -89,5 +107,5 @@ test('a switch for more tests invalidates every suite', () => {
 });
 
 test('no tier replays the results of another', () => {
-  expect(invalidated(plan({}, 'integration'))).toHaveLength(before.length);
+  expect(new Set(before.map(({ hash }) => hash)).size).toBe(before.length);
 });

@@ -6,15 +6,13 @@ import { root } from './workspace-dirs.js';
 
 type Entries = readonly object[];
 
-const { readResults, loadReport, saveReport } = (await import(join(root, 'scripts/test-reports.mjs'))) as {
-  readResults: (root: string, suites: readonly { directory: string; files: readonly string[] }[]) => Entries;
+const { readResults, loadReport, saveReport, summarize, missingPeers } = (await import(
+  join(root, 'scripts/test-reports.mjs')
+)) as {
+  readResults: (root: string, suites: readonly { resultsFile: string; files: readonly string[] }[]) => Entries;
   loadReport: (root: string, name: string) => Entries;
   saveReport: (root: string, name: string, entries: Entries) => void;
-};
-const { summarize } = (await import(join(root, 'scripts/test-summary.mjs'))) as {
   summarize: (entries: Entries) => { text: string; ok: boolean };
-};
-const { missingPeers } = (await import(join(root, 'scripts/required-peers.mjs'))) as {
   missingPeers: (entries: Entries, environment: Readonly<Record<string, string>>) => Entries;
 };
 
@@ -42,7 +40,9 @@ const file = (name: string, seconds: number, ...assertionResults: readonly objec
 /** The entries of a package with these files, for which Jest has written these results. */
 function entriesOf(names: readonly string[], ...testResults: readonly object[]): Entries {
   writeFileSync(join(checkout, 'p/.cache/test-results.json'), JSON.stringify({ testResults }));
-  return readResults(checkout, [{ directory: 'p', files: names.map((name) => `p/${name}`) }]);
+  return readResults(checkout, [
+    { resultsFile: 'p/.cache/test-results.json', files: names.map((name) => `p/${name}`) },
+  ]);
 }
 
 test('the summary has the slowest files, one line for each reason to skip, and the totals', () => {

@@ -3,7 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { root, workspaceDirs } from './workspace-dirs.js';
 
-const { TIERS, suitesOf, testPattern } = (await import(join(root, 'scripts/test-tiers.mjs'))) as {
+const { SMOKE_TESTS, TIERS, suitesOf, testPattern } = (await import(join(root, 'tooling/jest/tiers.mjs'))) as {
+  SMOKE_TESTS: readonly string[];
   TIERS: readonly string[];
   suitesOf: (root: string, tier: string) => readonly { directory: string; files: readonly string[] }[];
   testPattern: (tier?: string) => string;
@@ -48,10 +49,14 @@ test('no name has an unknown tier, which would make the file a unit test', () =>
   expect(scheduled.filter((path) => !/\/[\w-]+(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
 });
 
+test('every smoke test exists', () => {
+  expect(suitesOf(root, 'smoke').flatMap(({ files }) => files)).toHaveLength(SMOKE_TESTS.length);
+});
+
 test('every package with tests has a script that runs them', () => {
   const without = suites.filter(({ directory }) => {
     const manifest = readFileSync(join(root, directory, 'package.json'), 'utf8');
-    return !/"test": "node [./]+scripts\/jest\.mjs"/.test(manifest);
+    return !manifest.includes('"test:unit": "STEPPE_TEST_TIER=unit jest"') || !manifest.includes('/jest.config.mjs"');
   });
   expect(without.map(({ directory }) => directory)).toEqual([]);
 });

@@ -38,20 +38,28 @@ function takeThreeParts(): number {
 
 const BUSY = 'function spinInWorker() { let sum = 0; for (;;) sum += Math.sqrt(sum + 1); }\nspinInWorker();';
 
+/** Profiles for twice as long each time until the samples add up to 0.3 s, because a busy machine grants little CPU time. */
+async function profileEnough(profiler: ReturnType<typeof newTestProfiler>['profiler']) {
+  for (let seconds = 0.5; ; seconds *= 2) {
+    const result = await profiler.profile({ seconds });
+    const profile = decodeProfile(result.bytes);
+    if (totalOf(profile, 1) >= 0.3e9 || seconds >= 16) return { result, profile, seconds };
+  }
+}
+
 describe('CPU profile', () => {
   test('has the format of Go, the requested duration, and the hot function on top', async () => {
     const { profiler } = newTestProfiler();
     cleanups.push(keepBusy());
     const before = Date.now();
-    const result = await profiler.profile({ seconds: 0.5 });
+    const { result, profile, seconds } = await profileEnough(profiler);
     expect(result).toMatchObject({ contentKind: 'binary', filename: 'profile' });
-    const profile = decodeProfile(result.bytes);
     expect(profile.sampleTypes).toEqual(['samples/count', 'cpu/nanoseconds']);
     expect([profile.periodType, profile.period]).toEqual(['cpu/nanoseconds', 10_000_000]);
     expect([profile.firstString, profile.mappings]).toEqual(['', ['steppe']]);
     expect(profile.timeNanos / 1e6).toBeGreaterThanOrEqual(before - 1);
-    expect(profile.durationNanos / 1e9).toBeGreaterThanOrEqual(0.5);
-    expect(profile.durationNanos / 1e9).toBeLessThan(5);
+    expect(profile.durationNanos / 1e9).toBeGreaterThanOrEqual(seconds);
+    expect(profile.durationNanos / 1e9).toBeLessThan(seconds * 10);
     expect(new Set(profile.addresses).size).toBe(profile.addresses.length);
     expect(profile.addresses).not.toContain(0);
     for (const { values } of profile.samples) expect(values[1]).toBe((values[0] ?? 0) * 10_000_000);
@@ -87,7 +95,7 @@ describe('CPU profile', () => {
     const { profiler } = newTestProfiler();
     await startWorker('busy', BUSY);
     await startWorker('quiet', 'setInterval(() => undefined, 1000);');
-    const profile = decodeProfile((await profiler.profile({ seconds: 0.4 })).bytes);
+    const { profile } = await profileEnough(profiler);
     const timeOf = (thread: RegExp): number => totalOf(profile, 1, ({ labels }) => thread.test(labels['thread'] ?? ''));
     // The worker may have to share its core.
     expect(timeOf(/^worker \d+ busy$/) / 1e9).toBeGreaterThan(0.03);

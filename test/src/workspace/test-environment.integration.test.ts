@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Program } from '@steppe/testing';
+import { skipUnless, Program } from '@steppe/testing';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { root } from './workspace-dirs.js';
 
@@ -18,9 +19,11 @@ const BODIES = {
   'spawn-sync.test.ts': SPAWN_SYNC,
   'listen.integration.test.ts': LISTEN,
   'spawn-sync.system.test.ts': SPAWN_SYNC,
+  'leak.integration.test.ts': `require('node:child_process').execSync('env -i setsid sleep 601 &', { stdio: 'ignore' });`,
 };
 
 let project: string;
+let stderr: string;
 /** Jest's message about each file; empty if the file has passed. */
 let messages: Readonly<Record<string, string>>;
 
@@ -29,7 +32,7 @@ beforeAll(async () => {
   for (const [name, body] of Object.entries(BODIES)) writeFileSync(join(project, name), `test('x', () => {${body}});`);
   const config = {
     rootDir: project,
-    testEnvironment: join(root, 'scripts/test-environment.mjs'),
+    testEnvironment: join(root, 'tooling/jest/environment.mjs'),
     testRegex: '\\.ts$',
     transform: {},
   };
@@ -37,6 +40,7 @@ beforeAll(async () => {
   const runner = [process.execPath, '--experimental-vm-modules'];
   const jest = new Program(join(root, 'node_modules/jest/bin/jest.js'), args, { cwd: project, runner });
   await jest.exit;
+  ({ stderr } = jest);
   const { testResults } = JSON.parse(jest.stdout) as { testResults: { name: string; message: string }[] };
   messages = Object.fromEntries(testResults.map(({ name, message }) => [basename(name), message]));
 });
@@ -55,4 +59,13 @@ test.each([
 
 test.each(['files.test.ts', 'listen.integration.test.ts', 'spawn-sync.system.test.ts'])('%s passes', (name) => {
   expect(messages[name]).toBe('');
+});
+
+const withPrlimit = skipUnless(test, spawnSync('prlimit').status === 0, 'prlimit is not installed');
+
+withPrlimit('a daemon that a test file leaves running is named and ended, and no other process', () => {
+  const leaks = stderr.split('\n').filter((line) => line.startsWith('LEAK '));
+  expect(leaks).toEqual([expect.stringMatching(/leak\.integration\.test\.ts left process \d+ running: sleep 601/)]);
+  const pid = /process (\d+)/.exec(leaks.join(''))?.[1];
+  expect(spawnSync('cat', [`/proc/${pid}/cmdline`], { encoding: 'utf8' }).stdout).toBe('');
 });
