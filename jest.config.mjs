@@ -14,6 +14,8 @@ else await ensureVmModules();
 // Agents under test must not find the container engine of this machine. Tests of containers start their own.
 process.env.DOCKER_HOST = 'unix:///nonexistent/docker.sock';
 process.env.CONTAINER_HOST = 'unix:///nonexistent/podman.sock';
+// pnpm's launcher sets this, which would let programs under test load packages that they have not installed.
+delete process.env.NODE_PATH;
 
 const rootDir = import.meta.dirname;
 const workspace = workspaceDirectories(rootDir);
