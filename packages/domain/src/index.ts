@@ -285,6 +285,7 @@ export {
 export type {
   AnyWireField,
   AnyWireSchema,
+  TypedField,
   WireField,
   WireOf,
   WireSchema,

@@ -15,7 +15,6 @@ export { OperationMeter } from '../metrics/operation-meter.js';
 export { ApiRelay } from '../relay/api-relay.js';
 export { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 export { NAMED_AGENT, NAMED_AGENT_QUERY } from '../routes/named-agent.js';
-export { MEMBER, MEMBER_STATUS } from '../routes/schemas/agent.js';
 export {
   AllocGetAllocs,
   AllocSignIdentities,

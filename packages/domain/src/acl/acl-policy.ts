@@ -1,27 +1,28 @@
-import { encoderWithout, goBytes, goIndex, goObject, goString, goStruct } from '../wire/go-struct.js';
 import type { WireOf } from '../wire/wire-schema.js';
+import { integer, object, text } from '../wire/wire-schema.js';
+import { aclWireSchema, digest, encoderWithout } from './acl-wire.js';
 
-const JOB_ACL_WIRE = goStruct('JobACL', {
-  namespace: goString('Namespace'),
-  jobId: goString('JobID'),
-  group: goString('Group'),
-  task: goString('Task'),
+const JOB_ACL_WIRE = aclWireSchema('JobACL', {
+  namespace: text('Namespace'),
+  jobId: text('JobID'),
+  group: text('Group'),
+  task: text('Task'),
 });
 
 /** Attaches a policy to the workloads of a namespace, a job, a group or a task; unset parts are empty. */
 export type JobAcl = WireOf<typeof JOB_ACL_WIRE>;
 
-export const ACL_POLICY_WIRE = goStruct('ACLPolicy', {
+export const ACL_POLICY_WIRE = aclWireSchema('ACLPolicy', {
   /** BLAKE2b-256 of the content, base64; empty before it is computed. */
-  hash: goBytes('Hash', { strict: true }),
+  hash: digest('Hash', { strict: true }),
   /** Primary key. */
-  name: goString('Name'),
-  description: goString('Description'),
+  name: text('Name'),
+  description: text('Description'),
   /** HCL or JSON as submitted; may be empty. */
-  rules: goString('Rules'),
-  jobAcl: goObject('JobACL', JOB_ACL_WIRE),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  rules: text('Rules'),
+  jobAcl: object('JobACL', JOB_ACL_WIRE),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 /** A named set of rules that tokens and roles refer to. */

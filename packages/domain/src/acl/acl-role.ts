@@ -1,24 +1,34 @@
-import { goBytes, goIndex, goList, goString, goStruct } from '../wire/go-struct.js';
 import type { WireOf } from '../wire/wire-schema.js';
+import { integer, list, text } from '../wire/wire-schema.js';
+import type { AclWireSchema } from './acl-wire.js';
+import { aclWireSchema, digest } from './acl-wire.js';
 
-const POLICY_LINK_WIRE = goStruct('ACLRolePolicyLink', { name: goString('Name') });
+const POLICY_LINK_WIRE = aclWireSchema('ACLRolePolicyLink', { name: text('Name') });
 
-export const ACL_ROLE_WIRE = goStruct('ACLRole', {
+/** In memory, a link is only the name. */
+const POLICY_NAME_WIRE: AclWireSchema<string, { Name: string }> = {
+  ...POLICY_LINK_WIRE,
+  empty: '',
+  decode: (link, path) => POLICY_LINK_WIRE.decode(link, path).name,
+  encode: (name) => POLICY_LINK_WIRE.encode({ name }),
+  encodeFields: (name, names) => POLICY_LINK_WIRE.encodeFields({ name }, names),
+  encodeSparse: (name) => POLICY_LINK_WIRE.encodeSparse({ name }),
+  write: (name) => POLICY_LINK_WIRE.write({ name }),
+  writeSparse: (name) => POLICY_LINK_WIRE.writeSparse({ name }),
+};
+
+export const ACL_ROLE_WIRE = aclWireSchema('ACLRole', {
   /** UUID; empty before it is created. */
-  id: goString('ID'),
+  id: text('ID'),
   /** Unique. */
-  name: goString('Name'),
-  description: goString('Description'),
+  name: text('Name'),
+  description: text('Description'),
   /** Policy names. */
-  policies: goList('Policies', {
-    type: { kind: 'object', schema: POLICY_LINK_WIRE },
-    decode: (link: unknown, path: string): string => POLICY_LINK_WIRE.decode(link, path).name,
-    encode: (name: string) => POLICY_LINK_WIRE.encode({ name }),
-  }),
+  policies: list('Policies', POLICY_NAME_WIRE),
   /** BLAKE2b-256 of the content, base64; empty before it is computed. */
-  hash: goBytes('Hash'),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  hash: digest('Hash'),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 /** A named set of policies that tokens refer to by ID. */

@@ -1,53 +1,45 @@
-import {
-  encoderWithout,
-  goBool,
-  goBytes,
-  goDuration,
-  goIndex,
-  goList,
-  goOptionalTime,
-  goSecret,
-  goString,
-  goStrings,
-  goStruct,
-  goTime,
-} from '../wire/go-struct.js';
 import type { WireOf } from '../wire/wire-schema.js';
+import { flag, integer, list, text, textList } from '../wire/wire-schema.js';
+import {
+  aclWireSchema,
+  digest,
+  durationNs,
+  encoderWithout,
+  optionalTimestampNs,
+  secret,
+  timestampNs,
+} from './acl-wire.js';
 
-const ROLE_LINK_WIRE = goStruct('ACLTokenRoleLink', {
-  id: goString('ID'),
+const ROLE_LINK_WIRE = aclWireSchema('ACLTokenRoleLink', {
+  id: text('ID'),
   /** Empty if only the ID is known. */
-  name: goString('Name'),
+  name: text('Name'),
 });
 
 /** A token's reference to a role. */
 export type RoleLink = WireOf<typeof ROLE_LINK_WIRE>;
 
-export const ACL_TOKEN_WIRE = goStruct('ACLToken', {
+export const ACL_TOKEN_WIRE = aclWireSchema('ACLToken', {
   /** UUID, or the name of a pseudo-token (`anonymous`). */
-  accessorId: goString('AccessorID'),
-  secretId: goSecret('SecretID'),
-  name: goString('Name'),
+  accessorId: text('AccessorID'),
+  secretId: secret('SecretID'),
+  name: text('Name'),
   /** `client` or `management`; any string before validation. */
-  type: goString('Type'),
-  policies: goStrings('Policies'),
-  roles: goList('Roles', {
-    type: { kind: 'object', schema: ROLE_LINK_WIRE },
-    decode: (link: unknown, path: string): RoleLink => ROLE_LINK_WIRE.decode(link, path),
-    encode: (link: RoleLink) => ROLE_LINK_WIRE.encode(link),
-  }),
+  type: text('Type'),
+  policies: textList('Policies'),
+  roles: list('Roles', ROLE_LINK_WIRE),
   /** Whether the token is valid in every region. */
-  isGlobal: goBool('Global'),
+  isGlobal: flag('Global'),
   /** BLAKE2b-256 of the content, base64; empty for none. */
-  hash: goBytes('Hash'),
+  hash: digest('Hash'),
   /** Unix nanoseconds; `ZERO_TIME_NS` when unset. */
-  createTimeNs: goTime('CreateTime'),
+  createTimeNs: timestampNs('CreateTime'),
   /** When the token expires, Unix nanoseconds; `undefined` for never. */
-  expirationTimeNs: goOptionalTime('ExpirationTime'),
+  expirationTimeNs: optionalTimestampNs('ExpirationTime'),
   /** Nanoseconds; 0 for none. */
-  expirationTtlNs: goDuration('ExpirationTTL'),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  expirationTtlNs: durationNs('ExpirationTTL'),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 /** A credential. The accessor ID is public; the holder presents the secret. */
@@ -62,13 +54,13 @@ export const encodeAclToken = (token: AclToken) => ACL_TOKEN_WIRE.encode(token);
 /** Decodes the output of {@link encodeAclToken} or a request body. @throws WIRE_INVALID */
 export const decodeAclToken = (value: unknown): AclToken => ACL_TOKEN_WIRE.decode(value);
 
-export const ONE_TIME_TOKEN_WIRE = goStruct('OneTimeToken', {
-  oneTimeSecretId: goSecret('OneTimeSecretID'),
-  accessorId: goString('AccessorID'),
+export const ONE_TIME_TOKEN_WIRE = aclWireSchema('OneTimeToken', {
+  oneTimeSecretId: secret('OneTimeSecretID'),
+  accessorId: text('AccessorID'),
   /** Unix nanoseconds. */
-  expiresAtNs: goTime('ExpiresAt'),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  expiresAtNs: timestampNs('ExpiresAt'),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 /** Can be exchanged once for the token with this accessor ID. */

@@ -1,91 +1,82 @@
 import { Secret } from '@steppe/values';
-import {
-  goBool,
-  goBytes,
-  goDuration,
-  goIndex,
-  goObject,
-  goSecret,
-  goString,
-  goStringMap,
-  goStrings,
-  goStruct,
-  goTime,
-} from '../wire/go-struct.js';
+import { computed, field } from '../wire/computed-object.js';
+import { encoderOf, FLAG, INTEGER, oneOf, TEXT } from '../wire/json-schema.js';
 import { WireFields } from '../wire/wire-fields.js';
 import type { WireOf } from '../wire/wire-schema.js';
+import { flag, integer, object, text, textList, textMap } from '../wire/wire-schema.js';
+import { aclWireSchema, digest, durationNs, secret, timestampNs } from './acl-wire.js';
 
-const ASSERTION_KEY_WIRE = goStruct('OIDCClientAssertionKey', {
-  pemKey: goSecret('PemKey'),
+const ASSERTION_KEY_WIRE = aclWireSchema('OIDCClientAssertionKey', {
+  pemKey: secret('PemKey'),
   /** A path on the servers. */
-  pemKeyFile: goString('PemKeyFile'),
+  pemKeyFile: text('PemKeyFile'),
   /** `kid`, `x5t` or `x5t#S256`. */
-  keyIdHeader: goString('KeyIDHeader'),
-  keyId: goString('KeyID'),
-  pemCert: goString('PemCert'),
+  keyIdHeader: text('KeyIDHeader'),
+  keyId: text('KeyID'),
+  pemCert: text('PemCert'),
   /** A path on the servers. */
-  pemCertFile: goString('PemCertFile'),
+  pemCertFile: text('PemCertFile'),
 });
 
-const CLIENT_ASSERTION_WIRE = goStruct('OIDCClientAssertion', {
+const CLIENT_ASSERTION_WIRE = aclWireSchema('OIDCClientAssertion', {
   /** `nomad`, `private_key` or `client_secret`. */
-  keySource: goString('KeySource'),
-  keyAlgorithm: goString('KeyAlgorithm'),
-  audience: goStrings('Audience'),
-  privateKey: goObject('PrivateKey', ASSERTION_KEY_WIRE),
-  extraHeaders: goStringMap('ExtraHeaders'),
+  keySource: text('KeySource'),
+  keyAlgorithm: text('KeyAlgorithm'),
+  audience: textList('Audience'),
+  privateKey: object('PrivateKey', ASSERTION_KEY_WIRE),
+  extraHeaders: textMap('ExtraHeaders'),
   /** Only shows whether the method has a client secret; the value in a request is ignored. */
-  clientSecret: goSecret('ClientSecret'),
+  clientSecret: secret('ClientSecret'),
 });
 
 /** How the servers authenticate to an OIDC provider with a signed JWT. Stored ones have all defaults filled in. */
 export type ClientAssertion = WireOf<typeof CLIENT_ASSERTION_WIRE>;
 
-export const AUTH_METHOD_CONFIG_WIRE = goStruct('ACLAuthMethodConfig', {
-  jwtValidationPubKeys: goStrings('JWTValidationPubKeys'),
-  jwksUrl: goString('JWKSURL'),
-  jwksCaCert: goString('JWKSCACert'),
-  oidcDiscoveryUrl: goString('OIDCDiscoveryURL'),
-  discoveryCaPem: goStrings('DiscoveryCaPem'),
-  oidcClientId: goString('OIDCClientID'),
-  oidcClientSecret: goSecret('OIDCClientSecret'),
-  oidcClientAssertion: goObject('OIDCClientAssertion', CLIENT_ASSERTION_WIRE),
-  oidcScopes: goStrings('OIDCScopes'),
-  oidcEnablePkce: goBool('OIDCEnablePKCE'),
-  oidcDisableUserInfo: goBool('OIDCDisableUserInfo'),
-  allowedRedirectUris: goStrings('AllowedRedirectURIs'),
-  boundAudiences: goStrings('BoundAudiences'),
-  boundIssuer: goStrings('BoundIssuer'),
-  signingAlgs: goStrings('SigningAlgs'),
-  clockSkewLeewayNs: goDuration('ClockSkewLeeway'),
-  expirationLeewayNs: goDuration('ExpirationLeeway'),
-  notBeforeLeewayNs: goDuration('NotBeforeLeeway'),
+export const AUTH_METHOD_CONFIG_WIRE = aclWireSchema('ACLAuthMethodConfig', {
+  jwtValidationPubKeys: textList('JWTValidationPubKeys'),
+  jwksUrl: text('JWKSURL'),
+  jwksCaCert: text('JWKSCACert'),
+  oidcDiscoveryUrl: text('OIDCDiscoveryURL'),
+  discoveryCaPem: textList('DiscoveryCaPem'),
+  oidcClientId: text('OIDCClientID'),
+  oidcClientSecret: secret('OIDCClientSecret'),
+  oidcClientAssertion: object('OIDCClientAssertion', CLIENT_ASSERTION_WIRE),
+  oidcScopes: textList('OIDCScopes'),
+  oidcEnablePkce: flag('OIDCEnablePKCE'),
+  oidcDisableUserInfo: flag('OIDCDisableUserInfo'),
+  allowedRedirectUris: textList('AllowedRedirectURIs'),
+  boundAudiences: textList('BoundAudiences'),
+  boundIssuer: textList('BoundIssuer'),
+  signingAlgs: textList('SigningAlgs'),
+  clockSkewLeewayNs: durationNs('ClockSkewLeeway'),
+  expirationLeewayNs: durationNs('ExpirationLeeway'),
+  notBeforeLeewayNs: durationNs('NotBeforeLeeway'),
   /** From a claim, or a JSON pointer to one, to the name after `value.`. */
-  claimMappings: goStringMap('ClaimMappings'),
+  claimMappings: textMap('ClaimMappings'),
   /** The same for names after `list.`. */
-  listClaimMappings: goStringMap('ListClaimMappings'),
-  verboseLogging: goBool('VerboseLogging'),
+  listClaimMappings: textMap('ListClaimMappings'),
+  verboseLogging: flag('VerboseLogging'),
 });
 
 export type AuthMethodConfig = WireOf<typeof AUTH_METHOD_CONFIG_WIRE>;
 
 /** Its encoder **reveals** the secrets; see {@link encodeAuthMethod}. */
-export const AUTH_METHOD_WIRE = goStruct('ACLAuthMethod', {
-  name: goString('Name'),
+export const AUTH_METHOD_WIRE = aclWireSchema('ACLAuthMethod', {
+  name: text('Name'),
   /** `JWT` or `OIDC`; any string before validation. */
-  type: goString('Type'),
+  type: text('Type'),
   /** `local` or `global`; any string before validation. */
-  tokenLocality: goString('TokenLocality'),
-  tokenNameFormat: goString('TokenNameFormat'),
-  maxTokenTtlNs: goDuration('MaxTokenTTL'),
-  isDefault: goBool('Default'),
-  config: goObject('Config', AUTH_METHOD_CONFIG_WIRE),
+  tokenLocality: text('TokenLocality'),
+  tokenNameFormat: text('TokenNameFormat'),
+  maxTokenTtlNs: durationNs('MaxTokenTTL'),
+  isDefault: flag('Default'),
+  config: object('Config', AUTH_METHOD_CONFIG_WIRE),
   /** Base64; different for each version of a method. Anybody can read it, so no secret goes into it. */
-  hash: goBytes('Hash'),
-  createTimeNs: goTime('CreateTime'),
-  modifyTimeNs: goTime('ModifyTime'),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  hash: digest('Hash'),
+  createTimeNs: timestampNs('CreateTime'),
+  modifyTimeNs: timestampNs('ModifyTime'),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 type Decoded = WireOf<typeof AUTH_METHOD_WIRE>;
@@ -136,15 +127,18 @@ export function withoutSecrets(config: AuthMethodConfig): AuthMethodConfig {
 export const encodeAuthMethod = (method: AuthMethod) =>
   AUTH_METHOD_WIRE.encode({ ...method, config: withoutSecrets(method.config) });
 
+export const AUTH_METHOD_TYPE = oneOf<string>('JWT', 'OIDC');
+
 /** One row of `GET /v1/acl/auth-methods`, which anybody may read. */
-export const encodeAuthMethodStub = (method: AuthMethod) => ({
-  CreateIndex: method.createIndex,
-  Default: method.isDefault,
-  Hash: method.hash,
-  ModifyIndex: method.modifyIndex,
-  Name: method.name,
-  Type: method.type,
+export const AUTH_METHOD_STUB_JSON = computed<AuthMethod>('ACLAuthMethodListStub')({
+  CreateIndex: field(INTEGER, (method) => method.createIndex),
+  Default: field(FLAG, (method) => method.isDefault),
+  Hash: field(TEXT, (method) => method.hash),
+  ModifyIndex: field(INTEGER, (method) => method.modifyIndex),
+  Name: field(TEXT, (method) => method.name),
+  Type: field(AUTH_METHOD_TYPE, (method) => method.type),
 });
+export const encodeAuthMethodStub = encoderOf(AUTH_METHOD_STUB_JSON);
 
 /** Decodes a complete method. @throws WIRE_INVALID */
 export function decodeAuthMethod(value: unknown): AuthMethod {

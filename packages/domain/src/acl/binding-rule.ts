@@ -1,24 +1,25 @@
-import { encoderWithout, goBytes, goIndex, goString, goStruct, goTime } from '../wire/go-struct.js';
 import { WireFields } from '../wire/wire-fields.js';
 import type { WireOf } from '../wire/wire-schema.js';
+import { integer, text } from '../wire/wire-schema.js';
+import { aclWireSchema, digest, encoderWithout, timestampNs } from './acl-wire.js';
 
-export const BINDING_RULE_WIRE = goStruct('ACLBindingRule', {
+export const BINDING_RULE_WIRE = aclWireSchema('ACLBindingRule', {
   /** UUID; empty before it is created. */
-  id: goString('ID'),
-  description: goString('Description'),
-  authMethod: goString('AuthMethod'),
+  id: text('ID'),
+  description: text('Description'),
+  authMethod: text('AuthMethod'),
   /** A filter expression over the mapped claims; empty to match everybody. */
-  selector: goString('Selector'),
+  selector: text('Selector'),
   /** `policy`, `role` or `management`; any string before validation. */
-  bindType: goString('BindType'),
+  bindType: text('BindType'),
   /** Name of the policy or role, which may contain `${value.NAME}`. */
-  bindName: goString('BindName'),
+  bindName: text('BindName'),
   /** BLAKE2b-256 of the content, base64. */
-  hash: goBytes('Hash'),
-  createTimeNs: goTime('CreateTime'),
-  modifyTimeNs: goTime('ModifyTime'),
-  createIndex: goIndex('CreateIndex'),
-  modifyIndex: goIndex('ModifyIndex'),
+  hash: digest('Hash'),
+  createTimeNs: timestampNs('CreateTime'),
+  modifyTimeNs: timestampNs('ModifyTime'),
+  createIndex: integer('CreateIndex'),
+  modifyIndex: integer('ModifyIndex'),
 });
 
 /** Grants a policy, a role or everything to those logins of an auth method whose claims match a selector. */

@@ -40,12 +40,35 @@ export {
 export { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '../allocation/restart-slot.js';
 export type { SlotHolder, SlotReply } from '../allocation/restart-slot.js';
 export type { DiskDemand, DiskExport, Predecessor } from '../allocation/handover.js';
-export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';
+export {
+  ANYTHING,
+  DECIMAL,
+  FLAG,
+  INTEGER,
+  NANOSECONDS,
+  TEXT,
+  TIME,
+  UNIX_TIME,
+  listOf,
+  mapOf,
+  oneOf,
+  orNull,
+  described,
+  encoderOf,
+  withEncoder,
+} from '../wire/json-schema.js';
+export type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '../wire/json-schema.js';
+export { absent, computed, field, nested, optionalField, sharedFields } from '../wire/computed-object.js';
+export { NODE_JSON, NODE_STUB_JSON } from '../wire/node.js';
+export { TASK_STATE_JSON } from '../wire/task-states.js';
+export { MEMBER_JSON, MEMBER_STATUS } from '../member/member.js';
 export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';
 export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
 export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
 export {
   AUTH_METHOD_CONFIG_WIRE,
+  AUTH_METHOD_STUB_JSON,
+  AUTH_METHOD_TYPE,
   AUTH_METHOD_WIRE,
   decodeAuthMethod,
   decodeAuthMethodChange,

@@ -1,35 +1,30 @@
 import type { Member, MemberStatus } from '@steppe/values/internal';
+import { computed, field } from '../wire/computed-object.js';
+import type { JsonType } from '../wire/json-schema.js';
+import { encoderOf, INTEGER, mapOf, oneOf, orNull, TEXT } from '../wire/json-schema.js';
+
+export const MEMBER_STATUS = oneOf<MemberStatus>('none', 'alive', 'leaving', 'left', 'failed');
+const TAGS: JsonType<Member['tags']> = mapOf(TEXT);
+
+export const MEMBER_JSON = computed<Member>('AgentMember')({
+  Addr: field(orNull(TEXT), (member) => member.address),
+  DelegateCur: field(INTEGER, (member) => member.delegate.current),
+  DelegateMax: field(INTEGER, (member) => member.delegate.max),
+  DelegateMin: field(INTEGER, (member) => member.delegate.min),
+  Name: field(TEXT, (member) => member.name),
+  Port: field(INTEGER, (member) => member.port),
+  ProtocolCur: field(INTEGER, (member) => member.protocol.current),
+  ProtocolMax: field(INTEGER, (member) => member.protocol.max),
+  ProtocolMin: field(INTEGER, (member) => member.protocol.min),
+  Status: field(MEMBER_STATUS, (member) => member.status),
+  Tags: field(orNull(TAGS), (member) => member.tags),
+});
+const encode = encoderOf(MEMBER_JSON);
 
 /** Member in the API's JSON (`GET /v1/agent/members`). */
-export interface MemberWire {
-  readonly Addr: string | null;
-  readonly DelegateCur: number;
-  readonly DelegateMax: number;
-  readonly DelegateMin: number;
-  readonly Name: string;
-  readonly Port: number;
-  readonly ProtocolCur: number;
-  readonly ProtocolMax: number;
-  readonly ProtocolMin: number;
-  readonly Status: MemberStatus;
-  readonly Tags: Readonly<Record<string, string>> | null;
-}
+export interface MemberWire extends Readonly<ReturnType<typeof encode>> {}
 
-export function encodeMember(member: Member): MemberWire {
-  return {
-    Addr: member.address,
-    DelegateCur: member.delegate.current,
-    DelegateMax: member.delegate.max,
-    DelegateMin: member.delegate.min,
-    Name: member.name,
-    Port: member.port,
-    ProtocolCur: member.protocol.current,
-    ProtocolMax: member.protocol.max,
-    ProtocolMin: member.protocol.min,
-    Status: member.status,
-    Tags: member.tags,
-  };
-}
+export const encodeMember: (member: Member) => MemberWire = encode;
 
 /** Member returned by an agent that is not a server: all fields are zero. */
 export const ZERO_MEMBER: MemberWire = {

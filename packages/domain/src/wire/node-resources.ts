@@ -1,60 +1,55 @@
 import type { Node, NodeAddress, NodeInterface, NodeNetwork, NodeResources, ReservedResources } from '../node/node.js';
-import type { WireView } from './wire-view.js';
-import {
-  absent,
-  arrayOf,
-  BOOLEAN,
-  field,
-  INTEGER,
-  INTEGERS,
-  nullable,
-  objectView,
-  plain,
-  STRING,
-} from './wire-view.js';
+import type { ComputedField } from './computed-object.js';
+import { absent, computed, field, nested } from './computed-object.js';
+import type { JsonType } from './json-schema.js';
+import { encoderOf, FLAG, INTEGER, listOf, orNull, TEXT } from './json-schema.js';
 
 type Sizes = Pick<NodeResources, 'cpuShares' | 'diskMb' | 'memoryMb'>;
 
-const DISK = objectView<Sizes>()({ DiskMB: field(INTEGER, ({ diskMb }) => diskMb) });
-const MEMORY = objectView<Sizes>()({ MemoryMB: field(INTEGER, ({ memoryMb }) => memoryMb) });
+const INTEGERS: JsonType<readonly number[]> = listOf(INTEGER);
+const FAMILY: JsonType<NodeAddress['family']> = TEXT;
+
+const DISK = computed<Sizes>()({ DiskMB: field(INTEGER, ({ diskMb }) => diskMb) });
+const MEMORY = computed<Sizes>()({ MemoryMB: field(INTEGER, ({ memoryMb }) => memoryMb) });
 
 /** The totals that older API clients read. */
-export const LEGACY_RESOURCES = objectView<Sizes>()({
+export const LEGACY_RESOURCES = computed<Sizes>()({
   CPU: field(INTEGER, ({ cpuShares }) => cpuShares),
   DiskMB: field(INTEGER, ({ diskMb }) => diskMb),
   MemoryMB: field(INTEGER, ({ memoryMb }) => memoryMb),
 });
 
-const NETWORK = objectView<NodeNetwork>()({
-  CIDR: field(STRING, ({ cidr }) => cidr),
-  Device: field(STRING, ({ device }) => device),
-  IP: field(STRING, ({ ip }) => ip),
+const NETWORK = computed<NodeNetwork>()({
+  CIDR: field(TEXT, ({ cidr }) => cidr),
+  Device: field(TEXT, ({ device }) => device),
+  IP: field(TEXT, ({ ip }) => ip),
   MBits: field(INTEGER, ({ mbits }) => mbits),
-  Mode: field(STRING, () => 'host'),
+  Mode: field(TEXT, () => 'host'),
 });
+const encodeNetwork = encoderOf(NETWORK);
 
 /** Bridge and CNI networks have only a mode. */
-const NETWORKS: WireView<NodeResources, { Mode: string }[]> = {
-  schema: { type: 'array', items: { ...NETWORK.schema, required: ['Mode'] } },
+const NETWORKS: ComputedField<NodeResources, { Mode: string }[]> = {
+  schema: { type: 'array', items: { ...NETWORK, required: ['Mode'] } },
   encode: ({ networks, interfaces = [] }) => [
     ...interfaces.filter(({ mode }) => mode !== 'host').map(({ mode }) => ({ Mode: mode })),
-    ...networks.map((network) => NETWORK.encode(network)),
+    ...networks.map((network) => encodeNetwork(network)),
   ],
 };
 
-const ADDRESS = objectView<NodeAddress>()({
-  Address: field(STRING, ({ address }) => address),
-  Alias: field(STRING, ({ alias }) => alias),
-  Family: field(plain<NodeAddress['family']>(STRING.schema), ({ family }) => family),
-  Gateway: field(STRING, () => ''),
-  ReservedPorts: field(STRING, ({ reservedPorts }) => reservedPorts),
+const ADDRESS = computed<NodeAddress>()({
+  Address: field(TEXT, ({ address }) => address),
+  Alias: field(TEXT, ({ alias }) => alias),
+  Family: field(FAMILY, ({ family }) => family),
+  Gateway: field(TEXT, () => ''),
+  ReservedPorts: field(TEXT, ({ reservedPorts }) => reservedPorts),
 });
 
-const INTERFACE = objectView<NodeInterface>()({
-  Addresses: field(nullable(arrayOf(ADDRESS)), ({ addresses }) => (addresses.length === 0 ? undefined : addresses)),
-  Device: field(STRING, ({ device }) => device),
-  MacAddress: field(STRING, ({ macAddress }) => macAddress),
-  Mode: field(STRING, ({ mode }) => mode),
+const INTERFACE = computed<NodeInterface>()({
+  Addresses: field(orNull(listOf(ADDRESS)), ({ addresses }) => (addresses.length === 0 ? undefined : addresses)),
+  Device: field(TEXT, ({ device }) => device),
+  MacAddress: field(TEXT, ({ macAddress }) => macAddress),
+  Mode: field(TEXT, ({ mode }) => mode),
   Speed: field(INTEGER, ({ speedMbits }) => speedMbits),
 });
 
@@ -68,22 +63,23 @@ const interfaceOf = ({ device, ip, mbits }: NodeNetwork): NodeInterface => ({
 });
 
 /** What all cores of a node have in common; {@link CORES} sets `Disable` and `ID`. */
-const CORE = objectView<NodeResources>()({
+const CORE = computed<NodeResources>()({
   BaseSpeed: field(INTEGER, ({ coreMhz, cpuShares, totalCores }) => coreMhz ?? Math.round(cpuShares / totalCores)),
-  Disable: field(BOOLEAN, () => false),
-  Grade: field(BOOLEAN, () => true),
+  Disable: field(FLAG, () => false),
+  Grade: field(FLAG, () => true),
   GuessSpeed: field(INTEGER, () => 0),
   ID: field(INTEGER, () => 0),
   MaxSpeed: field(INTEGER, () => 0),
   NodeID: field(INTEGER, () => 0),
   SocketID: field(INTEGER, () => 0),
 });
+const encodeCore = encoderOf(CORE);
 
 /** A node may have hundreds of cores, and copying one is much faster than encoding each. */
-const CORES: WireView<NodeResources, ReturnType<typeof CORE.encode>[]> = {
-  schema: arrayOf(CORE).schema,
+const CORES: ComputedField<NodeResources, ReturnType<typeof encodeCore>[]> = {
+  schema: listOf(CORE),
   encode: (resources) => {
-    const core = CORE.encode(resources);
+    const core = encodeCore(resources);
     const disabled = new Set(resources.disabledCores);
     const cores: (typeof core)[] = [];
     for (let id = 0; id < resources.totalCores; id += 1) cores.push({ ...core, Disable: disabled.has(id), ID: id });
@@ -92,42 +88,46 @@ const CORES: WireView<NodeResources, ReturnType<typeof CORE.encode>[]> = {
 };
 
 /** Steppe does not detect the NUMA topology, so it reports a single NUMA node. */
-const TOPOLOGY = objectView<NodeResources>()({
+const TOPOLOGY = computed<NodeResources>()({
   Cores: CORES,
   Distances: absent(),
-  Nodes: field(arrayOf(INTEGER), () => [0]),
+  Nodes: field(listOf(INTEGER), () => [0]),
   OverrideTotalCompute: field(INTEGER, () => 0),
   OverrideWitholdCompute: field(INTEGER, () => 0),
 });
 
-export const NODE_RESOURCES = objectView<NodeResources>('NodeResources')({
-  Cpu: objectView<NodeResources>()({
-    CpuShares: field(INTEGER, ({ cpuShares }) => cpuShares),
-    ReservableCpuCores: field(INTEGERS, ({ reservableCores }) => reservableCores ?? []),
-    TotalCpuCores: field(INTEGER, ({ totalCores, disabledCores }) => totalCores - (disabledCores?.length ?? 0)),
-  }),
+export const NODE_RESOURCES = computed<NodeResources>('NodeResources')({
+  Cpu: nested(
+    computed<NodeResources>()({
+      CpuShares: field(INTEGER, ({ cpuShares }) => cpuShares),
+      ReservableCpuCores: field(INTEGERS, ({ reservableCores }) => reservableCores ?? []),
+      TotalCpuCores: field(INTEGER, ({ totalCores, disabledCores }) => totalCores - (disabledCores?.length ?? 0)),
+    }),
+  ),
   Devices: absent(),
-  Disk: DISK,
+  Disk: nested(DISK),
   MaxDynamicPort: field(INTEGER, ({ maxDynamicPort }) => maxDynamicPort),
-  Memory: MEMORY,
+  Memory: nested(MEMORY),
   MinDynamicPort: field(INTEGER, ({ minDynamicPort }) => minDynamicPort),
   Networks: NETWORKS,
-  NodeNetworks: field(arrayOf(INTERFACE), ({ interfaces, networks }) => interfaces ?? networks.map(interfaceOf)),
-  Processors: objectView<NodeResources>()({ Topology: TOPOLOGY }),
+  NodeNetworks: field(listOf(INTERFACE), ({ interfaces, networks }) => interfaces ?? networks.map(interfaceOf)),
+  Processors: nested(computed<NodeResources>()({ Topology: nested(TOPOLOGY) })),
 });
 
-export const RESERVED_RESOURCES = objectView<ReservedResources>('NodeReservedResources')({
-  Cpu: objectView<ReservedResources>()({
-    CpuShares: field(INTEGER, ({ cpuShares }) => cpuShares),
-    ReservedCpuCores: field(nullable(INTEGERS), ({ cores }) => cores),
-  }),
-  Disk: DISK,
-  Memory: MEMORY,
-  Networks: objectView<ReservedResources>()({ ReservedHostPorts: field(STRING, ({ ports }) => ports) }),
+export const RESERVED_RESOURCES = computed<ReservedResources>('NodeReservedResources')({
+  Cpu: nested(
+    computed<ReservedResources>()({
+      CpuShares: field(INTEGER, ({ cpuShares }) => cpuShares),
+      ReservedCpuCores: field(orNull(INTEGERS), ({ cores }) => cores),
+    }),
+  ),
+  Disk: nested(DISK),
+  Memory: nested(MEMORY),
+  Networks: nested(computed<ReservedResources>()({ ReservedHostPorts: field(TEXT, ({ ports }) => ports) })),
 });
 
 /** The fields that `?resources=true` adds to the node list. */
 export const encodeNodeResources = ({ resources, reserved }: Node) => ({
-  NodeResources: NODE_RESOURCES.encode(resources),
-  ReservedResources: RESERVED_RESOURCES.encode(reserved),
+  NodeResources: encoderOf(NODE_RESOURCES)(resources),
+  ReservedResources: encoderOf(RESERVED_RESOURCES)(reserved),
 });

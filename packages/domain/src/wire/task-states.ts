@@ -1,62 +1,72 @@
 import { parseGoDuration } from '@steppe/values';
 import type { TaskEvent, TaskState } from '../allocation/task-state.js';
-import { encodeTimestamp } from './timestamp.js';
+import type { ComputedField } from './computed-object.js';
+import { computed, field } from './computed-object.js';
+import {
+  encoderOf,
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  NANOSECONDS,
+  oneOf,
+  orNull,
+  TEXT,
+  TIME,
+  UNIX_TIME,
+} from './json-schema.js';
+import { unixNanoseconds } from './wire-schema.js';
 
 type Details = TaskEvent['details'];
 
-/** Texts that Nomad's API shows beside the details of an event as well, by their names in the details. */
-const TEXTS: readonly (readonly [name: string, detail: string])[] = [
-  ['DownloadError', 'download_error'],
-  ['DriverError', 'driver_error'],
-  ['DriverMessage', 'driver_message'],
-  ['FailedSibling', 'failed_sibling'],
-  ['GenericSource', 'generic_source'],
-  ['KillError', 'kill_error'],
-  ['KillReason', 'kill_reason'],
-  ['RestartReason', 'restart_reason'],
-  ['SetupError', 'setup_error'],
-  ['TaskSignal', 'task_signal'],
-  ['TaskSignalReason', 'task_signal_reason'],
-  ['ValidationError', 'validation_error'],
-  ['VaultError', 'vault_error'],
-];
+/** Nomad's API shows some details of an event as fields as well. */
+const detail = (name: string): ComputedField<TaskEvent, string> => field(TEXT, ({ details }) => details[name] ?? '');
+
+const TASK_EVENT = computed<TaskEvent>('TaskEvent')({
+  Details: field(mapOf(TEXT), ({ message, details }) => (message === '' ? details : { message, ...details })),
+  DiskLimit: field(INTEGER, () => 0),
+  DisplayMessage: field(TEXT, (event) => event.displayMessage),
+  DownloadError: detail('download_error'),
+  DriverError: detail('driver_error'),
+  DriverMessage: detail('driver_message'),
+  ExitCode: field(INTEGER, ({ details }) => numberIn(details, 'exit_code')),
+  FailedSibling: detail('failed_sibling'),
+  FailsTask: field(FLAG, ({ details }) => details['fails_task'] === 'true'),
+  GenericSource: detail('generic_source'),
+  KillError: detail('kill_error'),
+  KillReason: detail('kill_reason'),
+  KillTimeout: field(NANOSECONDS, ({ details }) => durationIn(details, 'kill_timeout')),
+  Message: field(TEXT, ({ message, details }) => message || (details['exit_message'] ?? '')),
+  RestartReason: detail('restart_reason'),
+  SetupError: detail('setup_error'),
+  Signal: field(INTEGER, ({ details }) => numberIn(details, 'signal')),
+  StartDelay: field(NANOSECONDS, ({ details }) => numberIn(details, 'start_delay')),
+  TaskSignal: detail('task_signal'),
+  TaskSignalReason: detail('task_signal_reason'),
+  Time: field(UNIX_TIME, (event) => unixNanoseconds(event.timeMs)),
+  Type: field(TEXT, (event) => event.type),
+  ValidationError: detail('validation_error'),
+  VaultError: detail('vault_error'),
+});
+
+/** State of a task, with its newest events. */
+export const TASK_STATE_JSON = computed<TaskState>('TaskState')({
+  Events: field(orNull(listOf(TASK_EVENT)), ({ events }) => (events.length === 0 ? null : events)),
+  Failed: field(FLAG, (task) => task.failed),
+  FinishedAt: field(orNull(TIME), (task) => task.finishedAtMs || null),
+  LastRestart: field(orNull(TIME), (task) => task.lastRestartMs || null),
+  Paused: field(TEXT, () => ''),
+  Restarts: field(INTEGER, (task) => task.restarts),
+  StartedAt: field(orNull(TIME), (task) => task.startedAtMs || null),
+  State: field(oneOf<string>('pending', 'running', 'dead'), (task) => task.state),
+});
+const encodeState = encoderOf(TASK_STATE_JSON);
 
 /** Encodes the states of an allocation's tasks for the API; `null` if there are none. */
 export function encodeTaskStates(states: Readonly<Record<string, TaskState>>): object | null {
   const entries = Object.entries(states);
   return entries.length === 0 ? null : Object.fromEntries(entries.map(([name, state]) => [name, encodeState(state)]));
 }
-
-const encodeState = (state: TaskState) => ({
-  Events: state.events.length === 0 ? null : state.events.map(encodeEvent),
-  Failed: state.failed,
-  FinishedAt: timeOrNull(state.finishedAtMs),
-  LastRestart: timeOrNull(state.lastRestartMs),
-  Paused: '',
-  Restarts: state.restarts,
-  StartedAt: timeOrNull(state.startedAtMs),
-  State: state.state,
-});
-
-function encodeEvent({ type, timeMs, message, displayMessage, details }: TaskEvent): object {
-  const wire: Record<string, unknown> = {
-    Details: message === '' ? details : { message, ...details },
-    DiskLimit: 0,
-    DisplayMessage: displayMessage,
-    ExitCode: numberIn(details, 'exit_code'),
-    FailsTask: details['fails_task'] === 'true',
-    KillTimeout: durationIn(details, 'kill_timeout'),
-    Message: message || (details['exit_message'] ?? ''),
-    Signal: numberIn(details, 'signal'),
-    StartDelay: numberIn(details, 'start_delay'),
-    Time: BigInt(Math.round(timeMs * 1_000)) * 1_000n,
-    Type: type,
-  };
-  for (const [name, detail] of TEXTS) wire[name] = details[detail] ?? '';
-  return wire;
-}
-
-const timeOrNull = (ms: number): string | null => (ms === 0 ? null : encodeTimestamp(ms));
 
 /** 0 if the detail is missing or no integer: signals that a user sends are names. */
 function numberIn(details: Details, name: string): number {

@@ -33,6 +33,9 @@ export interface WireField<T> {
   readonly isZero: (value: T) => boolean;
 }
 
+/** A field whose name and type in JSON can be inferred. They are only markers, so any field is assignable to it. */
+export interface TypedField<T, _Name extends string, _Json> extends WireField<T> {}
+
 // oxlint-disable-next-line typescript/no-explicit-any -- fields of any type make a schema
 export type AnyWireField = WireField<any>;
 // oxlint-disable-next-line typescript/no-explicit-any -- a schema of any object
@@ -211,7 +214,7 @@ const isNothing = (value: unknown): boolean =>
 
 const same = <T>(value: T): T => value;
 
-export function text(name: string, absent = ''): WireField<string> {
+export function text<Name extends string>(name: Name, absent = ''): TypedField<string, Name, string> {
   return {
     name,
     type: { kind: 'text' },
@@ -238,7 +241,7 @@ export function bytes(name: string): WireField<string | undefined> {
   };
 }
 
-export function integer(name: string, absent = 0): WireField<number> {
+export function integer<Name extends string>(name: Name, absent = 0): TypedField<number, Name, number> {
   return {
     name,
     type: { kind: 'integer' },
@@ -268,7 +271,7 @@ export function decimal(name: string, absent = 0): WireField<number> {
   };
 }
 
-export function flag(name: string, absent = false): WireField<boolean> {
+export function flag<Name extends string>(name: Name, absent = false): TypedField<boolean, Name, boolean> {
   return {
     name,
     type: { kind: 'flag' },
@@ -363,12 +366,16 @@ export function nullIfZero<T>(field: WireField<T>): WireField<T> {
   };
 }
 
+interface Encoder<Json> {
+  encode(value: never): Json;
+}
+
 /** An object with its own schema; `undefined` if absent. */
-export function object<T>(
-  name: string,
-  schema: WireSchema<T>,
+export function object<T, Name extends string = string, Json = unknown>(
+  name: Name,
+  schema: WireSchema<T> & Encoder<Json>,
   { sparse = false }: { readonly sparse?: boolean } = {},
-): WireField<T | undefined> {
+): TypedField<T | undefined, Name, Json | null> {
   return {
     name,
     type: { kind: 'object', schema, ...(sparse ? { sparse } : {}) },
@@ -387,11 +394,11 @@ export function object<T>(
 }
 
 /** A list of objects; empty if absent. @param options - `sparse` omits zero values when writing */
-export function list<T>(
-  name: string,
-  schema: WireSchema<T>,
+export function list<T, Name extends string = string, Json = unknown>(
+  name: Name,
+  schema: WireSchema<T> & Encoder<Json>,
   { sparse = false }: { readonly sparse?: boolean } = {},
-): WireField<readonly T[]> {
+): TypedField<readonly T[], Name, Json[] | null> {
   const item = { ...schema, type: { kind: 'object', schema, ...(sparse ? { sparse } : {}) } } as const;
   if (!sparse) return listOf(name, item);
   return listOf(name, {
@@ -401,7 +408,9 @@ export function list<T>(
   });
 }
 
-export function textList(name: string): WireField<readonly string[]> {
+export function textList<Name extends string>(
+  name: Name,
+): TypedField<readonly string[], Name, readonly string[] | null> {
   return listOf(name, text(''));
 }
 
@@ -432,7 +441,9 @@ export function map<T>(name: string, schema: WireSchema<T>): WireField<Readonly<
   return mapOf(name, { ...schema, type: { kind: 'object', schema } });
 }
 
-export function textMap(name: string): WireField<Readonly<Record<string, string>>> {
+export function textMap<Name extends string>(
+  name: Name,
+): TypedField<Readonly<Record<string, string>>, Name, Readonly<Record<string, string>> | null> {
   return mapOf(name, text(''));
 }
 

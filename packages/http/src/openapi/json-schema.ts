@@ -1,65 +1,21 @@
 import type { AnyWireSchema } from '@steppe/domain';
+import type { JsonSchema, ObjectSchema, Shape, WireShape } from '@steppe/domain/internal';
 
-/** The parts of JSON Schema 2020-12 that describe the values of the API. */
-export interface JsonSchema {
-  /** Name under which the document lists the schema in `components`. */
-  readonly title?: string;
-  readonly description?: string;
-  readonly type?: string | readonly string[];
-  readonly format?: string;
-  readonly contentEncoding?: string;
-  readonly pattern?: string;
-  readonly enum?: readonly (string | number | null)[];
-  readonly const?: string | number | boolean;
-  readonly minimum?: number;
-  readonly minLength?: number;
-  readonly properties?: Readonly<Record<string, Shape>>;
-  readonly required?: readonly string[];
-  readonly propertyNames?: { readonly pattern: string };
-  readonly additionalProperties?: Shape | boolean;
-  readonly items?: Shape;
-  readonly anyOf?: readonly Shape[];
-  readonly $ref?: string;
-}
-
-/** The JSON of a {@link AnyWireSchema | wire schema}. Converted lazily, when the document is built. */
-export interface WireShape {
-  readonly wire: AnyWireSchema;
-  /** `full`: every field is present. `sparse`: zero values are omitted. `input`: any field may be omitted. */
-  readonly form: 'full' | 'sparse' | 'input';
-  /** Transforms the schema, for example to omit fields from a list stub. */
-  readonly change?: (schema: ObjectSchema) => JsonSchema;
-}
-
-/** An object with its fields, as conversions from wire schemas return it. */
-export interface ObjectSchema extends JsonSchema {
-  readonly properties: Readonly<Record<string, Shape>>;
-  readonly required: readonly string[];
-}
-
-/** The schema of a value in a request or reply. */
-export type Shape = JsonSchema | WireShape;
-
-export const TEXT: JsonSchema = { type: 'string' };
-export const INTEGER: JsonSchema = { type: 'integer' };
-export const DECIMAL: JsonSchema = { type: 'number' };
-export const FLAG: JsonSchema = { type: 'boolean' };
-export const TIME: JsonSchema = { type: 'string', format: 'date-time' };
-export const NANOSECONDS: JsonSchema = { type: 'integer', format: 'int64', description: 'Nanoseconds.' };
-export const UNIX_TIME: JsonSchema = { type: 'integer', format: 'int64', description: 'Unix time in nanoseconds.' };
-export const ANYTHING: JsonSchema = {};
-
-export const listOf = (items: Shape): JsonSchema => ({ type: 'array', items });
-
-/** Objects whose keys are not known in advance. */
-export const mapOf = (values: Shape): JsonSchema => ({ type: 'object', additionalProperties: values });
-
-export const oneOf = (...values: readonly string[]): JsonSchema => ({ type: 'string', enum: values });
-
-export const orNull = (shape: Shape): JsonSchema =>
-  'wire' in shape || shape.title !== undefined || typeof shape.type !== 'string' || shape.enum !== undefined
-    ? { anyOf: [shape, { type: 'null' }] }
-    : { ...shape, type: [shape.type, 'null'] };
+export {
+  ANYTHING,
+  DECIMAL,
+  FLAG,
+  INTEGER,
+  NANOSECONDS,
+  TEXT,
+  TIME,
+  UNIX_TIME,
+  listOf,
+  mapOf,
+  oneOf,
+  orNull,
+} from '@steppe/domain/internal';
+export type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '@steppe/domain/internal';
 
 /** An object. @param optional - fields that may be missing */
 export const objectOf = (

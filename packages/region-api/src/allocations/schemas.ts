@@ -1,4 +1,5 @@
 import { ALLOC_METRIC_WIRE, ALLOCATED_RESOURCES_WIRE, ALLOCATION_WIRE, JOB_WIRE, NETWORK_WIRE } from '@steppe/domain';
+import { TASK_STATE_JSON } from '@steppe/domain/internal';
 import type { Shape } from '@steppe/http/schema';
 import {
   called,
@@ -18,7 +19,6 @@ import {
   writtenSparsely,
 } from '@steppe/http/schema';
 import { CLIENT_STATUS } from '../shared/statuses.js';
-import { TASK_STATE } from './task-state-schemas.js';
 
 const NOTHING = { type: 'null' };
 const MAYBE = orNull(FLAG);
@@ -26,7 +26,7 @@ const MAYBE = orNull(FLAG);
 const STATUSES = {
   ClientStatus: CLIENT_STATUS,
   DesiredStatus: oneOf('run', 'stop', 'evict'),
-  TaskStates: orNull(mapOf(TASK_STATE)),
+  TaskStates: orNull(mapOf(TASK_STATE_JSON)),
 };
 
 const TRANSITION = named(

@@ -1,20 +1,15 @@
-import { AUTH_METHOD_CONFIG_WIRE, AUTH_METHOD_WIRE, BINDING_RULE_WIRE } from '@steppe/domain/internal';
 import {
-  FLAG,
-  INTEGER,
-  listOf,
-  named,
-  objectOf,
-  oneOf,
-  TEXT,
-  withFields,
-  withoutFields,
-  written,
-} from '@steppe/http/schema';
+  AUTH_METHOD_CONFIG_WIRE,
+  AUTH_METHOD_STUB_JSON,
+  AUTH_METHOD_TYPE,
+  AUTH_METHOD_WIRE,
+  BINDING_RULE_WIRE,
+} from '@steppe/domain/internal';
+import type { JsonSchema } from '@steppe/http/schema';
+import { listOf, oneOf, TEXT, withFields, withoutFields, written } from '@steppe/http/schema';
 import { partial } from '../acl/schemas.js';
 
-const TYPE = oneOf('JWT', 'OIDC');
-const KINDS = { Type: TYPE, TokenLocality: oneOf('local', 'global') };
+const KINDS = { Type: AUTH_METHOD_TYPE, TokenLocality: oneOf('local', 'global') };
 const BIND_TYPE = { BindType: oneOf('policy', 'role', 'management') };
 const WARNINGS = { Warnings: { ...listOf(TEXT), description: 'Likely mistakes. Only in the reply to a write.' } };
 
@@ -24,10 +19,7 @@ export const AUTH_METHOD = written(
   withFields('ACLAuthMethod', { ...KINDS, Config: written(AUTH_METHOD_CONFIG_WIRE) }, WARNINGS),
 );
 
-export const AUTH_METHOD_STUB = named(
-  'ACLAuthMethodListStub',
-  objectOf({ CreateIndex: INTEGER, Default: FLAG, Hash: TEXT, ModifyIndex: INTEGER, Name: TEXT, Type: TYPE }),
-);
+export const AUTH_METHOD_STUB: JsonSchema = AUTH_METHOD_STUB_JSON;
 
 export const AUTH_METHOD_REQUEST = written(AUTH_METHOD_WIRE, (schema) =>
   withFields(

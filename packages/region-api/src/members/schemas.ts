@@ -1,9 +1,9 @@
-import { MEMBER, MEMBER_STATUS } from '@steppe/agent-core/internal';
+import { MEMBER_JSON, MEMBER_STATUS } from '@steppe/domain/internal';
 import { INTEGER, listOf, mapOf, named, NANOSECONDS, objectOf, oneOf, orNull, TEXT, TIME } from '@steppe/http/schema';
 
 export const MEMBERS = named(
   'ServerMembers',
-  objectOf({ Members: listOf(MEMBER), ServerDC: TEXT, ServerName: TEXT, ServerRegion: TEXT }),
+  objectOf({ Members: listOf(MEMBER_JSON), ServerDC: TEXT, ServerName: TEXT, ServerRegion: TEXT }),
 );
 
 export const GOSSIP = named(

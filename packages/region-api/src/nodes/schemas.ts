@@ -1,9 +1,9 @@
-import { NODE_STUB_VIEW, NODE_VIEW } from '@steppe/domain/internal';
+import { NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
 import type { JsonSchema } from '@steppe/http/schema';
 import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT } from '@steppe/http/schema';
 
-export const NODE_STUB: JsonSchema = NODE_STUB_VIEW.schema;
-export const NODE: JsonSchema = NODE_VIEW.schema;
+export const NODE_STUB: JsonSchema = NODE_STUB_JSON;
+export const NODE: JsonSchema = NODE_JSON;
 
 export const NODE_COUNT = named(
   'NodeCount',

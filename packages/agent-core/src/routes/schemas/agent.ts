@@ -1,41 +1,11 @@
-import {
-  ANYTHING,
-  FLAG,
-  INTEGER,
-  listOf,
-  mapOf,
-  named,
-  objectOf,
-  oneOf,
-  orNull,
-  TEXT,
-  TIME,
-} from '@steppe/http/schema';
+import { MEMBER_JSON } from '@steppe/domain/internal';
+import { ANYTHING, FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
 import { LOG_LEVELS } from '@steppe/runtime';
-
-export const MEMBER_STATUS = oneOf('none', 'alive', 'leaving', 'left', 'failed');
-
-export const MEMBER = named(
-  'AgentMember',
-  objectOf({
-    Addr: orNull(TEXT),
-    DelegateCur: INTEGER,
-    DelegateMax: INTEGER,
-    DelegateMin: INTEGER,
-    Name: TEXT,
-    Port: INTEGER,
-    ProtocolCur: INTEGER,
-    ProtocolMax: INTEGER,
-    ProtocolMin: INTEGER,
-    Status: MEMBER_STATUS,
-    Tags: orNull(mapOf(TEXT)),
-  }),
-);
 
 export const AGENT_SELF = named(
   'AgentSelf',
   objectOf(
-    { config: mapOf(ANYTHING), member: MEMBER, stats: mapOf(mapOf(TEXT)) },
+    { config: mapOf(ANYTHING), member: MEMBER_JSON, stats: mapOf(mapOf(TEXT)) },
     { extensions: listOf(objectOf({ Module: TEXT, Name: TEXT }, { Package: TEXT, Version: TEXT })) },
   ),
 );
