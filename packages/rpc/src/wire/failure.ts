@@ -1,4 +1,8 @@
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, integer } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
 import type { RemoteErrorDetail, RpcErrorCode } from '../errors.js';
 import { rpcError } from '../errors.js';
 import { encodeTextFrame, FrameKind } from './frame.js';
@@ -16,11 +20,18 @@ const OWN_CODES: readonly string[] = [
   'RPC_TOO_MANY_CALLS',
 ] satisfies readonly RpcErrorCode[];
 
+const FAILURE = fields({
+  code: v.exactOptional(v.pipe(v.string(), v.nonEmpty())),
+  /** HTTP status of an error with a code. */
+  status: v.exactOptional(integer(400, 599)),
+  message: v.string(),
+});
+
 /** Encodes an error of a handler as a frame, with its message and, if it has them, its code and status. */
 export function encodeFailure(error: unknown): Buffer {
   const detail = isSteppeError(error) ? error.detail : undefined;
   const status = detail !== undefined && 'status' in detail ? detail.status : undefined;
-  const failure = {
+  const failure: Infer<typeof FAILURE> = {
     ...(detail === undefined ? {} : { code: detail.code }),
     ...(typeof status === 'number' ? { status } : {}),
     message: errorMessage(error).slice(0, MAX_MESSAGE_LENGTH),
@@ -30,11 +41,11 @@ export function encodeFailure(error: unknown): Buffer {
 
 /** Decodes the error in a failure frame. An invalid frame also results in an error. */
 export function decodeFailure(payload: Buffer, method: string): SteppeError {
-  const failure = parseJson(payload);
-  if (failure === undefined || !isFailure(failure.value)) {
+  const failure = tryDecodeJson(FAILURE, payload.toString('utf8'));
+  if (failure === undefined) {
     return rpcError({ code: 'RPC_MESSAGE_INVALID', method }, `rpc: the error reply to ${method} is invalid`);
   }
-  const { code, status, message } = failure.value;
+  const { code, status, message } = failure;
   if (code === undefined) return rpcError({ code: 'RPC_REMOTE_FAILED', method }, message);
   if (OWN_CODES.includes(code)) return rpcError({ code: code as 'RPC_METHOD_UNKNOWN', method }, message);
   const detail: RemoteErrorDetail = { code, method, ...(status === undefined ? {} : { status }) };
@@ -49,21 +60,4 @@ export function parseJson(payload: Buffer): { readonly value: unknown } | undefi
     // Not reported here, because the consequences depend on the frame.
     return undefined;
   }
-}
-
-interface FailureWire {
-  readonly code?: string;
-  /** HTTP status of an error with a code. */
-  readonly status?: number;
-  readonly message: string;
-}
-
-function isFailure(value: unknown): value is FailureWire {
-  if (typeof value !== 'object' || value === null) return false;
-  const { code, status, message } = value as Record<keyof FailureWire, unknown>;
-  return (
-    typeof message === 'string' &&
-    (code === undefined || (typeof code === 'string' && code !== '')) &&
-    (status === undefined || (Number.isInteger(status) && (status as number) >= 400 && (status as number) <= 599))
-  );
 }

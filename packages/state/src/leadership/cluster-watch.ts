@@ -1,8 +1,9 @@
 import { errorMessage } from '@steppe/domain';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
-import { rangeEnd } from '../engine/etcd/etcd-keys.js';
+import { rangeEnd, SERVER_RECORD } from '../engine/etcd/etcd-keys.js';
 import type { KeyValue } from '../engine/etcd/wire/etcd-messages.js';
 import { EVENT_PUT } from '../engine/etcd/wire/etcd-messages.js';
 
@@ -98,13 +99,6 @@ export class ClusterWatch {
   }
 }
 
-/** Parses a server record; `undefined` if the value is something else. */
-export function parseRecord(value: Buffer): ServerRecord | undefined {
-  try {
-    const { id, rpcAddress } = JSON.parse(value.toString('utf8')) as Partial<ServerRecord>;
-    return typeof id === 'string' && typeof rpcAddress === 'string' ? { id, rpcAddress } : undefined;
-  } catch {
-    // Not written by Steppe, and therefore not a server of this region.
-    return undefined;
-  }
-}
+/** `undefined` for a value that Steppe has not written, and that is therefore not a server of this region. */
+export const parseRecord = (value: Buffer): ServerRecord | undefined =>
+  tryDecodeJson(SERVER_RECORD, value.toString('utf8'));

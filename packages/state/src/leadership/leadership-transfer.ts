@@ -1,3 +1,5 @@
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-engine.js';
 import type { EtcdKeys } from '../engine/etcd/etcd-keys.js';
@@ -82,12 +84,7 @@ export class LeadershipTransfer {
   }
 }
 
-function parseChosen(value: Buffer): string | undefined {
-  try {
-    const { successor } = JSON.parse(value.toString('utf8')) as { readonly successor?: unknown };
-    return typeof successor === 'string' ? successor : undefined;
-  } catch {
-    // Not written by Steppe.
-    return undefined;
-  }
-}
+const CHOICE = v.object({ successor: v.string() });
+
+/** `undefined` for a value that Steppe has not written. */
+const parseChosen = (value: Buffer): string | undefined => tryDecodeJson(CHOICE, value.toString('utf8'))?.successor;

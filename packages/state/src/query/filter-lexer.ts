@@ -66,7 +66,7 @@ function readToken(
 /** Go's escapes are the same as JSON's, except for a few that are unlikely in a filter. */
 function unquote(quoted: string, expression: string, at: number): string {
   try {
-    return JSON.parse(quoted.replaceAll('\t', String.raw`\t`)) as string;
+    return String(JSON.parse(quoted.replaceAll('\t', String.raw`\t`)));
   } catch {
     throw filterInvalid(expression, at, 'invalid escape sequence');
   }

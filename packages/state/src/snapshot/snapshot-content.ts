@@ -1,18 +1,24 @@
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import type { Infer } from '@steppe/domain/schema/internal';
+import { count, fields, list } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
 import type { StateImage, StoredRow } from '../change/commit.js';
-import { isKey, isTableName } from '../table/table.js';
+import { isKey } from '../table/table.js';
 import { snapshotInvalid } from './snapshot-invalid.js';
-import type { SnapshotSummary, TableHeader } from './snapshot-summary.js';
+import type { SnapshotSummary } from './snapshot-summary.js';
+import { TABLE_HEADER } from './snapshot-summary.js';
 
-/** The first record of a snapshot. */
-export interface SnapshotHeader {
-  readonly format: string;
-  readonly version: number;
-  readonly index: number;
+const HEADER = fields({
+  format: v.string(),
+  version: count,
+  index: count,
   /** Missing in snapshots of the first builds. */
-  readonly term?: number | undefined;
-  readonly createdMs?: number | undefined;
-  readonly tables: readonly TableHeader[];
-}
+  term: v.optional(count),
+  createdMs: v.optional(count),
+  tables: list(TABLE_HEADER),
+});
+/** The first record of a snapshot. */
+export interface SnapshotHeader extends Infer<typeof HEADER> {}
 
 /** A row: position of its table in the header, then the fields of a {@link StoredRow}. */
 export type RowRecord = readonly [
@@ -83,16 +89,12 @@ export function parseRecord(text: Buffer): object {
 }
 
 function checkedHeader(content: object, known: number): SnapshotHeader {
-  const { format, version, index, term, createdMs, tables } = content as Partial<SnapshotHeader>;
+  const { format, version } = content as Partial<SnapshotHeader>;
   if (format !== FORMAT) throw snapshotInvalid('it is not a Steppe snapshot');
   if (version !== known) throw snapshotInvalid(`its version is ${version}, but this release supports ${known}`);
-  const isTable = (table: Partial<TableHeader> | null) =>
-    isTableName(table?.name ?? '') && isIndex(table?.index) && isIndex(table?.rows);
-  const isMade = [term, createdMs].every((each) => each === undefined || isIndex(each));
-  if (!isMade || !isIndex(index) || !Array.isArray(tables) || !tables.every(isTable)) {
-    throw snapshotInvalid('the header is corrupt');
-  }
-  return { format, version, index, term, createdMs, tables: tables as SnapshotHeader['tables'] };
+  const header = tryDecodeValue(HEADER, content);
+  if (header === undefined) throw snapshotInvalid('the header is corrupt');
+  return header;
 }
 
 function checkedRow(record: object): [table: number, row: StoredRow] {

@@ -1,9 +1,17 @@
+import type { Infer, Schema } from '@steppe/domain/schema/internal';
+import { count, fields } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { isTableName } from '../table/table.js';
+
+const tableName: Schema<string> = v.pipe(v.string(), v.check(isTableName));
+
+export const TABLE_HEADER = fields({
+  name: tableName,
+  index: count,
+  rows: count,
+});
 /** A table of a snapshot. */
-export interface TableHeader {
-  readonly name: string;
-  readonly index: number;
-  readonly rows: number;
-}
+export interface TableHeader extends Infer<typeof TABLE_HEADER> {}
 
 /** The contents of a snapshot. */
 export interface SnapshotSummary {

@@ -1,5 +1,6 @@
 import type { Diagnostic, Position } from '@steppe/hcl';
 import { decodeText, errorMessage, goQuote, isSteppeError, similarWord } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import { jsonSyntaxProblem } from '../../specification/json-syntax.js';
 import type { UnknownField } from '../document/unknown-fields.js';
 import { isEmpty, unknownFields } from '../document/unknown-fields.js';
@@ -63,7 +64,7 @@ function readText(given: string, options: ReadOptions): ReadSource {
   if (!/^\s*\{/.test(text)) return readFile(text, options, hclPositions(text));
   let json: Readonly<Record<string, unknown>>;
   try {
-    json = JSON.parse(text) as typeof json;
+    json = parseObject(text);
   } catch (error) {
     return failed(syntaxFinding(jsonSyntaxProblem(text) ?? errorMessage(error), options.name));
   }
@@ -75,6 +76,12 @@ function readText(given: string, options: ReadOptions): ReadSource {
     findingAt(unknownText(field), options.name, positions.ofPath(field.path)),
   );
   return { json: job, errors: [], warnings, positions };
+}
+
+function parseObject(text: string): Readonly<Record<string, unknown>> {
+  const value: unknown = JSON.parse(text);
+  if (!isObject(value)) throw new SyntaxError('expected an object');
+  return value;
 }
 
 /** In the JSON form of HCL, the key is `job`, and the names of jobs are below it. */

@@ -1,3 +1,7 @@
+import type { Infer } from '@steppe/domain/schema/internal';
+import { fields, record } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+
 /** A region's keys in etcd, all below one prefix. */
 export interface EtcdKeys {
   /** Version of the storage format. */
@@ -40,20 +44,22 @@ export function etcdKeys(prefix: string): EtcdKeys {
 /** The end of the range of all keys that begin with `prefix`, which ends in `/`. */
 export const rangeEnd = (prefix: string): string => `${prefix.slice(0, -1)}0`;
 
-/** Written with every commit: links it to the previous one, and distinguishes a retry from another server's write. */
-export interface EtcdHead {
+export const ETCD_HEAD = fields({
   /** Unique id of the write. */
-  readonly id: string;
+  id: v.string(),
   /** Generation of the rows in use. Every replacement of the state picks a new one at random, and none is reused. */
-  readonly generation: number;
+  generation: v.number(),
   /** Difference between index and etcd's revision: 0 until a state with higher indexes is restored. */
-  readonly offset: number;
+  offset: v.number(),
   /** Index of each table's newest change; 0 stands for this commit. */
-  readonly tables: Readonly<Record<string, number>>;
-}
+  tables: record(v.number()),
+});
+/** Written with every commit: links it to the previous one, and distinguishes a retry from another server's write. */
+export interface EtcdHead extends Infer<typeof ETCD_HEAD> {}
 
+export const SERVER_RECORD = fields({
+  id: v.string(),
+  rpcAddress: v.string(),
+});
 /** The value of the leader key and of the server keys. */
-export interface ServerRecord {
-  readonly id: string;
-  readonly rpcAddress: string;
-}
+export interface ServerRecord extends Infer<typeof SERVER_RECORD> {}

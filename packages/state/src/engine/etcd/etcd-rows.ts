@@ -1,9 +1,11 @@
+import { decodeStored } from '@steppe/domain/schema/internal';
 import type { Mutation, StateImage } from '../../change/commit.js';
 import { mutationBytes } from '../../change/commit.js';
 import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import type { EngineLimits } from '../state-engine.js';
 import type { EtcdHead } from './etcd-keys.js';
+import { ETCD_HEAD } from './etcd-keys.js';
 import type { KeyValue, RequestOp, WatchEvent } from './wire/etcd-messages.js';
 import { EVENT_PUT } from './wire/etcd-messages.js';
 
@@ -42,7 +44,10 @@ export const settledTables = ({ tables, revision, offset }: Position): Record<st
 /** @throws STATE_STORAGE_FAILED */
 export function parseHead({ key, value }: KeyValue): EtcdHead {
   try {
-    return JSON.parse(value.toString('utf8')) as EtcdHead;
+    return decodeStored(ETCD_HEAD, JSON.parse(value.toString('utf8')), {
+      name: 'head',
+      required: ['generation', 'offset', 'tables'],
+    });
   } catch (error) {
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd's key ${key.toString('utf8')} is corrupt`, error);
   }
