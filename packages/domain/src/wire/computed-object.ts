@@ -27,21 +27,25 @@ export const computed =
     const sorted = Object.entries<ComputedField<Source, unknown>>(fields)
       .map(([name, { schema, encode, isOptional = false }]) => ({ name, schema, encode, isOptional }))
       .toSorted((a, b) => compareBytes(a.name, b.name));
-    const required = sorted.filter(({ isOptional }) => !isOptional).map(({ name }) => name);
-    const properties = Object.fromEntries(sorted.map(({ name, schema }) => [name, schema]));
+    const always = sorted.filter(({ isOptional }) => !isOptional);
+    const optional = sorted.filter(({ isOptional }) => isOptional);
+    const schema: JsonSchema = {
+      ...(title !== undefined && { title }),
+      type: 'object',
+      properties: Object.fromEntries(sorted.map((each) => [each.name, each.schema])),
+      required: always.map(({ name }) => name),
+    };
     // V8 turns an object into a hash table if many computed keys are added to it, but not if they are overwritten.
-    const template = Object.fromEntries(required.map((name) => [name, null]));
-    return withEncoder(
-      { ...(title !== undefined && { title }), type: 'object', properties, required },
-      (source: Source) => {
-        const json: Record<string, unknown> = { ...template };
-        for (const { name, encode, isOptional } of sorted) {
-          const value = encode(source);
-          if (!isOptional || value !== undefined) json[name] = value;
-        }
-        return json as JsonOf<Fields>;
-      },
-    );
+    const template = Object.fromEntries(always.map(({ name }) => [name, null]));
+    return withEncoder(schema, (source: Source) => {
+      const json: Record<string, unknown> = { ...template };
+      for (const { name, encode } of always) json[name] = encode(source);
+      for (const { name, encode } of optional) {
+        const value = encode(source);
+        if (value !== undefined) json[name] = value;
+      }
+      return json as JsonOf<Fields>;
+    });
   };
 
 /** Declares fields that several objects share. */
