@@ -44,7 +44,7 @@ export async function run(): Promise<string> {
     await region.start();
     return await soak(region, minutes);
   } finally {
-    await region.stop();
+    await region.cluster.stop();
   }
 }
 
@@ -106,7 +106,7 @@ function samplesTable(samples: readonly Sample[]): string {
 async function measure(region: ProbedRegion): Promise<readonly Measurement[]> {
   const totals = [
     { name: 'processes', value: region.agents.flatMap(({ pid }) => processTree(pid)).length },
-    { name: 'files', value: countFiles(region.directory) },
+    { name: 'files', value: countFiles(region.cluster.directory) },
   ];
   const usages = region.processes().map(async (each) => {
     const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${each.pid}/status`, 'latin1'))?.[1]);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 
 const TOKENS = {
   ...SPEC_TOKENS,

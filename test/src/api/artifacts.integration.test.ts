@@ -8,11 +8,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
+import { runJob, shellTask } from './running-job.js';
 import { jobOf } from './scheduling-agent.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
 
 /** Downloads with the built program, because only this process compiles sources on the fly. */
 const realDownloadsModule = new ContainerModule(({ rebind }) => {

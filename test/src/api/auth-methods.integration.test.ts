@@ -10,9 +10,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { finished, steppe } from '../e2e/built-agent.js';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, SPEC_TOKENS, startServerAgent } from './test-agent.js';
+import { finished, steppe } from '../kit/programs.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
 
 const SECRET = 'open sesame';
 const PEM_KEY = generateKeyPairSync('rsa', { modulusLength: 1_024 })

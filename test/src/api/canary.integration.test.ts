@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { diskFiles, loadAgentConfig } from '@steppe/config';
-import { secretOf, SPEC_TOKENS, startDevAgent } from './test-agent.js';
+import { secretOf, SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -2,10 +2,11 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { appendFileSync, mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startDevAgent } from './test-agent.js';
+import { runJob, shellTask } from './running-job.js';
 
 const TOKENS = {
   reader: 'namespace "default" { capabilities = ["read-fs"] }',

@@ -3,10 +3,11 @@ import { eventually } from '@steppe/testing';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startServerAgent, startWorkerAgent } from './test-agent.js';
+import { runJob, shellTask } from './running-job.js';
 
 const TOKENS = {
   keeper: 'namespace "default" { capabilities = ["alloc-lifecycle", "read-job", "read-logs"] }',

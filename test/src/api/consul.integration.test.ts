@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, FakeConsul } from '@steppe/testing';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
+import { runJob, shellTask } from './running-job.js';
 
 const consul = new FakeConsul();
 let agent: TestAgent;

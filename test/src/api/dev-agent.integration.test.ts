@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { Agent as ConnectionPool, request } from 'node:http';
 import { closedPort, eventually } from '@steppe/testing';
-import { ObservedClock } from '../settings/observed-clock.js';
+import { ObservedClock } from '../kit/observed-clock.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { firstFormat, recordsOf } from './snapshot-text.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
 
 const clock = new ObservedClock();
 let agent: TestAgent;

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { eventually } from '@steppe/testing';
-import type { TestAgent } from './test-agent.js';
-import { startServerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startServerAgent } from '../kit/test-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
 let server: TestAgent;

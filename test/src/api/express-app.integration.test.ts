@@ -8,8 +8,8 @@ import type { IncomingMessage, RequestListener, RequestOptions } from 'node:http
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

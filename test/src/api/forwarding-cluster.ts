@@ -2,27 +2,23 @@ import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
 import type { RpcSecurity } from '@steppe/rpc';
-import type { Logger as LoggerType, MetricsReader } from '@steppe/runtime';
-import { silentLogger } from '@steppe/runtime';
-import { DefaultMetrics, Logger } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import type { TestAgent, TestAgentOptions } from './test-agent.js';
-import { startServerAgent, startWorkerAgent } from './test-agent.js';
+import { tlsFixture } from '../kit/agent-config.js';
+import type { TestAgent, TestAgentOptions } from '../kit/test-agent.js';
+import { startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 
 /** The regions in the certificates of the fixtures. */
 export const NORTH = 'global';
 const SOUTH = 'elsewhere';
 
-export interface ClusterOptions extends TestAgentOptions {
+export interface RegionsOptions extends TestAgentOptions {
   /** How agents authenticate each other; default: not at all, because they are on one machine. */
   readonly security?: 'none' | 'certificates';
   /** Settings only for the server of south. */
   readonly southSettings?: Layer;
 }
 
-export interface Cluster {
+export interface TwoRegions {
   readonly north: TestAgent;
   readonly south: TestAgent;
   /** Two client agents in north. */
@@ -30,35 +26,23 @@ export interface Cluster {
   /** RPC address of the server of north, as `host:port`. */
   readonly rpcAddress: string;
   readonly nodeIds: readonly [string, string];
-  /** Logger of each agent. */
-  readonly loggers: Map<TestAgent, LoggerType>;
-  /** Current metrics of each agent; those of the API may be an interval old. */
-  readonly metrics: Map<TestAgent, MetricsReader | undefined>;
   stop(): Promise<void>;
 }
 
 /** Starts two joined regions with one server each, and two workers connected to the server of north. */
-export async function startCluster({
+export async function startTwoRegions({
   security = 'none',
   southSettings = {},
   ...options
-}: ClusterOptions = {}): Promise<Cluster> {
-  const loggers = new Map<TestAgent, LoggerType>();
-  const metrics: Cluster['metrics'] = new Map();
-  const start = async (
+}: RegionsOptions = {}): Promise<TwoRegions> {
+  const start = (
     create: (options: TestAgentOptions) => Promise<TestAgent>,
     name: string,
     region: string,
     certificate: string,
     settings: NonNullable<TestAgentOptions['settings']>,
-  ): Promise<TestAgent> => {
-    let logger = silentLogger;
-    let reader: MetricsReader | undefined;
-    const spy = new ContainerModule(({ onActivation }) => {
-      onActivation(Logger, (_, instance) => (logger = instance));
-      onActivation(DefaultMetrics, (_, instance) => (reader = instance));
-    });
-    const agent = await create({
+  ): Promise<TestAgent> =>
+    create({
       ...options,
       settings: {
         name,
@@ -68,12 +52,7 @@ export async function startCluster({
         ...options.settings,
         ...settings,
       },
-      modules: [spy],
     });
-    loggers.set(agent, logger);
-    metrics.set(agent, reader);
-    return agent;
-  };
   const server = { server: { gossipProfile: 'local', enabled: true, bootstrapExpect: 1 } };
   const [north, south] = [
     await start(startServerAgent, 'alder', NORTH, 'server-global', server),
@@ -118,8 +97,6 @@ export async function startCluster({
     workers,
     rpcAddress,
     nodeIds,
-    loggers,
-    metrics,
     stop: async () => {
       await Promise.all(workers.map((worker) => worker.stop()));
       await Promise.all([north.stop(), south.stop()]);
@@ -127,21 +104,18 @@ export async function startCluster({
   };
 }
 
-const fixture = (name: string): string =>
-  fileURLToPath(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
-
 const tlsOf = (certificate: string): Layer => ({
   rpc: true,
   verifyServerHostname: true,
-  caFile: fixture('ca'),
-  certFile: fixture(certificate),
-  keyFile: fixture(`${certificate}-key`),
+  caFile: tlsFixture('ca'),
+  certFile: tlsFixture(certificate),
+  keyFile: tlsFixture(`${certificate}-key`),
 });
 
 /** RPC certificates and checks for the security of the cluster. */
-export function rpcSecurity(security: ClusterOptions['security']): RpcSecurity {
+export function rpcSecurity(security: RegionsOptions['security']): RpcSecurity {
   if (security !== 'certificates') return {};
-  const pem = (name: string): Buffer => readFileSync(fixture(name));
+  const pem = (name: string): Buffer => readFileSync(tlsFixture(name));
   const tls = { ca: pem('ca'), cert: pem('client'), key: pem('client-key'), verifyServerHostname: true };
   return { tls: () => tls };
 }

@@ -9,12 +9,12 @@ import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { madeUpNode } from '../e2e/made-up-node.js';
-import type { Cluster } from './forwarding-cluster.js';
-import { NORTH, rpcSecurity, startCluster } from './forwarding-cluster.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
+import type { TwoRegions } from './forwarding-cluster.js';
+import { NORTH, rpcSecurity, startTwoRegions } from './forwarding-cluster.js';
 import { openStream } from './open-stream.js';
 import { recordsOf } from './snapshot-text.js';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startServerAgent } from './test-agent.js';
 
 const NodeRegister = defineRpcMethod<{ readonly node: NodeRegistration; readonly secretId: string }, unknown>(
   'Node.Register',
@@ -80,17 +80,17 @@ async function download({ url }: TestAgent, path: string) {
 }
 
 /** Number of requests from other agents that this agent is answering. */
-async function requestsServed({ metrics }: Cluster, agent: TestAgent): Promise<number> {
+async function requestsServed(agent: TestAgent): Promise<number> {
   // A round trip, in which short requests can end.
   await agent.request('/v1/agent/health');
-  const gauges = metrics.get(agent)?.latest().gauges ?? [];
+  const gauges = agent.metrics?.latest().gauges ?? [];
   return gauges.reduce((sum, { name, value }) => (name.endsWith('rpc.requests_in_flight') ? sum + value : sum), 0);
 }
 
 describe.each(['none', 'certificates'] as const)('requests that name another agent, security: %s', (security) => {
-  let cluster: Cluster;
+  let cluster: TwoRegions;
   beforeAll(async () => {
-    cluster = await startCluster({ security });
+    cluster = await startTwoRegions({ security });
   });
   afterAll(() => cluster.stop());
 
@@ -323,7 +323,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
   });
 
   test('logs are streamed live from any agent, and the stream ends there when the reader disconnects', async () => {
-    const { north, south, workers, nodeIds, loggers } = cluster;
+    const { north, south, workers, nodeIds } = cluster;
     for (const [asked, search, from] of [
       [north, `node_id=${nodeIds[0]}`, workers[0]],
       [workers[1], `node_id=${nodeIds[0]}`, workers[0]],
@@ -332,14 +332,14 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
       [south, `region=global&node_id=${nodeIds[1]}`, workers[1]],
       [workers[0], 'region=elsewhere&server_id=birch.elsewhere', south],
     ] as const) {
-      const served = (): Promise<number> => requestsServed(cluster, from);
+      const served = (): Promise<number> => requestsServed(from);
       // Client nodes always have a request for their allocations open at a server, and occasionally a second one.
       const before = Math.min(await served(), await served(), await served());
       const stream = await openStream(asked, `/v1/agent/monitor?log_level=warn&plain=true&${search}`);
       expect([stream.response.status, stream.response.headers.get('content-type')]).toEqual([200, 'text/plain']);
       const line = `for ${search}`;
       // The headers mean that the other agent has started its stream, so it includes everything logged from now on.
-      loggers.get(from)?.named('test').warn(line);
+      from.logger.named('test').warn(line);
       expect(await stream.readUntil(line)).toMatch(/\[WARN\] {2}test: for /);
       expect(await served()).toBeGreaterThan(before);
       stream.leave();
@@ -422,7 +422,7 @@ describe('a region without a leader', () => {
 
 describe('settings of the answering agent', () => {
   test('its enable_debug applies, not that of the agent that received the request', async () => {
-    const cluster = await startCluster({ southSettings: { enableDebug: false } });
+    const cluster = await startTwoRegions({ southSettings: { enableDebug: false } });
     for (const agent of [cluster.north, cluster.workers[0]]) {
       expect(await agent.request('/v1/agent/host?region=elsewhere&server_id=leader')).toMatchObject({
         status: 403,
@@ -437,9 +437,9 @@ describe('settings of the answering agent', () => {
 describe.each(['none', 'certificates'] as const)(
   'the answering agent checks permissions again, security: %s',
   (security) => {
-    let cluster: Cluster;
+    let cluster: TwoRegions;
     beforeAll(async () => {
-      cluster = await startCluster({ tokens: SPEC_TOKENS, security });
+      cluster = await startTwoRegions({ tokens: SPEC_TOKENS, security });
     });
     afterAll(() => cluster.stop());
 

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/domain';
-import type { TestAgent } from './test-agent.js';
-import { startServerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startServerAgent } from '../kit/test-agent.js';
 
 const running: TestAgent[] = [];
 afterEach(async () => {

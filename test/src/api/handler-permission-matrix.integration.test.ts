@@ -3,10 +3,11 @@ import type { AnyHttpRoute } from '@steppe/agent';
 import { ConsoleEntry } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent } from '../kit/test-agent.js';
+import { runJob, shellTask } from './running-job.js';
 import { jobOf, uuidOf } from './scheduling-agent.js';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startDevAgent } from './test-agent.js';
 
 const everythingIn = (name: string): string => `
   namespace "${name}" {

@@ -3,9 +3,9 @@ import type { Reply } from '@steppe/agent';
 import { bytes, defineRoute, empty, json } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { ContainerModule } from 'inversify';
+import { startServerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
-import { startServerAgent } from './test-agent.js';
 
 const INVALID = { 'X-Name': 'задача' };
 const UNWRITABLE: Readonly<Record<string, Reply>> = {

@@ -6,9 +6,9 @@ import { ACL_POLICIES, ACL_TOKENS } from '@steppe/state';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
+import { secretOf } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
-import { secretOf } from './test-agent.js';
 
 const SECRET = json('secret');
 const DENIED = plainText(403, 'denied');

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
+import { realTasksModule } from '../kit/real-tasks.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
-import { realTasksModule, shellTask } from './running-job.js';
-import { startDevAgent } from './test-agent.js';
+import { shellTask } from './running-job.js';
 
 interface Stub {
   readonly ID: string;

@@ -7,11 +7,11 @@ import { ContainerModule } from 'inversify';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ObservedClock } from '../settings/observed-clock.js';
+import { ObservedClock } from '../kit/observed-clock.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from './test-agent.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-history-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

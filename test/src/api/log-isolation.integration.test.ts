@@ -8,12 +8,12 @@ import type { IncomingMessage } from 'node:http';
 import { get as httpGet } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cluster } from './forwarding-cluster.js';
-import { startCluster } from './forwarding-cluster.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
+import type { TwoRegions } from './forwarding-cluster.js';
+import { startTwoRegions } from './forwarding-cluster.js';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from './test-agent.js';
 
 /** Disables the ring, so that records a reader misses are lost instead of read from it. */
 const NO_RING = { logRing: { enabled: false } };
@@ -191,27 +191,27 @@ describe('a stalled reader', () => {
 });
 
 describe('streams between agents', () => {
-  let cluster: Cluster;
+  let cluster: TwoRegions;
   beforeAll(async () => {
-    cluster = await startCluster({ settings: { logLevel: 'OFF', ...NO_RING } });
+    cluster = await startTwoRegions({ settings: { logLevel: 'OFF', ...NO_RING } });
   });
   afterAll(() => cluster.stop());
 
   test.each(['plain=true', 'plain=true&logger=burst'])(
     'a stalled reader blocks the stream at its source, which drops lines and reports their number: monitor?%s',
     async (search) => {
-      const { south, workers, nodeIds, loggers } = cluster;
+      const { south, workers, nodeIds } = cluster;
       // Passes through two servers to the node.
       const reader = await StallingReader.open(
         south,
         `/v1/agent/monitor?${search}&log_level=warn&region=global&node_id=${nodeIds[0]}`,
       );
       reader.stall();
-      const log = loggers.get(workers[0])?.named('burst');
+      const log = workers[0].logger.named('burst');
       const filler = 'x'.repeat(16_000);
       const sent = 3_000;
       for (let i = 0; i < sent; i += 1) {
-        log?.warn('line', { i, filler });
+        log.warn('line', { i, filler });
         if (i % 50 === 0) await new Promise((resolve) => setTimeout(resolve, 2));
       }
       reader.resume();
@@ -224,20 +224,20 @@ describe('streams between agents', () => {
   );
 
   test('numbered events come from the named agent and can be resumed', async () => {
-    const { north, workers, nodeIds, loggers } = cluster;
-    const log = loggers.get(workers[1])?.named('far');
+    const { north, workers, nodeIds } = cluster;
+    const log = workers[1].logger.named('far');
     const path = `/v1/agent/monitor?log_level=warn&logger=far&node_id=${nodeIds[1]}`;
     const first = await openStream(north, path, { headers: { Accept: 'text/event-stream' } });
     streams.push(first);
     expect(first.response.headers.get('content-type')).toBe('text/event-stream');
-    log?.warn('one');
+    log.warn('one');
     const id = Number(/id: (\d+)\ndata: .*far: one\n/.exec(await first.readUntil('one\n\n'))?.[1]);
-    log?.warn('missed');
+    log.warn('missed');
     const again = await openStream(workers[0], path, {
       headers: { Accept: 'text/event-stream', 'Last-Event-ID': `${id}` },
     });
     streams.push(again);
-    log?.warn('two');
+    log.warn('two');
     const text = await again.readUntil('two\n\n');
     expect(text).toMatch(new RegExp(`event: gap\ndata: \\{"from":${id + 1},"lost":\\d+,"to":\\d+\\}\n`));
   });

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
+import { runJob, shellTask } from './running-job.js';
 import { jobOf } from './scheduling-agent.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent, startServerAgent } from './test-agent.js';
 
 const HOST = 'host';
 const NODE = [HOST, 'datacenter', 'node_class', 'node_id', 'node_pool', 'node_scheduling_eligibility', 'node_status'];

@@ -4,8 +4,8 @@ import { eventually } from '@steppe/testing';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from '../kit/test-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
 const TOKEN_PATH = '/v1/acl/identity/client-introduction-token';

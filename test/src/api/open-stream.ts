@@ -1,5 +1,5 @@
-import type { TestAgent } from './test-agent.js';
-import { secretOf } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf } from '../kit/test-agent.js';
 
 export interface OpenStream {
   readonly response: Response;

@@ -4,8 +4,8 @@ import type { AclCheck } from '@steppe/acl';
 import { allows, compileAcl, parsePolicy } from '@steppe/acl';
 import type { AnyHttpRoute, Requirement } from '@steppe/agent';
 import { Query, requirementOf } from '@steppe/agent';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 
 /** The policies of each token, by its name. */
 const POLICIES = {

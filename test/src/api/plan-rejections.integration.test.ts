@@ -6,7 +6,7 @@ import { ServiceScheduler } from '@steppe/scheduler/di';
 import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { ObservedClock } from '../settings/observed-clock.js';
+import { ObservedClock } from '../kit/observed-clock.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 

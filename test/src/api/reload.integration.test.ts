@@ -4,8 +4,8 @@ import { withSettings } from '@steppe/config';
 import { request as httpsRequest } from 'node:https';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent, startServerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent | undefined;
 afterEach(async () => {

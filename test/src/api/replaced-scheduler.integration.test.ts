@@ -4,7 +4,7 @@ import { Clock, provide, Random } from '@steppe/runtime/di';
 import { builtInScheduler } from '@steppe/scheduler';
 import { BatchScheduler } from '@steppe/scheduler/di';
 import { ContainerModule } from 'inversify';
-import { startServerAgent } from './test-agent.js';
+import { startServerAgent } from '../kit/test-agent.js';
 
 const rule = new ContainerModule(({ bind }) => {
   bind(PlacementRule).toConstantValue({ name: 'never', isFeasible: () => false });

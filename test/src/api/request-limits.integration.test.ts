@@ -3,16 +3,16 @@ import { eventually } from '@steppe/testing';
 import type { ClientRequest } from 'node:http';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import type { Cluster } from './forwarding-cluster.js';
-import { startCluster } from './forwarding-cluster.js';
-import type { TestAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import type { TwoRegions } from './forwarding-cluster.js';
+import { startTwoRegions } from './forwarding-cluster.js';
 
 const PART = Buffer.alloc(1_000_000, ' ');
 const open: ClientRequest[] = [];
-let cluster: Cluster;
+let cluster: TwoRegions;
 
 beforeAll(async () => {
-  cluster = await startCluster({ tokens: {}, settings: { acl: { policyTtlMs: 1 } } });
+  cluster = await startTwoRegions({ tokens: {}, settings: { acl: { policyTtlMs: 1 } } });
   const body = JSON.stringify({ Name: 'anonymous', Rules: 'namespace "default" { capabilities = ["read-job"] }' });
   await cluster.north.request('/v1/acl/policy/anonymous', { method: 'PUT', token: 'root', body });
 });

@@ -2,9 +2,9 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { RPC_HOLD_MS } from '@steppe/region';
 import { closedPort, eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
-import { ObservedClock } from '../settings/observed-clock.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
+import { ObservedClock } from '../kit/observed-clock.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 
 const running: TestAgent[] = [];
 const started = async (agent: Promise<TestAgent>): Promise<TestAgent> => {

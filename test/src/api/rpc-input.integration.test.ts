@@ -7,8 +7,8 @@ import { ALLOCATIONS, BUILT_IN_TABLES, NODES } from '@steppe/state';
 import { StateStore } from '@steppe/state/di';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startServerAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent } from '../kit/test-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
 // These tests run over the method table of a server, so they cover each new method.

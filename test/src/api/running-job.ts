@@ -1,11 +1,6 @@
-import { RawExecDriver } from '@steppe/client';
-import { RawExecDriver as RawExecDriverToken } from '@steppe/client/di';
-import { Clock } from '@steppe/runtime/di';
 import { eventually } from '@steppe/testing';
-import { ContainerModule } from 'inversify';
-import { fileURLToPath } from 'node:url';
+import type { TestAgent } from '../kit/test-agent.js';
 import { jobOf } from './scheduling-agent.js';
-import type { TestAgent } from './test-agent.js';
 
 export interface RunningAlloc {
   readonly ID: string;
@@ -22,17 +17,6 @@ export interface RunningAlloc {
     >
   >;
 }
-
-/** Runs tasks with the built supervisor, because only this process compiles sources on the fly. */
-export const realTasksModule = new ContainerModule(({ rebind }) => {
-  const built = new URL('../../../packages/client/dist/drivers/supervisor/task-supervisor.js', import.meta.url);
-  rebind(RawExecDriverToken)
-    .toResolvedValue(
-      (clock: Clock) => new RawExecDriver({ enabled: true }, { clock, program: fileURLToPath(built) }),
-      [Clock],
-    )
-    .inSingletonScope();
-});
 
 /** A task that runs a shell script. */
 export const shellTask = (Name: string, script: string, rest: object = {}) => ({

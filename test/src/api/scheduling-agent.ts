@@ -1,13 +1,10 @@
 import type { Allocation, Evaluation, Node } from '@steppe/domain';
 import type { Layer } from '@steppe/config';
 import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain';
-import { HttpRouteContribution } from '@steppe/agent/di';
 import type { StateStore, Unindexed } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
-import { StateStore as StateStoreToken } from '@steppe/state/di';
-import { ContainerModule } from 'inversify';
-import type { TestAgent, TestAgentOptions } from './test-agent.js';
-import { startServerAgent } from './test-agent.js';
+import type { TestAgent, TestAgentOptions } from '../kit/test-agent.js';
+import { startServerAgent } from '../kit/test-agent.js';
 
 export interface SchedulingAgent extends TestAgent {
   /** The state of the region, for writing the results of schedulers and nodes. */
@@ -26,22 +23,8 @@ const NO_WORKERS: Layer = { server: { enabled: true, bootstrapExpect: 1, numSche
 
 /** Starts a server that schedules nothing; the tests write the results of schedulers and nodes into its state. */
 export async function startSchedulingAgent(options: TestAgentOptions = {}): Promise<SchedulingAgent> {
-  let state: StateStore | undefined;
-  const capture = new ContainerModule(({ bind }) => {
-    bind(HttpRouteContribution).toResolvedValue(
-      (store: StateStore) => {
-        state = store;
-        return { routes: [] };
-      },
-      [StateStoreToken],
-    );
-  });
-  const agent = await startServerAgent({
-    settings: NO_WORKERS,
-    ...options,
-    modules: [...(options.modules ?? []), capture],
-  });
-  const store = state as unknown as StateStore;
+  const agent = await startServerAgent({ settings: NO_WORKERS, ...options });
+  const store = agent.stateStore();
   const withToken = (token: string | undefined) => (token === undefined ? {} : { token });
   return {
     ...agent,

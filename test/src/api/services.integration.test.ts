@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
-import { realTasksModule, runJob, shellTask } from './running-job.js';
+import { runJob, shellTask } from './running-job.js';
 import { jobOf } from './scheduling-agent.js';
-import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
 
 interface Instance {
   readonly ID: string;

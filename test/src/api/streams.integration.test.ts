@@ -7,8 +7,8 @@ import { ContainerModule } from 'inversify';
 import { mkdtempSync, rmSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestAgent } from './test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 
 let logger: LoggerType;
 /** Gives the tests the agent's own logger, so that they can write to its log. */

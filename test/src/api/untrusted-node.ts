@@ -5,7 +5,7 @@ import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runt
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { madeUpNode } from '../e2e/made-up-node.js';
-import type { TestAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
 
 export async function rpcAddressOf(server: TestAgent): Promise<string> {
   const { Members } = (await server.request('/v1/agent/members', { token: 'root' })).json() as {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
+import { startWorkerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
-import { startWorkerAgent } from './test-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
 interface Row {

@@ -2,11 +2,11 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { secretOf } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { startSchedulingAgent } from './scheduling-agent.js';
 import { recordsOf } from './snapshot-text.js';
-import { secretOf } from './test-agent.js';
 
 const TOKENS = {
   writer: 'namespace "default" { variables { path "w/*" { capabilities = ["write"] } } }',

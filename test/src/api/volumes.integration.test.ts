@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestAgent } from './test-agent.js';
-import { secretOf, startDevAgent } from './test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent } from '../kit/test-agent.js';
 
 interface Volume {
   readonly ID: string;

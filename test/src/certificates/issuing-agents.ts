@@ -1,16 +1,17 @@
 import type { CertificateAuthority } from '@steppe/certificates';
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames } from '@steppe/certificates/internal';
-import { ownLoopbackHost } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
-import type { ConfiguredAgent, StartOptions } from '../settings/configured-agents.js';
-import { ConfiguredAgents, SERVER_ROLE, soon } from '../settings/configured-agents.js';
-import { HOUR_MS } from '../settings/observed-clock.js';
+import type { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent, StartOptions } from '../kit/configured-agent.js';
+import { embedAgent, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
+import { HOUR_MS } from '../kit/observed-clock.js';
 
 export const newCa = (): Promise<CertificateAuthority> =>
   createCa({ name: 'Test CA', nowMs: Date.now() - 100 * HOUR_MS, lifetimeMs: 10_000 * HOUR_MS });
@@ -45,42 +46,47 @@ export interface Machine extends ConfiguredAgent {
   readonly call: (path: string, options?: CallOptions) => Promise<Answer>;
 }
 
-/** Agents with mutual TLS, whose servers issue certificates. */
-export class IssuingAgents extends ConfiguredAgents {
-  readonly ca: CertificateAuthority;
+/** Starts a server with mutual TLS that issues certificates. */
+export async function startIssuer(
+  cluster: Cluster,
+  ca: CertificateAuthority,
+  options: MachineOptions = {},
+): Promise<Machine> {
+  const server = await startMachine(cluster, ca, 'server', options);
+  await eventually(async () => {
+    if ((await server.call('/v1/status/leader')).status !== 200) throw new Error('no leader');
+  });
+  return server;
+}
 
-  constructor(ca: CertificateAuthority) {
-    super();
-    this.ca = ca;
-  }
+export function startNode(
+  cluster: Cluster,
+  ca: CertificateAuthority,
+  server: Machine,
+  options: MachineOptions = {},
+): Promise<Machine> {
+  const settings = `client { servers = ["${server.host}"] } ${options.settings ?? ''}`;
+  return startMachine(cluster, ca, 'client', { ...options, settings });
+}
 
-  async issuer(options: MachineOptions = {}): Promise<Machine> {
-    const server = await this.#machine('server', options);
-    await soon(async () => {
-      if ((await server.call('/v1/status/leader')).status !== 200) throw new Error('no leader');
-    });
-    return server;
-  }
-
-  node(server: Machine, options: MachineOptions = {}): Promise<Machine> {
-    const settings = `client { servers = ["${server.host}"] } ${options.settings ?? ''}`;
-    return this.#machine('client', { ...options, settings });
-  }
-
-  async #machine(role: 'server' | 'client', options: MachineOptions): Promise<Machine> {
-    const { host = ownLoopbackHost(), ageHours = 0, settings = '' } = options;
-    const hosts = role === 'server' ? [host, 'api.example', '127.9.9.9'] : [];
-    const file = await writeTlsFiles(this.directory, this.ca, { role, hosts, ageHours });
-    const tls = `tls {
+async function startMachine(
+  cluster: Cluster,
+  ca: CertificateAuthority,
+  role: 'server' | 'client',
+  options: MachineOptions,
+): Promise<Machine> {
+  const { host = ownLoopbackHost(), ageHours = 0, settings = '' } = options;
+  const hosts = role === 'server' ? [host, 'api.example', '127.9.9.9'] : [];
+  const file = await writeTlsFiles(cluster.directory, ca, { role, hosts, ageHours });
+  const tls = `tls {
       http = true rpc = true verify_server_hostname = true auto_renew = true
       ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
       ${role === 'server' ? `ca_key_file = "${file('ca-key')}" certificate_ttl = "20h"` : ''}
     }`;
-    const agent = await (role === 'server'
-      ? this.start([SERVER_ROLE, tls, settings], undefined, { ...options, host })
-      : this.worker(`${tls} ${settings}`, { ...options, host }));
-    return { ...agent, file, call: (path, given) => call(host, role, path, { ca: this.ca.certificate, ...given }) };
-  }
+  const agent = await (role === 'server'
+    ? embedAgent(cluster, [SERVER_ROLE, tls, settings], { ...options, host })
+    : embedWorker(cluster, `${tls} ${settings}`, { ...options, host }));
+  return { ...agent, file, call: (path, given) => call(host, role, path, { ca: ca.certificate, ...given }) };
 }
 
 /** Writes the files of an agent to a new directory in `parent`. Its certificate lasts ten hours. */

@@ -3,27 +3,29 @@ import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { caPin, formatJoinToken, namesIn, parseJoinToken } from '@steppe/certificates/internal';
 import { NODES } from '@steppe/state';
 import { JOIN_TOKENS } from '@steppe/state/internal';
+import { eventually } from '@steppe/testing';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { soon } from '../settings/configured-agents.js';
-import { HOUR_MS } from '../settings/observed-clock.js';
+import { Cluster } from '../kit/cluster.js';
+import { HOUR_MS } from '../kit/observed-clock.js';
 import type { Machine } from './issuing-agents.js';
-import { IssuingAgents, newCa } from './issuing-agents.js';
+import { newCa, startIssuer, startNode } from './issuing-agents.js';
 
 const GOSSIP_KEY = Buffer.alloc(32, 7).toString('base64');
 const STATE_SECRET = 'state secret '.repeat(3).trim();
-const agents = new IssuingAgents(await newCa());
-const auditFile = join(agents.directory, 'audit.log');
+const cluster = new Cluster();
+const authority = await newCa();
+const auditFile = join(cluster.directory, 'audit.log');
 const CSR = await createCertificateRequest(createKey());
 let server: Machine;
 let root = '';
 let nodeWriter = '';
 
 beforeAll(async () => {
-  const secretFile = join(agents.directory, 'secret');
+  const secretFile = join(cluster.directory, 'secret');
   writeFileSync(secretFile, `${STATE_SECRET}\n`);
-  server = await agents.issuer({
+  server = await startIssuer(cluster, authority, {
     settings: `acl { enabled = true } audit_log { enabled = true path = "${auditFile}" }
       server { encrypt = "${GOSSIP_KEY}" state { secret_file = "${secretFile}" } }`,
   });
@@ -32,10 +34,7 @@ beforeAll(async () => {
   await server.call('/v1/acl/policy/n', { body: { Name: 'n', Rules: 'node { policy = "write" }' }, token: root });
   nodeWriter = (await put('/v1/acl/token', { Type: 'client', Policies: ['n'] }))['SecretID'] ?? '';
 });
-afterAll(async () => {
-  await agents.stopAll();
-  agents.removeFiles();
-});
+afterAll(() => cluster.stop());
 
 const create = (body: object, token = root) => server.call('/v1/join-tokens', { body, token });
 async function newToken(Role: string, TTL = ''): Promise<{ readonly id: string; readonly text: string }> {
@@ -52,11 +51,11 @@ test('a token pins the CA, names a server, and expires by its role', async () =>
     ['client', 24],
   ] as const) {
     const { Token = '', Address, CreateTime = '', ExpirationTime = '' } = (await create({ Role })).json();
-    expect(parseJoinToken(Token)).toMatchObject({ role: Role, pin: caPin(agents.ca.certificate) });
+    expect(parseJoinToken(Token)).toMatchObject({ role: Role, pin: caPin(authority.certificate) });
     expect(Address).toBe(`${server.host}:4646`);
     expect(Date.parse(ExpirationTime) - Date.parse(CreateTime)).toBe(hours * HOUR_MS);
   }
-  expect((await server.call('/v1/join/ca')).json()).toMatchObject({ CA: agents.ca.certificate, Region: 'global' });
+  expect((await server.call('/v1/join/ca')).json()).toMatchObject({ CA: authority.certificate, Region: 'global' });
 });
 
 test.each([{}, { Role: 'cli' }, ...['0s', '-1h', 'soon', '9000h', 5].map((TTL) => ({ Role: 'client', TTL }))])(
@@ -89,7 +88,7 @@ test('a server gets its names and the secrets of the region', async () => {
   const { text } = await newToken('server');
   const reply = (await enroll(text, 'server', { Addresses: ['10.0.0.2', 'two.example'] })).json();
   expect(reply).toMatchObject({
-    CA: agents.ca.certificate,
+    CA: authority.certificate,
     CertificateTTL: '20h0m0s',
     GossipKeys: [GOSSIP_KEY],
     IntroductionEnforcement: 'warn',
@@ -97,7 +96,7 @@ test('a server gets its names and the secrets of the region', async () => {
     StateSecret: STATE_SECRET,
     Servers: [{ RPCAddress: `${server.host}:4647`, GossipAddress: `${server.host}:4648` }],
   });
-  expect(new X509Certificate(agents.ca.certificate).checkPrivateKey(createPrivateKey(reply['CAKey'] ?? ''))).toBe(true);
+  expect(new X509Certificate(authority.certificate).checkPrivateKey(createPrivateKey(reply['CAKey'] ?? ''))).toBe(true);
   expect(namesIn(reply['Certificate'] ?? '').dnsNames).toEqual(['server.global.nomad', 'localhost', 'two.example']);
   expect((await enroll(text, 'server', { Addresses: ['server.other.nomad'] })).status).toBe(400);
   expect((await enroll(text, 'server', { Name: server.host })).code).toBe('SERVER_NAME_TAKEN');
@@ -152,15 +151,15 @@ test('a client is introduced with its name, to the pool of the token, until the 
 
 test('the name of a node is free only for that node, or while it is down', async () => {
   const { text } = await newToken('client');
-  const worker = await agents.node(server);
-  const registered = () => server.state().snapshot().rows(NODES);
-  await soon(() => expect(registered()).toMatchObject([{ status: 'ready' }]));
+  const worker = await startNode(cluster, authority, server);
+  const registered = () => server.stateStore().snapshot().rows(NODES);
+  await eventually(() => expect(registered()).toMatchObject([{ status: 'ready' }]));
   const { id, name: Name } = registered()[0]!;
   expect(await enroll(text, 'client', { Name })).toMatchObject({ status: 409, code: 'NODE_NAME_TAKEN' });
   expect((await enroll(text, 'client', { Name, NodeID: 'another' })).text).toContain(id);
   expect((await enroll(text, 'client', { Name, NodeID: id })).status).toBe(200);
   await worker.agent.stop();
-  await server.state().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
+  await server.stateStore().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
   expect((await enroll(text, 'client', { Name })).status).toBe(200);
 });
 
@@ -175,7 +174,7 @@ test('the stored role decides, whatever the text of the token says', async () =>
 
 test('a server catches up before it accepts a token, and names the cause only to its holder', async () => {
   const { id, text } = await newToken('client');
-  jest.spyOn(server.state(), 'catchUp').mockImplementationOnce(async () => void (await revoke(id)));
+  jest.spyOn(server.stateStore(), 'catchUp').mockImplementationOnce(async () => void (await revoke(id)));
   expect((await enroll(text, 'client')).code).toBe('JOIN_TOKEN_REVOKED');
   const otherSecret = formatJoinToken({ ...parseJoinToken(text), secret: '0'.repeat(32) });
   expect((await enroll(otherSecret, 'client')).code).toBe('JOIN_TOKEN_UNKNOWN');
@@ -192,21 +191,21 @@ test('refuses bad requests with their cause', async () => {
 test('joining is logged and audited, and no secret is kept', async () => {
   const { id, text } = await newToken('server');
   await enroll(text, 'server');
-  await soon(() => {
+  await eventually(() => {
     expect(readFileSync(auditFile, 'utf8')).toContain('/v1/join/enroll');
     expect(server.log.filter((line) => line.includes('issued a certificate')).join()).toContain(id);
   });
-  const stored = server.state().snapshot().rows(JOIN_TOKENS);
+  const stored = server.stateStore().snapshot().rows(JOIN_TOKENS);
   const self = (await server.call('/v1/agent/self', { token: root })).text;
   const kept = JSON.stringify([server.log, readFileSync(auditFile, 'utf8'), stored, self]);
   for (const secret of [parseJoinToken(text).secret, 'PRIVATE KEY', STATE_SECRET]) expect(kept).not.toContain(secret);
 });
 
 test('without ACLs, nobody can obtain the key of the CA', async () => {
-  const open = await agents.issuer();
+  const open = await startIssuer(cluster, authority);
   expect((await open.call('/v1/join-tokens', { body: { Role: 'server' } })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
   const { ID = '', Token } = (await open.call('/v1/join-tokens', { body: { Role: 'client' } })).json();
-  await open.state().transact((tx) => tx.put(JOIN_TOKENS, { ...tx.get(JOIN_TOKENS, ID)!, role: 'server' }));
+  await open.stateStore().transact((tx) => tx.put(JOIN_TOKENS, { ...tx.get(JOIN_TOKENS, ID)!, role: 'server' }));
   const body = { Token, Role: 'server', Name: 'new', CSR };
   expect((await open.call('/v1/join/enroll', { body })).code).toBe('JOIN_TOKEN_NEEDS_ACLS');
 });
@@ -216,10 +215,12 @@ test('an expired token is explained for a week, and then deleted', async () => {
   const { id, text } = await newToken('client', '10m');
   server.clock.shift(HOUR_MS);
   expect((await enroll(text, 'client')).text).toMatch(/^the join token expired at 2\S+Z; create one with/);
-  const stored = server.state().snapshot().get(JOIN_TOKENS, id);
+  const stored = server.stateStore().snapshot().get(JOIN_TOKENS, id);
   if (stored === undefined) throw new Error('the token is not stored');
-  await server.state().transact((tx) => tx.put(JOIN_TOKENS, { ...stored, expiresAtMs: Date.now() - 168 * HOUR_MS }));
+  await server
+    .stateStore()
+    .transact((tx) => tx.put(JOIN_TOKENS, { ...stored, expiresAtMs: Date.now() - 168 * HOUR_MS }));
   expect((await enroll(text, 'client')).code).toBe('JOIN_TOKEN_UNKNOWN');
   await newToken('client');
-  expect(server.state().snapshot().get(JOIN_TOKENS, id)).toBeUndefined();
+  expect(server.stateStore().snapshot().get(JOIN_TOKENS, id)).toBeUndefined();
 });

@@ -1,52 +1,52 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { issuerIn, namesIn } from '@steppe/certificates/internal';
-import { ownLoopbackHost } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { NODES } from '@steppe/state';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { soon } from '../settings/configured-agents.js';
-import { HOUR_MS } from '../settings/observed-clock.js';
+import { Cluster } from '../kit/cluster.js';
+import { HOUR_MS } from '../kit/observed-clock.js';
 import type { Machine } from './issuing-agents.js';
-import { IssuingAgents, newCa } from './issuing-agents.js';
+import { newCa, startIssuer, startNode } from './issuing-agents.js';
 
-const agents = new IssuingAgents(await newCa());
-afterEach(() => agents.stopAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+const authority = await newCa();
+afterEach(() => cluster.stop());
 
 const read = ({ file }: Machine, name: 'ca' | 'cert' | 'key'): string => readFileSync(file(name), 'utf8');
-const hasLogged = ({ log }: Machine, text: string) => soon(() => expect(log.join()).toContain(text));
+const hasLogged = ({ log }: Machine, text: string) => eventually(() => expect(log.join()).toContain(text));
 
 /** The agent serves the certificate in its file, which has the lifetime that the server sets. */
 const isRenewed = (machine: Machine) =>
-  soon(async () => {
+  eventually(async () => {
     const { validFrom, validTo, fingerprint256 } = new X509Certificate(read(machine, 'cert'));
     expect(Date.parse(validTo) - Date.parse(validFrom)).toBe(21 * HOUR_MS);
     expect((await machine.call('/v1/agent/self')).served.fingerprint256).toBe(fingerprint256);
   });
 
-const readyNode = (server: Machine, ca = agents.ca.certificate): Promise<string> =>
-  soon(async () => {
+const readyNode = (server: Machine, ca = authority.certificate): Promise<string> =>
+  eventually(async () => {
     const [node] = JSON.parse((await server.call('/v1/nodes', { ca })).text) as { ID: string; Status: string }[];
     expect(node?.Status).toBe('ready');
     return node?.ID ?? '';
   });
 
 test('with auto_renew, a server replaces its expired certificate, and a client one that is due', async () => {
-  const server = await agents.issuer({ ageHours: 11 });
+  const server = await startIssuer(cluster, authority, { ageHours: 11 });
   await isRenewed(server);
   expect(namesIn(read(server, 'cert')).dnsNames).toEqual(['server.global.nomad', 'localhost', 'api.example']);
-  const node = await agents.node(server, { ageHours: 6 });
+  const node = await startNode(cluster, authority, server, { ageHours: 6 });
   await isRenewed(node);
   expect(namesIn(read(node, 'cert')).dnsNames).toEqual(['client.global.nomad', 'localhost']);
 });
 
 test('a renewal keeps the key and the mode, and does not read the configuration', async () => {
   const readConfig = jest.fn(() => Promise.reject(new Error('edited')));
-  const server = await agents.issuer({ machine: { readConfig } });
+  const server = await startIssuer(cluster, authority, { machine: { readConfig } });
   const key = read(server, 'key');
   chmodSync(server.file('cert'), 0o640);
   expect((await server.call('/v1/agent/tls/renew', { body: {} })).status).toBe(200);
@@ -56,56 +56,56 @@ test('a renewal keeps the key and the mode, and does not read the configuration'
 });
 
 test('a client whose certificate expired while it was off recovers, even after its collection, but not after a purge', async () => {
-  const server = await agents.issuer();
+  const server = await startIssuer(cluster, authority);
   const host = ownLoopbackHost();
-  const first = await agents.node(server, { host });
+  const first = await startNode(cluster, authority, server, { host });
   const id = await readyNode(server);
   await first.agent.stop();
-  await server.state().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
-  await soon(async () => {
+  await server.stateStore().transact((tx) => tx.put(NODES, { ...tx.get(NODES, id)!, status: 'down' }));
+  await eventually(async () => {
     await server.call('/v1/system/gc', { body: {} });
-    expect(server.state().snapshot().get(NODES, id)).toBeUndefined();
+    expect(server.stateStore().snapshot().get(NODES, id)).toBeUndefined();
   });
-  const second = await agents.node(server, { host, ageHours: 11 });
+  const second = await startNode(cluster, authority, server, { host, ageHours: 11 });
   await isRenewed(second);
   await second.agent.stop();
 
   const body = { NodeID: id, SecretID: id, CSR: await createCertificateRequest(createKey()) };
   expect((await server.call('/v1/join/renew', { body })).code).toBe('RENEWAL_REFUSED');
   expect((await server.call(`/v1/node/${id}/purge`, { body: {} })).status).toBe(200);
-  const third = await agents.node(server, { host, ageHours: 11 });
+  const third = await startNode(cluster, authority, server, { host, ageHours: 11 });
   await hasLogged(third, 'steppe join');
   await hasLogged(third, 'was purged');
 });
 
 test('a client whose certificate has expired renews it at a remembered server, if the configured one is gone', async () => {
-  const server = await agents.issuer();
+  const server = await startIssuer(cluster, authority);
   const [host, configured] = [ownLoopbackHost(), { ...server, host: ownLoopbackHost() }];
   const relay = createServer((socket) => void pipeline(socket, connect(4_647, server.host), socket, () => undefined));
   await once(relay.listen(4_647, configured.host), 'listening');
   try {
-    const first = await agents.node(configured, { host });
-    await soon(async () => expect((await first.call('/v1/agent/servers')).text).toContain(`${server.host}:4647`));
+    const first = await startNode(cluster, authority, configured, { host });
+    await eventually(async () => expect((await first.call('/v1/agent/servers')).text).toContain(`${server.host}:4647`));
     await first.agent.stop();
   } finally {
     relay.close();
   }
-  const second = await agents.node(configured, { host, ageHours: 11 });
+  const second = await startNode(cluster, authority, configured, { host, ageHours: 11 });
   await isRenewed(second);
-  await soon(async () => expect((await second.call('/v1/agent/health')).status).toBe(200));
+  await eventually(async () => expect((await second.call('/v1/agent/health')).status).toBe(200));
 });
 
 test('the CA changes in three rounds, without a file being copied to a client', async () => {
-  const server = await agents.issuer();
+  const server = await startIssuer(cluster, authority);
   const host = ownLoopbackHost();
-  const node = await agents.node(server, { host });
+  const node = await startNode(cluster, authority, server, { host });
   const id = await readyNode(server);
   const next = await newCa();
-  const both = agents.ca.certificate + next.certificate;
+  const both = authority.certificate + next.certificate;
   const round = async (file: 'ca' | 'ca-key', text: string): Promise<void> => {
     writeFileSync(server.file(file), text);
     for (const query of ['', `?node_id=${id}`]) {
-      await soon(async () =>
+      await eventually(async () =>
         expect(await server.call(`/v1/agent/tls/renew${query}`, { body: {}, ca: both })).toMatchObject({ status: 200 }),
       );
     }
@@ -122,7 +122,7 @@ test('the CA changes in three rounds, without a file being copied to a client', 
 });
 
 test('a key of another CA is named, and changes nothing', async () => {
-  const server = await agents.issuer();
+  const server = await startIssuer(cluster, authority);
   const before = read(server, 'cert');
   writeFileSync(server.file('ca-key'), createKey());
   for (const path of ['/v1/agent/tls/renew', '/v1/agent/reload', '/v1/join-tokens']) {

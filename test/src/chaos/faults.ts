@@ -1,7 +1,7 @@
 import type { NetworkFault, SeededRandom, TcpProxy } from '@steppe/testing';
+import { listProcesses, signalAll } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
-import { processes, signalAll } from './processes.js';
 import type { ChaosRegion, Member } from './region.js';
 
 /** A fault that is injected into a region and can be undone. */
@@ -56,7 +56,7 @@ async function killed(region: ChaosRegion, member: Member): Promise<Fault> {
 
 /** Its tasks have to go on without it. */
 function supervisorKilled({ name, dataFolder }: Member): Fault {
-  const supervisors = processes().filter(({ args: [title = ''] }) =>
+  const supervisors = listProcesses().filter(({ args: [title = ''] }) =>
     title.startsWith(`steppe-task-supervisor ${dataFolder}`),
   );
   signalAll(

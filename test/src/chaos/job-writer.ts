@@ -1,6 +1,6 @@
 import { eventually } from '@steppe/testing';
 import { setTimeout as pause } from 'node:timers/promises';
-import { get, request } from '../e2e/cluster-agents.js';
+import { get, request } from '../kit/requests.js';
 
 const JOBS = 60;
 const LOOPS = 8;

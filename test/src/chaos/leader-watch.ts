@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { request } from '../e2e/cluster-agents.js';
+import { request } from '../kit/requests.js';
 import type { Member } from './region.js';
 
 /** A time during which a server has certainly led, in monotonic milliseconds. */

@@ -1,12 +1,11 @@
 import type { SeededRandom } from '@steppe/testing';
-import { ownLoopbackHost, TcpProxy } from '@steppe/testing';
+import { listProcesses, ownLoopbackHost, signalAll, TcpProxy } from '@steppe/testing';
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { get, getJson } from '../e2e/cluster-agents.js';
+import { get, getJson } from '../kit/requests.js';
 import type { Fault } from './faults.js';
 import { cutOff } from './faults.js';
-import { processes, signalAll } from './processes.js';
 import type { ChaosRegion, Member } from './region.js';
 import type { RegionStorage } from './region-storage.js';
 
@@ -34,12 +33,12 @@ export class OwnMembers implements RegionStorage {
     // The servers start it.
   }
 
-  async settings(server: Member): Promise<{ readonly server: string; readonly rest: string }> {
+  async settings(server: Member): Promise<{ readonly server: string; readonly config: string }> {
     const { host } = this.#connections.get(server.name) ?? (await this.#connect(server));
     return {
       server: 'bootstrap_expect = 3',
       // Busy machines answer late.
-      rest: `addresses { rpc = "${host}" }
+      config: `addresses { rpc = "${host}" }
         autopilot { server_stabilization_time = "1s" last_contact_threshold = "2s" }`,
     };
   }
@@ -143,12 +142,12 @@ interface Health {
 /** Processes that run the etcd member of a server. */
 function pidsOf(dataDir: string, part: Part): readonly number[] {
   const inside = dataDir + sep;
-  return processes()
-    .filter(({ args: [program = ''], folder }) =>
+  return listProcesses()
+    .filter(({ args: [program = ''], cwd }) =>
       // The title of a keeper also ends in `/etcd`.
       program.startsWith(`steppe-etcd-keeper ${inside}`)
         ? part === 'keeper'
-        : part === 'etcd' && basename(program) === 'etcd' && folder.startsWith(inside),
+        : part === 'etcd' && basename(program) === 'etcd' && cwd.startsWith(inside),
     )
     .map(({ pid }) => pid);
 }

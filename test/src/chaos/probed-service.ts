@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { request } from '../e2e/cluster-agents.js';
+import { request } from '../kit/requests.js';
 import { smallTask, STAYING_GROUP } from './job-parts.js';
 
 const PAUSE_MS = 100;

@@ -1,5 +1,5 @@
 import { eventually } from '@steppe/testing';
-import { request } from '../e2e/cluster-agents.js';
+import { request } from '../kit/requests.js';
 import type { ChaosRegion } from './region.js';
 
 const WITHIN_MS = 60_000;

@@ -1,4 +1,3 @@
-import type { ServerSettings } from '../e2e/cluster-agents.js';
 import type { Fault } from './faults.js';
 import type { ChaosRegion, Member } from './region.js';
 
@@ -8,7 +7,7 @@ export interface RegionStorage {
   readonly diskSize: string;
   start(): Promise<void>;
   /** Configuration of a server. */
-  settings(server: Member): Promise<Pick<ServerSettings, 'server' | 'rest'>>;
+  settings(server: Member): Promise<{ readonly server: string; readonly config?: string }>;
   /** Functions that inject a fault each, for a server or one that they choose. */
   faults(region: ChaosRegion, server: Member): readonly (() => Promise<Fault>)[];
   /** Kills all servers and deletes their data; absent if the servers do not own it. */

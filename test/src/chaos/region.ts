@@ -1,9 +1,9 @@
-import { ownLoopbackHost } from '@steppe/testing';
+import { ownLoopbackHost, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents } from '../e2e/cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 import type { RegionStorage } from './region-storage.js';
 
 const SIZE = 3;
@@ -32,7 +32,7 @@ export interface Member {
   /** As `mount` takes it. */
   readonly diskSize: string;
   /** `undefined` while the agent is stopped. */
-  agent: RunningAgent | undefined;
+  agent: BuiltAgent | undefined;
 }
 
 /** Three servers and three workers, all as real processes with their own data directories. */
@@ -44,9 +44,9 @@ export class ChaosRegion {
   /** Whether each agent has its own small disk, which can be filled; requires root and permission to mount. */
   hasOwnDisks = true;
   readonly #heartbeats: string;
-  readonly #agents = new ClusterAgents();
+  readonly #cluster = new Cluster();
   /** All agents that were ever started. */
-  readonly #started: RunningAgent[] = [];
+  readonly #started: BuiltAgent[] = [];
   /** Members that are starting. */
   readonly #launches = new Map<Member, Promise<void>>();
 
@@ -58,7 +58,7 @@ export class ChaosRegion {
 
   /** The directory with the data of all agents. */
   get folder(): string {
-    return this.#agents.folder;
+    return this.#cluster.directory;
   }
 
   get servers(): readonly Member[] {
@@ -115,32 +115,34 @@ export class ChaosRegion {
   async kill(member: Member): Promise<void> {
     const { agent } = member;
     member.agent = undefined;
-    if (agent !== undefined) await this.#agents.end(agent, 'SIGKILL');
+    if (agent !== undefined) await agent.stop('SIGKILL');
   }
 
   async stop(): Promise<void> {
     for (const member of this.members) member.agent = undefined;
-    await this.#agents.killAll();
+    await this.#cluster.stop();
     await this.storage.stop();
-    for (const { dataFolder } of this.members) spawnSync('umount', ['--lazy', dataFolder]);
-    this.#agents.removeFiles();
+    removeDirectory(this.folder);
   }
 
   async #launch(member: Member): Promise<void> {
     const { name, host, kind } = member;
     const seeds = this.servers.map((server) => server.host);
-    let agent: RunningAgent;
+    let agent: BuiltAgent;
     if (kind === 'server') {
-      const { server, rest = '' } = await this.storage.settings(member);
-      const settings = { name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, rest };
-      agent = await this.#agents.server(settings);
-    } else agent = await this.#agents.worker(name, host, seeds, workerSettings(this.workers.indexOf(member)));
+      const { server, config = '' } = await this.storage.settings(member);
+      const settings = { name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, config };
+      agent = await this.#cluster.addServer(settings).start();
+    } else
+      agent = await this.#cluster
+        .addWorker({ name, host, servers: seeds, config: workerSettings(this.workers.indexOf(member)) })
+        .start();
     member.agent = agent;
     this.#started.push(agent);
     void this.#noteCrash(member, agent);
   }
 
-  async #noteCrash(member: Member, agent: RunningAgent): Promise<void> {
+  async #noteCrash(member: Member, agent: BuiltAgent): Promise<void> {
     const code = await agent.program.exit;
     if (member.agent !== agent) return;
     member.agent = undefined;

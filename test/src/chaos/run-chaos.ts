@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import { eventually, SeededRandom } from '@steppe/testing';
 import { setTimeout as pause } from 'node:timers/promises';
-import { getJson } from '../e2e/cluster-agents.js';
+import { getJson } from '../kit/requests.js';
 import { ExternalEtcd } from './external-etcd.js';
 import type { Fault } from './faults.js';
 import { crashAgent, inflict } from './faults.js';

@@ -1,5 +1,5 @@
+import { listProcesses } from '@steppe/testing';
 import { STAYING_GROUP } from './job-parts.js';
-import { processes } from './processes.js';
 
 /** Number of services that run during the faults. */
 const SERVICES = 6;
@@ -36,7 +36,7 @@ export interface RunningTask {
 
 /** The tasks that are running on this machine, one per process. @param directory - data directory of their agents */
 export const runningTasks = (directory: string): readonly RunningTask[] =>
-  processes().flatMap(({ args, environment }) => {
+  listProcesses().flatMap(({ args, environment }) => {
     const valueOf = (name: string): string =>
       environment.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
     const [command, ...rest] = args;

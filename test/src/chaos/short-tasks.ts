@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { request } from '../e2e/cluster-agents.js';
+import { request } from '../kit/requests.js';
 
 const PREFIX = 'short-';
 const PAUSE_MS = 700;

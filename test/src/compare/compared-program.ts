@@ -1,8 +1,9 @@
-import type { Program } from '@steppe/testing';
 import { eventually } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 import { FILES, TOKEN } from './files.js';
 
 /** How a program answers one call. */
@@ -19,10 +20,8 @@ interface ComparedProgramOptions {
   readonly name: 'nomad' | 'steppe';
   /** The program and its first arguments. */
   readonly command: readonly [string, ...string[]];
-  readonly host: string;
   /** Its own directory, for its data and the files that commands read and write. */
-  readonly folder: string;
-  readonly startAgent: (args: readonly string[]) => Program;
+  readonly directory: string;
 }
 
 /** One of the two programs, with its agent and the files that its commands use. */
@@ -30,44 +29,44 @@ export class ComparedProgram {
   readonly name: string;
   readonly #options: ComparedProgramOptions;
   readonly #files: string;
-  #agent: Program | undefined;
+  readonly #cluster: Cluster;
+  readonly #agent: BuiltAgent;
 
   constructor(options: ComparedProgramOptions) {
     this.#options = options;
     this.name = options.name;
-    this.#files = join(options.folder, 'files');
+    this.#cluster = new Cluster({ directory: options.directory, hasAcl: true });
+    const [executable = '', runner] = [options.command.at(-1), options.command.slice(0, -1)];
+    this.#agent = this.#cluster.add({ name: 'compared', executable, runner });
+    this.#files = join(this.#cluster.directory, 'files');
     mkdirSync(this.#files, { recursive: true });
     for (const [name, content] of Object.entries(FILES)) writeFileSync(join(this.#files, name), content);
   }
 
   get url(): string {
-    return `http://${this.#options.host}:4646`;
+    return this.#agent.url;
   }
 
   /** Starts the agent, and resolves when a leader is elected and its node can run tasks. */
   async start(): Promise<void> {
-    const { folder, host, startAgent } = this.#options;
-    const file = join(folder, 'agent.hcl');
-    writeFileSync(file, configuration(folder, host));
-    this.#agent = startAgent(['agent', `-config=${file}`]);
+    await this.#agent.start({ config: configuration(this.#agent.host) });
     await eventually(async () => {
       const { status } = await fetch(`${this.url}/v1/agent/health`);
-      if (status !== 200) throw new Error(`the agent of ${this.name} is not healthy:\n${this.#agent?.output}`);
+      if (status !== 200) throw new Error(`the agent of ${this.name} is not healthy:\n${this.#agent.program.output}`);
     });
   }
 
   /** Deletes all jobs before it stops the agent, because Nomad would leave their tasks and mounts behind. */
   async stop(): Promise<void> {
-    if (this.#agent === undefined) return;
+    if (!this.#agent.isStarted) return;
     for (const { ID } of await this.#list('/v1/jobs')) {
       await this.#request('DELETE', `/v1/job/${encodeURIComponent(String(ID))}?purge=true`);
     }
     await eventually(async () => {
       await this.#request('PUT', '/v1/system/gc');
-      if (isMountedIn(this.#options.folder)) throw new Error(`${this.name} does not remove its tasks`);
+      if (isMountedIn(this.#cluster.directory)) throw new Error(`${this.name} does not remove its tasks`);
     });
-    this.#agent.kill('SIGINT');
-    await this.#agent.exit;
+    await this.#cluster.stop('SIGINT');
   }
 
   /** Runs a command line. A placeholder such as `{node}` becomes the ID of the newest object of that kind. */
@@ -171,13 +170,8 @@ function readLine(line: string) {
   return mark === -1 ? { environment, words } : { environment, words: words.slice(0, mark), input: words[mark + 1] };
 }
 
-const configuration = (directory: string, host: string): string => `
-  name = "compared"
-  data_dir = "${join(directory, 'data')}"
-  bind_addr = "${host}"
+const configuration = (host: string): string => `
   disable_update_check = true
-  advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-  acl { enabled = true }
   server { enabled = true bootstrap_expect = 1 }
   client {
     enabled = true

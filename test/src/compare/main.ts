@@ -1,13 +1,11 @@
 // `npm run compare -- NOMAD [--all] [COMMAND]`: runs each command of Nomad and Steppe in both programs, correctly and with common
 // mistakes, and prints the differences. Each program has an agent of its own. With a command such as `job`, only calls that
 // begin with it are compared; `--all` also prints the differences that are meant to be. Exits with 1 if there are others.
-import { ownLoopbackHost, Program } from '@steppe/testing';
-import { accessSync, constants, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, ownLoopbackHost } from '@steppe/testing';
+import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { steppe, steppePath } from '../e2e/built-agent.js';
-import { killTasksIn } from '../e2e/kill-tasks.js';
+import { steppePath } from '../kit/programs.js';
 import { CALLS } from './calls.js';
 import { commonMistakes, describedCommands } from './common-mistakes.js';
 import { comparableText, differentLines } from './comparable-text.js';
@@ -29,21 +27,13 @@ try {
   process.exit(1);
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-compare-'));
+const directory = createTempDirectory();
 const both = [
-  new ComparedProgram({
-    name: 'nomad',
-    command: [path],
-    host: ownLoopbackHost(),
-    folder: join(directory, 'nomad'),
-    startAgent: (args) => new Program(path, args, { runner: [] }),
-  }),
+  new ComparedProgram({ name: 'nomad', command: [path], directory: join(directory, 'nomad') }),
   new ComparedProgram({
     name: 'steppe',
     command: [process.execPath, steppePath],
-    host: ownLoopbackHost(),
-    folder: join(directory, 'steppe'),
-    startAgent: (args) => steppe(...args),
+    directory: join(directory, 'steppe'),
   }),
 ] as const;
 /** The same for both programs. */
@@ -60,8 +50,6 @@ try {
   await compareMistakes();
 } finally {
   await inBoth((program) => program.stop());
-  killTasksIn(directory);
-  rmSync(directory, { recursive: true, force: true });
 }
 console.log(`\n${compared} calls compared, ${different} of them differ.`);
 process.exit(different === 0 ? 0 : 1);

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { startDevAgent } from '../api/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 
 /** The methods of `ClientRuntime` in the first release. */
 const METHODS = ['servers', 'setServers', 'allocations', 'files', 'usage', 'restart', 'signal', 'hostUsage'] as const;

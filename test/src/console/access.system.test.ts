@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
-import { ConsoleCluster } from './console-page.js';
 import { heading, press } from './page-actions.js';
 
 const SIGN_IN = 'Sign in to Steppe';
@@ -12,13 +12,11 @@ const READ_JOBS = 'namespace "default" { policy = "read" }';
 const expected = /status of 403/;
 
 describeWith(CHROMIUM, 'chromium is not installed')('the console of a region with ACLs', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit } = setUpConsole({ flags: ['-acl-enabled'], jobs: [] });
   let root = '';
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start({ flags: ['-acl-enabled'], jobs: [] });
-    root = (await cluster.request<{ readonly SecretID: string }>('PUT', '/v1/acl/bootstrap')).SecretID;
+    root = (await agent.put<{ readonly SecretID: string }>('/v1/acl/bootstrap')).SecretID;
   });
-  afterAll(() => cluster.stop());
 
   const enter = async (page: Page, secret: string): Promise<void> => {
     await page.getByLabel('Secret ID').fill(secret);
@@ -30,14 +28,14 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   };
 
   const createToken = (token: object) =>
-    cluster.request<{ readonly AccessorID: string; readonly SecretID: string }>('PUT', '/v1/acl/token', token);
+    agent.put<{ readonly AccessorID: string; readonly SecretID: string }>('/v1/acl/token', token);
 
   test('begins with the sign-in form at any address, and signs all tabs in and out', () =>
-    cluster.visit(
+    visit(
       'namespaces',
       async (page) => {
         const other = await page.context().newPage();
-        await other.goto(`${cluster.agent.url}/ui/access`);
+        await other.goto(`${agent.url}/ui/access`);
         await heading(other, SIGN_IN).waitFor();
         await heading(page, SIGN_IN).waitFor();
         expect(await page.getByRole('navigation').count()).toBe(0);
@@ -53,9 +51,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     ));
 
   test('returns to the form when the token is deleted, but not in an outage', async () => {
-    cluster.token = root;
+    agent.token = root;
     const { AccessorID, SecretID } = await createToken({ Name: 'Brief', Type: 'management' });
-    await cluster.visit(
+    await visit(
       'namespaces',
       async (page) => {
         await signIn(page, SecretID);
@@ -64,7 +62,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
         await Promise.all([page.waitForResponse(self), page.reload()]);
         await page.getByRole('row', { name: /default/ }).waitFor();
         await page.unroute(self);
-        await cluster.request('DELETE', `/v1/acl/token/${AccessorID}`);
+        await agent.json(`/v1/acl/token/${AccessorID}`, { method: 'DELETE' });
         await page.reload();
         await page.getByRole('alert').getByText('Your token no longer exists.').waitFor();
       },
@@ -73,7 +71,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   });
 
   test('signs in without a leader', () =>
-    cluster.visit(
+    visit(
       'namespaces',
       async (page) => {
         const needsLeader = (url: URL) => url.pathname === '/v1/acl/token/self' && !url.searchParams.has('stale');
@@ -85,12 +83,12 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     ));
 
   test('forgets the draft of a job at sign-out, and what a token no longer allows', async () => {
-    cluster.token = root;
-    const setRules = (Rules: string) => cluster.request('PUT', '/v1/acl/policy/vault', { Name: 'vault', Rules });
+    agent.token = root;
+    const setRules = (Rules: string) => agent.put('/v1/acl/policy/vault', { Name: 'vault', Rules });
     await setRules('namespace "default" { variables { path "*" { capabilities = ["read"] } } }');
-    await cluster.request('PUT', '/v1/var/safe', { Items: { combination: '1234' } });
+    await agent.put('/v1/var/safe', { Items: { combination: '1234' } });
     const { SecretID } = await createToken({ Type: 'client', Policies: ['vault'] });
-    await cluster.visit(
+    await visit(
       'jobs/run',
       async (page) => {
         await signIn(page, root);
@@ -103,7 +101,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
         expect(await page.evaluate('JSON.stringify(sessionStorage)')).not.toContain('hunter');
         await press(page, 'Sign out');
 
-        await page.goto(`${cluster.agent.url}/ui/variables/var/safe@default`);
+        await page.goto(`${agent.url}/ui/variables/var/safe@default`);
         await signIn(page, SecretID);
         await page.getByText('combination').waitFor();
         await setRules(READ_JOBS.replace('default', 'other'));
@@ -114,10 +112,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   });
 
   test('keeps the node pools of a namespace whose description is edited', async () => {
-    cluster.token = root;
+    agent.token = root;
     const NodePoolConfiguration = { Default: 'default', Denied: ['gpu'] };
-    await cluster.request('PUT', '/v1/namespace', { Name: 'confined', NodePoolConfiguration });
-    await cluster.visit(
+    await agent.put('/v1/namespace', { Name: 'confined', NodePoolConfiguration });
+    await visit(
       'namespaces',
       async (page) => {
         await signIn(page, root);
@@ -131,15 +129,15 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       },
       { expected },
     );
-    const saved = await cluster.request('GET', '/v1/namespace/confined');
+    const saved = await agent.json('/v1/namespace/confined');
     expect(saved).toMatchObject({ Description: 'One pool only', NodePoolConfiguration });
   });
 
   test('stays usable without a token if the anonymous policy allows reading', async () => {
-    cluster.token = root;
-    await cluster.request('PUT', '/v1/acl/policy/anonymous', { Name: 'anonymous', Rules: READ_JOBS });
+    agent.token = root;
+    await agent.put('/v1/acl/policy/anonymous', { Name: 'anonymous', Rules: READ_JOBS });
     try {
-      await cluster.visit(
+      await visit(
         'namespaces',
         async (page) => {
           await page.getByRole('row', { name: /default/ }).waitFor();
@@ -150,12 +148,12 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
         { expected },
       );
     } finally {
-      await cluster.request('DELETE', '/v1/acl/policy/anonymous');
+      await agent.json('/v1/acl/policy/anonymous', { method: 'DELETE' });
     }
   });
 
   test('creates a policy, a role and a token, finds them, and explains what the token may not do', () =>
-    cluster.visit(
+    visit(
       'access?tab=policies',
       async (page) => {
         const open = (name: string): Promise<void> => page.getByRole('link', { name, exact: true }).click();
@@ -205,13 +203,13 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
     ));
 
   test('runs a job with a token for a single namespace', async () => {
-    cluster.token = root;
-    await cluster.request('PUT', '/v1/namespace', { Name: 'shops' });
+    agent.token = root;
+    await agent.put('/v1/namespace', { Name: 'shops' });
     const Rules = 'namespace "shops" { policy = "write" }';
-    await cluster.request('PUT', '/v1/acl/policy/sellers', { Name: 'sellers', Rules });
+    await agent.put('/v1/acl/policy/sellers', { Name: 'sellers', Rules });
     const seller = { Name: 'Seller', Type: 'client', Policies: ['sellers'] };
     const { SecretID } = await createToken(seller);
-    await cluster.visit(
+    await visit(
       'access',
       async (page) => {
         await signIn(page, SecretID);
@@ -229,33 +227,33 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   });
 
   test('offers only what the token allows', async () => {
-    cluster.token = root;
-    await cluster.run(serviceJob('web'));
-    const id = await cluster.runningAllocation('web');
-    await cluster.request('PUT', '/v1/var/shop/db', { Items: { user: 'ann' } });
+    agent.token = root;
+    await submitJob(agent, serviceJob('web'));
+    const id = await waitForAllocation(agent, 'web');
+    await agent.put('/v1/var/shop/db', { Items: { user: 'ann' } });
     const Rules = `namespace "default" {
       capabilities = ["read-job", "alloc-exec"]
       variables { path "shop/*" { capabilities = ["read"] } }
     }`;
-    await cluster.request('PUT', '/v1/acl/policy/visitors', { Name: 'visitors', Rules });
+    await agent.put('/v1/acl/policy/visitors', { Name: 'visitors', Rules });
     const visitor = { Name: 'Visitor', Type: 'client', Policies: ['visitors'] };
     const { SecretID } = await createToken(visitor);
     const terminal = { name: 'Open terminal' };
     const stop = { name: 'Stop', exact: true };
-    await cluster.visit(
+    await visit(
       'access',
       async (page) => {
         await signIn(page, root);
-        await page.goto(`${cluster.agent.url}/ui/allocations/${id}?tab=terminal`);
+        await page.goto(`${agent.url}/ui/allocations/${id}?tab=terminal`);
         await page.getByRole('button', terminal).waitFor();
         await page.getByRole('button', stop).waitFor();
-        await page.goto(`${cluster.agent.url}/ui/access`);
+        await page.goto(`${agent.url}/ui/access`);
         await page.getByRole('button', { name: 'Sign out' }).click();
         await signIn(page, SecretID);
-        await page.goto(`${cluster.agent.url}/ui/allocations/${id}?tab=terminal`);
+        await page.goto(`${agent.url}/ui/allocations/${id}?tab=terminal`);
         await page.getByRole('button', terminal).waitFor();
         expect(await page.getByRole('button', stop).count()).toBe(0);
-        await page.goto(`${cluster.agent.url}/ui/variables/var/shop/db@default`);
+        await page.goto(`${agent.url}/ui/variables/var/shop/db@default`);
         await page.getByRole('button', { name: 'Show user' }).waitFor();
         expect(await page.getByRole('button', { name: 'Delete' }).count()).toBe(0);
       },

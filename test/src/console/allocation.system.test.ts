@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { askUntil, setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
+import { PHONE } from './console-page.js';
 import { press } from './page-actions.js';
 
 /** A service whose one task runs a shell script. */
@@ -35,16 +36,14 @@ const TICKING = scriptJob(
 );
 
 describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in the console', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit } = setUpConsole();
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start();
-    for (const job of [LOOPING, TICKING]) await cluster.run(job);
+    for (const job of [LOOPING, TICKING]) await submitJob(agent, job);
   });
-  afterAll(() => cluster.stop());
 
   test('read logs and files of an allocation', async () => {
-    const id = await cluster.runningAllocation('web');
-    await cluster.visit(
+    const id = await waitForAllocation(agent, 'web');
+    await visit(
       `allocations/${id}?log=program`,
       async (page) => {
         const log = page.getByRole('log');
@@ -65,11 +64,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
 
   test('see first why an allocation restarts, when it will, and its stderr', async () => {
     const id = await eventually(async () => {
-      const [allocation] = await cluster.request<readonly { ID: string }[]>('GET', '/v1/job/looping/allocations');
+      const [allocation] = await agent.json<readonly { ID: string }[]>('/v1/job/looping/allocations');
       expect(allocation).toMatchObject({ Problem: { Status: 'restarting', Task: 'program', Reason: 'Exit Code: 7' } });
       return allocation?.ID;
     });
-    await cluster.visit(`allocations/${id}`, async (page) => {
+    await visit(`allocations/${id}`, async (page) => {
       const callout = page.locator('.callout').filter({ hasText: 'Task "program" is restarting' });
       await callout.getByText('Exit Code: 7').waitFor();
       await callout.getByText(/The next attempt is in/).waitFor();
@@ -80,7 +79,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
   });
 
   test('follow, search and pause the logs of all allocations of a job', () =>
-    cluster.visit('jobs/ticking@default?tab=logs', async (page) => {
+    visit('jobs/ticking@default?tab=logs', async (page) => {
       const log = page.getByRole('log');
       for (const text of ['warning 0', 'warning 1']) {
         await log.getByText(text, { exact: true }).waitFor();
@@ -104,8 +103,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
     }));
 
   test('see the checks of an allocation, and run an action from a link', async () => {
-    const id = await cluster.runningAllocation('shop');
-    await cluster.visit(`allocations/${id}?terminal=program&action=greet`, async (page) => {
+    const id = await waitForAllocation(agent, 'shop');
+    await visit(`allocations/${id}?terminal=program&action=greet`, async (page) => {
       await page.getByRole('button', { name: 'greet' }).and(page.locator(':focus')).press('Enter');
       await page.getByText('The command has exited.').waitFor();
       await page.getByRole('group', { name: 'Tabs' }).getByRole('link', { name: 'Overview' }).click();
@@ -116,7 +115,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
   });
 
   test('find the healthy instances of a service, and the notes of their job', () =>
-    cluster.visit('services', async (page) => {
+    visit('services', async (page) => {
       await page.getByRole('link', { name: 'shop' }).first().click();
       await page
         .getByRole('row', { name: /healthy.*green/ })
@@ -129,7 +128,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
     }));
 
   test('take a profile of an agent, and change its scheduler workers', () =>
-    cluster.visit('agent', async (page) => {
+    visit('agent', async (page) => {
       await page.getByRole('log').getByText('nomad').first().waitFor();
       await page.getByRole('link', { name: 'Settings' }).click();
       await page.getByRole('spinbutton', { name: 'Workers' }).fill('1');
@@ -138,7 +137,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
       await page.getByRole('link', { name: 'Profile' }).click();
       // An idle agent has nothing to show.
       const over = new AbortController();
-      const asked = cluster.askUntil(over.signal);
+      const asked = askUntil(agent, over.signal);
       await press(page, 'Profile the CPU for 3 seconds');
       await page.getByRole('button', { name: /^all: 100\.0 %/ }).waitFor();
       over.abort();

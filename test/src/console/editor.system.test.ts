@@ -1,10 +1,11 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { textIn } from './code-editor.js';
+import { setUpConsole, submitJob } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { PHONE } from './console-page.js';
 import { heading, press } from './page-actions.js';
 
 const draftIn = (page: Page): Promise<string> => page.evaluate<string>('sessionStorage.getItem("steppe.job-file")');
@@ -26,14 +27,10 @@ const UNANSWERED_CHECK = `
     }`;
 
 describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
-  let cluster: ConsoleCluster;
-  beforeAll(async () => {
-    cluster = await ConsoleCluster.start();
-  });
-  afterAll(() => cluster.stop());
+  const { agent, visit } = setUpConsole();
 
   test('run the example, with the keyboard, and find its service healthy', () =>
-    cluster.visit('jobs/run', async (page) => {
+    visit('jobs/run', async (page) => {
       const file = page.getByLabel('Job file');
       await file.getByText('"hello"').first().waitFor();
       await page.getByLabel('Namespace').focus();
@@ -59,7 +56,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
     }));
 
   test('open a file, correct the lines with mistakes, and submit it', () =>
-    cluster.visit(
+    visit(
       'jobs/run',
       async (page) => {
         const source = `variable "memory" { type = number }\n${serviceJob('planned', { memory: 'var.memory' })}`;
@@ -86,16 +83,16 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         await page.getByText('Allocations: 1 to create.').waitFor();
         await press(page, 'Submit');
         await heading(page, 'planned').waitFor();
-        expect(await cluster.request('GET', '/v1/job/planned/submission?version=0')).toMatchObject({ Source: source });
-        await page.goto(`${cluster.agent.url}/ui/jobs/run?job=planned`);
+        expect(await agent.json('/v1/job/planned/submission?version=0')).toMatchObject({ Source: source });
+        await page.goto(`${agent.url}/ui/jobs/run?job=planned`);
         await eventually(async () => expect(await page.getByLabel('Variable values').inputValue()).toBe('memory = 33'));
       },
       { expected: /status of (400|500) .*(parse|plan)/ },
     ));
 
   test('edit a job, which stays written when they look elsewhere', async () => {
-    await cluster.run(serviceJob('resized'));
-    await cluster.visit(
+    await submitJob(agent, serviceJob('resized'));
+    await visit(
       'jobs/run?job=resized',
       async (page) => {
         const file = page.getByLabel('Job file');
@@ -109,12 +106,12 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
         await page.goBack();
         await press(page, 'Plan');
         await page.getByText('Allocations: 1 to create').waitFor();
-        await cluster.run(serviceJob('resized', { count: 3 }));
+        await submitJob(agent, serviceJob('resized', { count: 3 }));
         await press(page, 'Submit');
         await page.getByText('The job has been modified since this plan.').waitFor();
         await press(page, 'Plan');
         await page.getByText('Updates the job "resized"').waitFor();
-        await page.goto(`${cluster.agent.url}/ui/jobs/run?job=web`);
+        await page.goto(`${agent.url}/ui/jobs/run?job=web`);
         await press(page, 'Restore your draft');
         await file.getByText('"resized"').first().waitFor();
       },
@@ -124,11 +121,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
   });
 
   test('edit the current version of a job in its namespace, which its file does not name', async () => {
-    await cluster.request('PUT', '/v1/namespace', { Name: 'shops' });
+    await agent.put('/v1/namespace', { Name: 'shops' });
     const options = { keepsSource: true, namespace: 'shops' };
-    await cluster.run(serviceJob('placed'), options);
-    await cluster.run(serviceJob('placed', { greeting: 'second' }), options);
-    await cluster.visit('jobs/placed@shops', async (page) => {
+    await submitJob(agent, serviceJob('placed'), options);
+    await submitJob(agent, serviceJob('placed', { greeting: 'second' }), options);
+    await visit('jobs/placed@shops', async (page) => {
       await page.getByRole('link', { name: 'Edit', exact: true }).click();
       await page.waitForURL('**/jobs/run');
       const file = page.getByLabel('Job file');
@@ -138,14 +135,14 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
       await page.getByText('Updates the job "placed" in the namespace shops').waitFor();
       await press(page, 'Submit');
       await page.waitForURL('**/jobs/placed@shops');
-      expect(await cluster.request('GET', '/v1/job/placed?namespace=shops')).toMatchObject({
+      expect(await agent.json('/v1/job/placed?namespace=shops')).toMatchObject({
         TaskGroups: [{ Count: 2 }],
       });
     });
   });
 
   test('see why the scheduler left something waiting', () =>
-    cluster.visit('evaluations', async (page) => {
+    visit('evaluations', async (page) => {
       await page.getByLabel('Status').selectOption('blocked');
       await page
         .getByRole('row', { name: /too-big default blocked queued-allocs .*Not enough memory/ })
@@ -160,8 +157,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
     }));
 
   test('see that a service fails its checks, and why', async () => {
-    await cluster.run(serviceJob('deaf').replace('count = 1', UNANSWERED_CHECK));
-    await cluster.visit(
+    await submitJob(agent, serviceJob('deaf').replace('count = 1', UNANSWERED_CHECK));
+    await visit(
       'services',
       async (page) => {
         await page

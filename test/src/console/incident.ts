@@ -1,9 +1,8 @@
-import { eventually, ownLoopbackHost } from '@steppe/testing';
-import type { Program } from '@steppe/testing';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { steppeWorker } from '../e2e/built-agent.js';
-import type { ConsoleCluster } from './console-page.js';
+import { eventually } from '@steppe/testing';
+import type { ApiClient } from '../kit/api-client.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import type { Cluster } from '../kit/cluster.js';
+import { submitJob, waitForAllocation } from './console-agent.js';
 
 const HOUR_NS = 3_600e9;
 
@@ -53,46 +52,38 @@ const checkout = (script: string): string =>
 const BACKUP = job('backup', 'exec sleep 1000', { ofJob: 'type = "batch"\n node_pool = "spare"' });
 
 /** Starts the client agent `birch`, in a node pool of its own. */
-export function startSpareNode(cluster: ConsoleCluster, directory: string): Program {
-  const host = ownLoopbackHost();
-  const path = join(directory, 'birch.hcl');
-  writeFileSync(
-    path,
-    `name = "birch"
-     data_dir = "${join(directory, 'birch')}"
-     bind_addr = "${host}"
-     advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
+export function startSpareNode(cluster: Cluster, server: BuiltAgent): Promise<BuiltAgent> {
+  const config = `
      client {
-       servers = ["${cluster.agent.host}:4647"]
+       servers = ["${server.host}:4647"]
        node_pool = "spare"
        network_interface = "lo"
        options { "alloc_dir.mounts" = "false" "driver.denylist" = "docker,podman" }
        drain_on_shutdown { deadline = "1m" force = true }
      }
-     plugin "raw_exec" { config { enabled = true } }`,
-  );
-  return steppeWorker(`-config=${path}`);
+     plugin "raw_exec" { config { enabled = true } }`;
+  return cluster.add({ name: 'birch', app: 'worker', config }).start();
 }
 
-async function stageRevert(cluster: ConsoleCluster): Promise<void> {
-  await cluster.run(checkout('exec sleep 1000'));
+async function stageRevert(agent: ApiClient): Promise<void> {
+  await submitJob(agent, checkout('exec sleep 1000'));
   await eventually(async () => {
-    const { Stable } = await cluster.request<{ readonly Stable: boolean }>('GET', '/v1/job/checkout');
+    const { Stable } = await agent.json<{ readonly Stable: boolean }>('/v1/job/checkout');
     if (!Stable) throw new Error('checkout has no stable version');
   });
-  await cluster.run(checkout('exit 2'));
+  await submitJob(agent, checkout('exit 2'));
 }
 
-async function stageDrain(cluster: ConsoleCluster): Promise<void> {
-  await cluster.request('PUT', '/v1/node/pools', { Name: 'spare' });
-  await cluster.run(BACKUP);
-  const path = await eventually(async () => `/v1/allocation/${await cluster.runningAllocation('backup')}`);
-  const { NodeID } = await cluster.request<{ readonly NodeID: string }>('GET', path);
+async function stageDrain(agent: ApiClient): Promise<void> {
+  await agent.put('/v1/node/pools', { Name: 'spare' });
+  await submitJob(agent, BACKUP);
+  const path = await eventually(async () => `/v1/allocation/${await waitForAllocation(agent, 'backup')}`);
+  const { NodeID } = await agent.json<{ readonly NodeID: string }>(path);
   const drain = { DrainSpec: { Deadline: 4 * HOUR_NS }, Meta: { message: 'kernel upgrade' } };
-  await cluster.request('PUT', `/v1/node/${NodeID}/drain`, drain);
+  await agent.put(`/v1/node/${NodeID}/drain`, drain);
 }
 
 /** Starts a crash loop, a canary that fails and is reverted, and a drain of the spare node. */
-export async function stageIncident(cluster: ConsoleCluster): Promise<void> {
-  await Promise.all([cluster.run(LOOP), stageRevert(cluster), stageDrain(cluster)]);
+export async function stageIncident(agent: ApiClient): Promise<void> {
+  await Promise.all([submitJob(agent, LOOP), stageRevert(agent), stageDrain(agent)]);
 }

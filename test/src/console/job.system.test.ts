@@ -1,9 +1,10 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { PHONE } from './console-page.js';
 import { confirm, heading, press } from './page-actions.js';
 
 /** A job with one task, which runs a script. */
@@ -48,14 +49,10 @@ const hasStatus = (page: Page, status: string): Promise<void> =>
   page.locator('.page-title').getByText(status, { exact: true }).waitFor();
 
 describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
-  let cluster: ConsoleCluster;
-  beforeAll(async () => {
-    cluster = await ConsoleCluster.start();
-  });
-  afterAll(() => cluster.stop());
+  const { agent, visit } = setUpConsole();
 
   test('see each page from its top, and come back to where they were', () =>
-    cluster.visit(
+    visit(
       'jobs/web@default',
       async (page) => {
         await page.getByText('2 of 2 running').waitFor();
@@ -74,8 +71,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
 
   test('scale, restart, stop and start a job', async () => {
     const source = serviceJob('scaled');
-    await cluster.run(source, { keepsSource: true });
-    await cluster.visit(
+    await submitJob(agent, source, { keepsSource: true });
+    await visit(
       'jobs/scaled@default',
       async (page) => {
         // An update that still runs would refuse another one.
@@ -92,9 +89,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         await page.getByText('0 of 2 running').waitFor();
         await press(page, 'Start');
         await page.getByText('2 of 2 running').waitFor();
-        const { Version } = await cluster.request<{ readonly Version: number }>('GET', '/v1/job/scaled');
+        const { Version } = await agent.json<{ readonly Version: number }>('/v1/job/scaled');
         const path = `/v1/job/scaled/submission?version=${Version}`;
-        expect(await cluster.request('GET', path)).toMatchObject({ Source: source });
+        expect(await agent.json(path)).toMatchObject({ Source: source });
         await openTab(page, 'Definition');
         await page.getByText('job "scaled" {').waitFor();
       },
@@ -103,10 +100,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
   });
 
   test('promote a canary, and go back to an earlier version', async () => {
-    await cluster.run(serviceJob('updated'));
-    await cluster.runningAllocation('updated');
-    await cluster.run(serviceJob('updated', { greeting: 'welcome', canaries: 1 }));
-    await cluster.visit('jobs/updated@default', async (page) => {
+    await submitJob(agent, serviceJob('updated'));
+    await waitForAllocation(agent, 'updated');
+    await submitJob(agent, serviceJob('updated', { greeting: 'welcome', canaries: 1 }));
+    await visit('jobs/updated@default', async (page) => {
       await page.getByText('1 of 1 canary healthy').waitFor();
       await press(page, 'Pause');
       await page.getByText('The deployment of version 1 is paused').waitFor();
@@ -124,7 +121,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
   });
 
   test('dispatch a job with a payload, and see its result', () =>
-    cluster.visit('jobs/resize@default', async (page) => {
+    visit('jobs/resize@default', async (page) => {
       await press(page, 'Dispatch');
       const dialog = page.getByRole('dialog', { name: 'Dispatch' });
       await dialog.getByLabel('Payload').fill('a small picture');
@@ -140,17 +137,15 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
       await page.reload();
       const square = page.getByRole('link', { name: /work\[0\]: complete/ });
       const id = (await square.getAttribute('href'))?.split('/').at(-1);
-      const log = await fetch(`${cluster.agent.url}/v1/client/fs/cat/${id}?path=program/local/image`);
+      const log = await fetch(`${agent.url}/v1/client/fs/cat/${id}?path=program/local/image`);
       expect(await log.text()).toBe('a small picture');
     }));
 
   test('leads with a reverted release, and shows the lines that it changed', async () => {
-    await cluster.run(release('exec sleep 1000', 2, '0s'));
-    await eventually(async () =>
-      expect(await cluster.request('GET', '/v1/job/released')).toMatchObject({ Stable: true }),
-    );
-    await cluster.run(release('echo no such table >&2; exit 2', 8, '4m'));
-    await cluster.visit('jobs/released@default/versions', async (page) => {
+    await submitJob(agent, release('exec sleep 1000', 2, '0s'));
+    await eventually(async () => expect(await agent.json('/v1/job/released')).toMatchObject({ Stable: true }));
+    await submitJob(agent, release('echo no such table >&2; exit 2', 8, '4m'));
+    await visit('jobs/released@default/versions', async (page) => {
       await page.getByText('Version 1 failed and was reverted to version 0').waitFor();
       await page.locator('.job-state').getByText('no such table').first().waitFor();
       await hasStatus(page, 'degraded');
@@ -168,8 +163,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
 
   test('leads with a crash loop, and with placement failures', async () => {
     const restart = 'restart { \n attempts = 100 \n interval = "1h" \n delay = "1s" \n }';
-    await cluster.run(scriptJob('looping', 'echo refused >&2; exit 1', { group: restart }));
-    await cluster.visit(
+    await submitJob(agent, scriptJob('looping', 'echo refused >&2; exit 1', { group: restart }));
+    await visit(
       'jobs/too-big@default',
       async (page) => {
         await hasStatus(page, 'blocked');
@@ -178,7 +173,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
           .getByText(/enough memory/)
           .first()
           .waitFor();
-        await page.goto(`${cluster.agent.url}/ui/jobs/looping@default`);
+        await page.goto(`${agent.url}/ui/jobs/looping@default`);
         await page.locator('.callout').getByText('Keeps restarting: Exit Code: 1').waitFor();
         await hasStatus(page, 'failing');
         await page.getByRole('link', { name: 'looping.app[0]: restarting' }).waitFor();
@@ -192,8 +187,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
 
   test('shows the next launch of a periodic job, and why the last one failed', async () => {
     const job = 'type = "batch" \n periodic { \n crons = ["0 30 4 1 1 * 2099"] \n time_zone = "Asia/Tokyo" \n }';
-    await cluster.run(scriptJob('yearly', 'exit 3', { job, group: NO_RETRIES }));
-    await cluster.visit('jobs/yearly@default', async (page) => {
+    await submitJob(agent, scriptJob('yearly', 'exit 3', { job, group: NO_RETRIES }));
+    await visit('jobs/yearly@default', async (page) => {
       await page.getByRole('region', { name: 'Schedule' }).getByText('2099-01-01 04:30:00').waitFor();
       await press(page, 'Force launch');
       await page.getByRole('row', { name: /^yearly\/periodic.* failing .*Exit Code: 3/ }).waitFor();
@@ -202,8 +197,8 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
   });
 
   test('name a version of a job, stop the job and purge it', async () => {
-    await cluster.run(serviceJob('purged'));
-    await cluster.visit(
+    await submitJob(agent, serviceJob('purged'));
+    await visit(
       'jobs/purged@default/versions',
       async (page) => {
         await press(page, 'Tag');

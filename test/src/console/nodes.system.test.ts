@@ -1,8 +1,9 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { setUpConsole, waitForAllocation } from './console-agent.js';
+import { PHONE } from './console-page.js';
 import { heading, press } from './page-actions.js';
 
 /** Keeps a drain going, because batch allocations stay until its deadline. */
@@ -45,15 +46,13 @@ const REVISIT = `for (const value of [true, false]) {
 }`;
 
 describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit } = setUpConsole({ jobs: [LONG_BATCH] });
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start({ jobs: [LONG_BATCH] });
-    await cluster.runningAllocation('reindex');
+    await waitForAllocation(agent, 'reindex');
   });
-  afterAll(() => cluster.stop());
 
   test('drain a node, follow its progress, and cancel it', () =>
-    cluster.visit(
+    visit(
       'clients',
       async (page) => {
         await page.getByRole('link', { name: 'alder' }).click();
@@ -68,7 +67,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () =
         await page.getByText('The node is draining: new <b>kernel</b>').waitFor();
         await page.getByText('0 of 1 allocation stopped. Waiting for 1 batch allocation').waitFor();
 
-        await page.goto(`${cluster.agent.url}/ui/clients?status=ready`);
+        await page.goto(`${agent.url}/ui/clients?status=ready`);
         await page.getByText('No node matches these filters.').waitFor();
         await page.getByLabel('Status').selectOption('draining');
         await page
@@ -84,7 +83,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () =
     ));
 
   test('show capacity and reservations', () =>
-    cluster.visit('topology', async (page) => {
+    visit('topology', async (page) => {
       await card(page, 'Capacity')
         .getByRole('img', { name: /32 MiB reserved, .+ total/ })
         .waitFor();
@@ -93,7 +92,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () =
     }));
 
   test('chart the usage of a node, and say when it is stale', () =>
-    cluster.visit(
+    visit(
       'clients',
       async (page) => {
         await page.getByRole('link', { name: 'alder' }).click();

@@ -1,13 +1,12 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
-import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { jobOf } from '../api/scheduling-agent.js';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
-import { killTasksIn } from '../e2e/kill-tasks.js';
 import { CHROMIUM } from '../interop/describe-with-program.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 import { ConsoleBrowser } from './console-page.js';
 import { heading } from './page-actions.js';
 
@@ -37,19 +36,18 @@ skipUnless(
   canRun,
   'etcd or chromium is not installed',
 )('the console of three servers', () => {
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   let browser: ConsoleBrowser | undefined;
   afterAll(async () => {
     await browser?.stop();
-    await agents.killAll();
-    agents.removeFiles();
+    await cluster.stop();
   });
 
   test('names a lost quorum, shows stale data as stale, and recovers', async () => {
     const seeds = NAMES.map(() => ownLoopbackHost());
     const server = 'bootstrap_expect = 3 raft_multiplier = 2';
-    const start = (name: string): Promise<RunningAgent> =>
-      agents.server({ name, host: seeds[NAMES.indexOf(name)] ?? '', seeds, region: 'one', server });
+    const start = (name: string): Promise<BuiltAgent> =>
+      cluster.addServer({ name, host: seeds[NAMES.indexOf(name)] ?? '', seeds, server }).start();
     browser = await ConsoleBrowser.start();
     const [{ url }, ...others] = await Promise.all([start('alder'), start('birch'), start('cedar')]);
     await eventually(async () => {
@@ -66,9 +64,8 @@ skipUnless(
       await open(page, 'Overview');
 
       for (const agent of others) {
-        await agents.end(agent, 'SIGKILL');
         // Otherwise, its etcd member would keep voting for minutes.
-        killTasksIn(join(agents.folder, agent.name));
+        await agent.powerOff();
       }
       const cause = banner.filter({ hasText: 'The region has lost its quorum' });
       const count = '1 of 3 servers is alive, and 2 are needed. Failed: birch.one, cedar.one. Tasks keep running';
@@ -97,10 +94,11 @@ skipUnless(
   });
 
   test('lets an operator sign in without a quorum', async () => {
-    await agents.killAll();
+    await cluster.stop();
     const seeds = [ownLoopbackHost(), ownLoopbackHost()];
-    const settings = { seeds, region: 'one', server: 'bootstrap_expect = 2', rest: 'acl { enabled = true }' };
-    const start = (name: string, host = ''): Promise<RunningAgent> => agents.server({ ...settings, name, host });
+    const settings = { seeds, region: 'one', server: 'bootstrap_expect = 2', config: 'acl { enabled = true }' };
+    const start = (name: string, host = ''): Promise<BuiltAgent> =>
+      cluster.addServer({ ...settings, name, host }).start();
     browser ??= await ConsoleBrowser.start();
     const [{ url }, other] = await Promise.all([start('elm', seeds[0]), start('fir', seeds[1])]);
     const secret = '11111111-1111-4111-8111-111111111111';
@@ -109,8 +107,7 @@ skipUnless(
       const own = await fetch(`${url}/v1/acl/token/self?stale`, { headers: { 'X-Nomad-Token': secret } });
       expect(own.status).toBe(200);
     });
-    await agents.end(other, 'SIGKILL');
-    killTasksIn(join(agents.folder, other.name));
+    await other.powerOff();
 
     const visit = async (page: Page): Promise<void> => {
       await page.getByLabel('Secret ID').fill(secret);

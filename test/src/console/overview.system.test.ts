@@ -1,14 +1,10 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
+import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
-import { startBuiltAgent } from '../e2e/built-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole } from './console-agent.js';
 import { JOBS, serviceJob } from './console-jobs.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { PHONE } from './console-page.js';
 import { stageIncident, startSpareNode } from './incident.js';
 import { heading } from './page-actions.js';
 
@@ -49,29 +45,14 @@ async function bottomOf(part: Locator): Promise<number> {
 }
 
 describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list of jobs', () => {
-  let directory: string;
-  let flags: readonly string[];
-  let cluster: ConsoleCluster;
-  let spare: Program;
-  beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-overview-'));
-    // Whether a container engine is healthy depends on the machine.
-    writeFileSync(join(directory, 'dev.hcl'), 'client { options { "driver.denylist" = "docker,podman" } }');
-    flags = [`-config=${join(directory, 'dev.hcl')}`];
-    // The check of the shop would add a problem until it passes.
-    cluster = await ConsoleCluster.start({ flags, jobs: JOBS.filter((job) => !job.includes('job "shop"')) });
-    spare = startSpareNode(cluster, directory);
-    await stageIncident(cluster);
-  });
-  afterAll(async () => {
-    spare.kill('SIGINT');
-    await spare.exit;
-    await cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
-  });
+  // Whether a container engine is healthy depends on the machine.
+  const config = 'client { options { "driver.denylist" = "docker,podman" } }';
+  // The check of the shop would add a problem until it passes.
+  const { cluster, agent, visit } = setUpConsole({ config, jobs: JOBS.filter((job) => !job.includes('job "shop"')) });
+  beforeAll(() => Promise.all([startSpareNode(cluster, agent), stageIncident(agent)]));
 
   test('each problem is on the first screen with its cause, the worst first', () =>
-    cluster.visit(
+    visit(
       '',
       async (page) => {
         for (const problem of PROBLEMS) await row(page, 'Problems', problem).waitFor();
@@ -91,7 +72,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     ));
 
   test('go from the overview to every section', () =>
-    cluster.visit('', async (page) => {
+    visit('', async (page) => {
       for (const name of SECTIONS) {
         await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
         await heading(page, name).waitFor();
@@ -99,7 +80,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     }));
 
   test('go from a count to its jobs, on a phone', () =>
-    cluster.visit(
+    visit(
       '',
       async (page) => {
         await page.getByRole('link', { name: '2 failing' }).click();
@@ -110,7 +91,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     ));
 
   test('find jobs, and share the view', () =>
-    cluster.visit('jobs?status=dead', async (page) => {
+    visit('jobs?status=dead', async (page) => {
       await jobLink(page, 'crash').waitFor();
       await eventually(async () => expect(await jobLink(page, 'web').count()).toBe(0));
       await page.getByLabel('Status').selectOption('');
@@ -130,11 +111,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     }));
 
   test('nothing is green if the servers do not report health', () =>
-    cluster.visit(
+    visit(
       'nothing',
       async (page) => {
         await page.route(/v1\/(jobs\/health|nodes\/counts)/, (route) => route.fulfill({ status: 404 }));
-        await page.goto(`${cluster.agent.url}/ui/`);
+        await page.goto(`${agent.url}/ui/`);
         await page.getByText('The health of jobs cannot be read.').waitFor();
         await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
         await page.getByRole('row', { name: /^mailer running/ }).waitFor();
@@ -144,13 +125,13 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
     ));
 
   test('another region shows how to start, and that all is well', async () => {
-    const other = await startBuiltAgent('-node=beech', '-region=north', ...flags);
+    const other = await cluster.add({ name: 'beech', isDev: true, flags: ['-region=north'], config }).start();
     try {
-      await cluster.request('PUT', `/v1/agent/join?address=${other.host}:4648`);
-      await cluster.visit('jobs', async (page) => {
+      await agent.put(`/v1/agent/join?address=${other.host}:4648`);
+      await visit('jobs', async (page) => {
         await page.getByLabel('Region').and(page.locator('select')).selectOption('north');
         await card(page, 'Get started').waitFor();
-        const Job = await cluster.request('PUT', '/v1/jobs/parse', { JobHCL: serviceJob('sound') });
+        const Job = await agent.put('/v1/jobs/parse', { JobHCL: serviceJob('sound') });
         await fetch(`${other.url}/v1/jobs`, { method: 'PUT', body: JSON.stringify({ Job }) });
         await row(page, 'Recent events', /sound.*Version 0 deployed/).waitFor();
         expect(await row(page, 'Recent events', /sound/).count()).toBe(1);
@@ -164,8 +145,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
         await page.getByRole('heading', { name: /problems need attention/ }).waitFor();
       });
     } finally {
-      other.program.kill('SIGINT');
-      await other.program.exit;
+      await other.stop();
     }
   });
 });

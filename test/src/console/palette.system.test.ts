@@ -1,9 +1,10 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole, waitForAllocation } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { PHONE } from './console-page.js';
 import { confirm, heading, press } from './page-actions.js';
 
 const SHOP = serviceJob('shop').replace(
@@ -31,30 +32,25 @@ async function find(page: Page, text: string, kind: string, expected: string = t
 }
 
 describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit } = setUpConsole({ jobs: [SHOP] });
   let allocation = '';
   let address = '';
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start({ jobs: [SHOP] });
-    allocation = await cluster.runningAllocation('shop');
-    await cluster.request('PUT', '/v1/var/billing/db', { Items: { user: 'ann' } });
-    await cluster.request('PUT', '/v1/volume/host/create', { Volume: { Name: 'uploads', PluginID: 'mkdir' } });
+    allocation = await waitForAllocation(agent, 'shop');
+    await agent.put('/v1/var/billing/db', { Items: { user: 'ann' } });
+    await agent.put('/v1/volume/host/create', { Volume: { Name: 'uploads', PluginID: 'mkdir' } });
     address = await eventually(async () => {
-      const [instance] = await cluster.request<readonly { readonly Address: string; readonly Port: number }[]>(
-        'GET',
-        '/v1/service/frontend',
-      );
+      const [instance] =
+        await agent.json<readonly { readonly Address: string; readonly Port: number }[]>('/v1/service/frontend');
       if (instance === undefined) throw new Error('the service is not registered');
       return `${instance.Address}:${instance.Port}`;
     });
   });
-  afterAll(() => cluster.stop());
 
   test('finds every kind of object, and remembers what was opened', () =>
-    cluster.visit('namespaces', async (page) => {
+    visit('namespaces', async (page) => {
       const first = async (list: string): Promise<string> =>
-        (await cluster.request<readonly { readonly ID: string }[]>('GET', `/v1/job/shop/${list}`))[0]?.ID.slice(0, 8) ??
-        '';
+        (await agent.json<readonly { readonly ID: string }[]>(`/v1/job/shop/${list}`))[0]?.ID.slice(0, 8) ?? '';
       await heading(page, 'Namespaces').waitFor();
       await page.keyboard.press('Control+k');
       await find(page, 'shop', 'Jobs', 'default');
@@ -63,7 +59,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
       await find(page, 'app', 'Task groups');
       await find(page, 'progr', 'Tasks', 'shop.app');
       await find(page, 'aldr', 'Nodes', 'ready');
-      const [node] = await cluster.request<readonly { readonly Address: string }[]>('GET', '/v1/nodes');
+      const [node] = await agent.json<readonly { readonly Address: string }[]>('/v1/nodes');
       await find(page, node?.Address ?? '', 'Nodes', 'alder');
       await find(page, 'alder', 'Servers');
       await find(page, 'front', 'Services');
@@ -83,7 +79,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     }));
 
   test('keeps the keys that are typed while it loads, and works without fuzzy search', () =>
-    cluster.visit(
+    visit(
       'namespaces',
       async (page) => {
         await page.getByRole('row', { name: /default/ }).waitFor();
@@ -104,7 +100,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     ));
 
   test('has shortcuts, and runs the actions of the page, which still confirm', () =>
-    cluster.visit(`allocations/${allocation}`, async (page) => {
+    visit(`allocations/${allocation}`, async (page) => {
       await page.getByRole('button', { name: /^Stop/ }).first().waitFor();
       await page.keyboard.press('/');
       await (await find(page, 'stop', 'This page')).click();
@@ -128,7 +124,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     }));
 
   test('stops jobs and drains nodes from any page, after a confirmation', () =>
-    cluster.visit(`allocations/${allocation}`, async (page) => {
+    visit(`allocations/${allocation}`, async (page) => {
       await page.getByRole('button', { name: /^Stop/ }).first().waitFor();
       await page.keyboard.press('/');
       await (await find(page, 'stop sho', 'Actions', 'Stop shop')).click();
@@ -143,7 +139,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     }));
 
   test('leads to namespaces, which are created without replacing others, and deleted', () =>
-    cluster.visit('namespaces', async (page) => {
+    visit('namespaces', async (page) => {
       const create = async (): Promise<void> => {
         await page.getByRole('link', { name: 'New namespace' }).click();
         await page.getByLabel('Name', { exact: true }).fill('apps');

@@ -2,29 +2,26 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { OidcProvider } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { ConsoleCluster } from './console-page.js';
+import { setUpConsole } from './console-agent.js';
 import { confirm, heading, press } from './page-actions.js';
 import { PrefixProxy } from './prefix-proxy.js';
 
 const WITH_SSO = 'Sign in with sso';
 
 describeWith(CHROMIUM, 'chromium is not installed')('single sign-on in the console, below a path prefix', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit: visitUrl } = setUpConsole({ flags: ['-acl-enabled'], jobs: [] });
   let provider: OidcProvider;
   let proxy: PrefixProxy;
   beforeAll(async () => {
-    [cluster, provider] = await Promise.all([
-      ConsoleCluster.start({ flags: ['-acl-enabled'], jobs: [] }),
-      OidcProvider.start(),
-    ]);
-    proxy = await PrefixProxy.start('/cluster', cluster.agent.url);
-    cluster.token = (await cluster.request<{ readonly SecretID: string }>('PUT', '/v1/acl/bootstrap')).SecretID;
-    await cluster.request('PUT', '/v1/acl/policy/read', { Name: 'read', Rules: 'namespace "*" { policy = "read" }' });
+    provider = await OidcProvider.start();
+    proxy = await PrefixProxy.start('/cluster', agent.url);
+    await agent.bootstrapAcl();
+    await agent.put('/v1/acl/policy/read', { Name: 'read', Rules: 'namespace "*" { policy = "read" }' });
   });
-  afterAll(() => Promise.all([cluster.stop(), provider.stop(), proxy.stop()]));
+  afterAll(() => Promise.all([provider.stop(), proxy.stop()]));
 
   const visit = (path: string, use: (page: Page) => Promise<void>): Promise<void> =>
-    cluster.browser.visit(`${proxy.url}/ui/${path}`, use, {
+    visitUrl(`${proxy.url}/ui/${path}`, use, {
       expected: /status of (?:40[0134]|500)/,
       otherHost: new URL(provider.issuer).host,
     });
@@ -42,7 +39,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('single sign-on in the conso
 
   test('an administrator sets it up, and a user returns to the page that they asked for', () =>
     visit('access?tab=methods&new=method', async (page) => {
-      await page.getByLabel('Secret ID').fill(cluster.token);
+      await page.getByLabel('Secret ID').fill(agent.token);
       await press(page, 'Sign in');
       await fill(page, {
         Name: 'sso',
@@ -102,10 +99,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('single sign-on in the conso
   test('names the redirect address to allow, signs in with a JWT, and deletes a method', async () => {
     const common = { TokenLocality: 'local', MaxTokenTTL: '1h' };
     const Config = { OIDCDiscoveryURL: provider.issuer, BoundAudiences: ['steppe'] };
-    await cluster.request('PUT', '/v1/acl/auth-method', { ...common, Name: 'ci', Type: 'JWT', Config });
-    await cluster.request('PUT', '/v1/acl/binding-rule', { AuthMethod: 'ci', BindType: 'management' });
+    await agent.put('/v1/acl/auth-method', { ...common, Name: 'ci', Type: 'JWT', Config });
+    await agent.put('/v1/acl/binding-rule', { AuthMethod: 'ci', BindType: 'management' });
     const elsewhere = provider.methodConfig('https://steppe.example/ui/settings/tokens');
-    await cluster.request('PUT', '/v1/acl/auth-method', { ...common, Name: 'old', Type: 'OIDC', Config: elsewhere });
+    await agent.put('/v1/acl/auth-method', { ...common, Name: 'old', Type: 'OIDC', Config: elsewhere });
     const iat = Math.floor(Date.now() / 1_000);
     const jwt = await provider.sign({ iss: provider.issuer, aud: 'steppe', iat, exp: iat + 600 });
     await visit('namespaces', async (page) => {

@@ -1,11 +1,10 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole, submitJob } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
 import { textIn } from './code-editor.js';
-import { ConsoleCluster, PHONE } from './console-page.js';
+import { PHONE } from './console-page.js';
 import { confirm, heading, press } from './page-actions.js';
 
 interface Variable {
@@ -13,26 +12,19 @@ interface Variable {
 }
 
 describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () => {
-  let cluster: ConsoleCluster;
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-console-'));
-  beforeAll(async () => {
-    const file = join(directory, 'agent.hcl');
-    writeFileSync(file, `client { host_volume "uploads" { path = ${JSON.stringify(directory)} } }`);
-    cluster = await ConsoleCluster.start({ flags: [`-config=${file}`], jobs: [] });
-  });
-  afterAll(async () => {
-    await cluster.stop();
-    rmSync(directory, { recursive: true });
+  const directory = createTempDirectory();
+  const { agent, visit } = setUpConsole({
+    config: `client { host_volume "uploads" { path = ${JSON.stringify(directory)} } }`,
+    jobs: [],
   });
 
-  const write = (path: string, Items: Readonly<Record<string, string>>) =>
-    cluster.request('PUT', `/v1/var/${path}`, { Items });
-  const itemsOf = async (path: string) => (await cluster.request<Variable>('GET', `/v1/var/${path}`)).Items;
+  const write = (path: string, Items: Readonly<Record<string, string>>) => agent.put(`/v1/var/${path}`, { Items });
+  const itemsOf = async (path: string) => (await agent.json<Variable>(`/v1/var/${path}`)).Items;
 
   test('find a variable, see and copy its values', async () => {
     await write('nomad/jobs/web/app', { password: 'open <b>sesame</b>', certificate: 'first\nsecond' });
     await write('nomad/jobs/mail', { user: 'ann' });
-    await cluster.visit(
+    await visit(
       'variables',
       async (page) => {
         for (const name of ['nomad/', 'jobs/', 'web/']) await page.getByRole('link', { name, exact: true }).click();
@@ -55,7 +47,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
   });
 
   test('create, change and delete a variable', () =>
-    cluster.visit(
+    visit(
       'variables/new',
       async (page) => {
         const path = page.getByLabel('Path', { exact: true });
@@ -92,7 +84,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
 
   test('choose what to do when somebody else has changed the variable', async () => {
     await write('shared', { user: 'ann', password: 'old' });
-    await cluster.visit('variables/var/shared@default/edit', async (page) => {
+    await visit('variables/var/shared@default/edit', async (page) => {
       await page.getByLabel('Value', { exact: true }).first().fill('mine');
       await write('shared', { user: 'eve', password: 'old' });
       await page.getByText('Someone else has changed this variable').waitFor();
@@ -109,7 +101,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
   });
 
   test('keep a job file as a template, and start from it', () =>
-    cluster.visit('jobs/run', async (page) => {
+    visit('jobs/run', async (page) => {
       const file = page.getByLabel('Job file');
       const source = serviceJob('kept');
       await file.fill(source);
@@ -128,7 +120,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
     }));
 
   test('create a volume, see who uses it, and delete it', () =>
-    cluster.visit(
+    visit(
       'storage',
       async (page) => {
         await page.getByText(directory).waitFor();
@@ -141,11 +133,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
         await heading(page, 'data').waitFor();
         await page.getByText('No allocation uses this volume.').waitFor();
         const request = 'volume "data" {\n type = "host"\n source = "data"\n sticky = true\n }';
-        await cluster.run(serviceJob('db').replace('count = 1', `count = 1\n${request}`));
+        await submitJob(agent, serviceJob('db').replace('count = 1', `count = 1\n${request}`));
         await page.getByRole('link', { name: 'db.app[0]' }).waitFor();
         await page.getByRole('heading', { name: 'Claims' }).waitFor();
         expect(await page.getByRole('button', { name: 'Delete', exact: true }).isDisabled()).toBe(true);
-        await cluster.request('DELETE', '/v1/job/db?purge=true');
+        await agent.json('/v1/job/db?purge=true', { method: 'DELETE' });
         await page.getByText('No allocation uses this volume.').waitFor();
         expect(await confirm(page, 'Delete')).toBe('The volume "data" will be deleted with all its files.');
         await page.getByText('There are no volumes that your token can access.').waitFor();

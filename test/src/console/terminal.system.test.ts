@@ -1,9 +1,9 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { setUpConsole, waitForAllocation } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
-import { ConsoleCluster } from './console-page.js';
 
 /** Waits until the terminal shows a text. */
 const shows = (page: Page, text: string | RegExp): Promise<void> =>
@@ -31,16 +31,14 @@ const isRunning = (pid: number): boolean => {
 };
 
 describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console', () => {
-  let cluster: ConsoleCluster;
+  const { agent, visit } = setUpConsole({ jobs: [serviceJob('shop')] });
   let path: string;
   beforeAll(async () => {
-    cluster = await ConsoleCluster.start({ jobs: [serviceJob('shop')] });
-    path = `allocations/${await cluster.runningAllocation('shop')}`;
+    path = `allocations/${await waitForAllocation(agent, 'shop')}`;
   });
-  afterAll(() => cluster.stop());
 
   test('runs a shell beside a task, follows the size of the window, and can be left with the keyboard', () =>
-    cluster.visit(`${path}?tab=terminal`, async (page) => {
+    visit(`${path}?tab=terminal`, async (page) => {
       await page.getByRole('button', { name: 'Open terminal' }).click();
       await shows(page, PROMPT);
       await enter(page, 'echo "$NOMAD_TASK_NAME is $((6 * 7))"; size=$(stty size)');
@@ -59,7 +57,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console',
 
   test('starts a program from a link only when the user wants it, and says why it does not run', () => {
     const program = encodeURIComponent('sh -c "echo a  b; read line"');
-    return cluster.visit(`${path}?terminal=nope&program=${program}`, async (page) => {
+    return visit(`${path}?terminal=nope&program=${program}`, async (page) => {
       await focused(page, 'Open terminal');
       expect(await page.locator('.xterm-rows').count()).toBe(0);
       await page.keyboard.press('Enter');
@@ -78,7 +76,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('a terminal in the console',
 
   test('interrupts endless output, and ends the program with the page', async () => {
     let pid = 0;
-    await cluster.visit(`${path}?tab=terminal`, async (page) => {
+    await visit(`${path}?tab=terminal`, async (page) => {
       await page.getByRole('button', { name: 'Open terminal' }).click();
       await shows(page, PROMPT);
       await enter(page, 'yes "number $((6 * 7))"');

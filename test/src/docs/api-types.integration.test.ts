@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startDevAgent } from '../api/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { typescriptTypes } from '../openapi/typescript-types.js';
 import { root } from '../workspace/workspace-dirs.js';
 

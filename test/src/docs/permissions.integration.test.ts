@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { startDevAgent } from '../api/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { permissionTable } from './permissions.js';
 
 const FILE = new URL('../../../docs/reference/permissions.md', import.meta.url);

@@ -3,8 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe, steppePath } from '../kit/programs.js';
 
 const ROOT = '0f0f0f0f-1111-2222-3333-444444444444';
 const TOKEN_TABLE =
@@ -24,8 +25,7 @@ beforeAll(async () => {
   expect(bootstrap.text).toContain(`= ${ROOT}\n`);
 });
 afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
+  await agent.stop();
   rmSync(directory, { recursive: true, force: true });
 });
 

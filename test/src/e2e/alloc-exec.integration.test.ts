@@ -1,16 +1,19 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { steppePath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { steppePath } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
 
-const agents = new ClusterAgents();
-let server: RunningAgent;
+const cluster = new Cluster();
+let server: BuiltAgent;
 beforeAll(async () => {
   const [host, other] = [ownLoopbackHost(), ownLoopbackHost()];
-  server = await agents.server({ name: 's', host, seeds: [host], region: 'one', server: 'bootstrap_expect = 1' });
-  await agents.worker('w', other, [host], 'plugin "raw_exec" { config { enabled = true } }');
+  server = await cluster.addServer({ name: 's', host, seeds: [host] }).start();
+  await cluster
+    .addWorker({ name: 'w', host: other, servers: [host], config: 'plugin "raw_exec" { config { enabled = true } }' })
+    .start();
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/sleep', args: ['600'] } };
   const Job = { ID: 'shop', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
   await request(`${server.url}/v1/jobs`, { method: 'PUT', body: { Job } });
@@ -19,10 +22,7 @@ beforeAll(async () => {
     expect(allocs[0]?.ClientStatus).toBe('running');
   });
 });
-afterAll(async () => {
-  await agents.killAll();
-  agents.removeFiles();
-});
+afterAll(() => cluster.stop());
 
 const exec = (...args: readonly string[]): readonly string[] => [
   process.execPath,

@@ -1,42 +1,39 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { eventually } from '@steppe/testing';
+import { readFileSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startDevAgent } from '../api/test-agent.js';
-import { finished, steppe, steppePath } from './built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { startDevAgent } from '../kit/test-agent.js';
 
 const MIB = 1_024 * 1_024;
 /** The heap is capped by a flag. Buffers are outside of it, so the peak of the whole process is checked too. */
 const [MAX_HEAP_MIB, MAX_RESIDENT_MIB] = [192, 512];
-const host = ownLoopbackHost();
-const directory = mkdtempSync(join(tmpdir(), 'steppe-anonymous-'));
-const auditLog = join(directory, 'audit.log');
+const cluster = new Cluster();
+const auditLog = join(cluster.directory, 'audit.log');
+const agent = cluster.add({
+  isDev: true,
+  flags: ['-log-level=info'],
+  config: `
+    acl { enabled = true }
+    audit_log { enabled = true path = "${auditLog}" }
+    limits { http_max_conns_per_client = 0 }`,
+  runner: [process.execPath, `--max-old-space-size=${MAX_HEAP_MIB}`],
+});
+const { host } = agent;
 const sockets: Socket[] = [];
 let routes: readonly string[];
-let program: Program;
 
 async function start(): Promise<void> {
-  const config = join(directory, 'agent.json');
-  const limits = { http_max_conns_per_client: 0 };
-  writeFileSync(
-    config,
-    JSON.stringify({ acl: { enabled: true }, audit_log: { enabled: true, path: auditLog }, limits }),
-  );
-  const runner = [process.execPath, `--max-old-space-size=${MAX_HEAP_MIB}`] as const;
-  program = new Program(steppePath, ['agent', '-dev', `-bind=${host}`, '-log-level=info', `-config=${config}`], {
-    runner,
-  });
-  await program.waitFor('==> Steppe agent started!');
+  await agent.start();
   await eventually(expectHealthy);
 }
 
 async function stop(): Promise<void> {
   for (const socket of sockets.splice(0)) socket.destroy();
-  program.kill('SIGINT');
-  await program.exit;
+  await agent.stop();
 }
 
 beforeAll(async () => {
@@ -49,14 +46,11 @@ beforeAll(async () => {
   await twin.stop();
   await start();
 });
-afterAll(async () => {
-  await stop();
-  removeDirectory(directory);
-});
+afterAll(() => stop());
 
 async function expectHealthy(): Promise<void> {
   expect(await (await fetch(`http://${host}:4646/v1/agent/health`)).json()).toMatchObject({ server: { ok: true } });
-  const [, peakKib] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${program.pid}/status`, 'utf8')) ?? [];
+  const [, peakKib] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${agent.program.pid}/status`, 'utf8')) ?? [];
   expect(Number(peakKib) / 1_024).toBeLessThan(MAX_RESIDENT_MIB);
 }
 
@@ -132,7 +126,7 @@ test('pipelined blocking queries and unfinished headers hold little', async () =
 test('the logs stay small, and the agent starts again after an oversized path', async () => {
   expect(await send(head(`DELETE /v1/job/${'a'.repeat(70_000)}`))).toBe(414);
   await stop();
-  expect(program.output.length).toBeLessThan(MIB / 8);
+  expect(agent.program.output.length).toBeLessThan(MIB / 8);
   expect(statSync(auditLog).size).toBeLessThan(MIB);
   await start();
   expect(await finished(steppe('audit', 'verify', auditLog))).toMatchObject({ code: 0 });

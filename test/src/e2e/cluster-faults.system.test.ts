@@ -2,9 +2,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import type { NetworkFault } from '@steppe/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless, TcpProxy } from '@steppe/testing';
-import { finished, steppe } from './built-agent.js';
-import type { PlainReply, RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, get, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished } from '../kit/programs.js';
+import type { PlainReply } from '../kit/requests.js';
+import { get, getJson } from '../kit/requests.js';
 import type { Attempt } from './node-writer.js';
 import { NodeWriter } from './node-writer.js';
 
@@ -14,9 +16,8 @@ const LEASE_SECONDS = 6;
 const DEFINITE =
   /^(?:No cluster leader(?: is available here.*)?|etcd did not respond: the write may or may not have been committed|etcd at .* is not responding: .*|failed to reset heartbeat since server is not leader|.*does not lead.*|rpc: .*|dial tcp .*)$/;
 
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 describeWithEtcd('three servers whose way to etcd breaks', () => {
   const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
@@ -45,17 +46,17 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
     await etcd.stop();
   });
 
-  const rpcOf = ({ host }: RunningAgent): string => `${host}:4647`;
-  const leaderOf = (agent: RunningAgent) => getJson<string>(`${agent.url}/v1/status/leader?stale`);
-  const agreed = async (those: readonly RunningAgent[]): Promise<RunningAgent> => {
+  const rpcOf = ({ host }: BuiltAgent): string => `${host}:4647`;
+  const leaderOf = (agent: BuiltAgent) => getJson<string>(`${agent.url}/v1/status/leader?stale`);
+  const agreed = async (those: readonly BuiltAgent[]): Promise<BuiltAgent> => {
     const [first, ...others] = await Promise.all(those.map(leaderOf));
     const leader = those.find((agent) => rpcOf(agent) === first);
     if (leader === undefined || others.some((other) => other !== first)) throw new Error('they do not agree');
     return leader;
   };
-  const idsAt = async (agent: RunningAgent): Promise<ReadonlySet<string>> =>
+  const idsAt = async (agent: BuiltAgent): Promise<ReadonlySet<string>> =>
     new Set((await getJson<{ ID: string }[]>(`${agent.url}/v1/nodes`)).map(({ ID }) => ID));
-  const lost = async (agent: RunningAgent): Promise<readonly string[]> => {
+  const lost = async (agent: BuiltAgent): Promise<readonly string[]> => {
     // The read must include everything acknowledged before it started.
     const { acknowledged } = writer;
     const ids = await idsAt(agent);
@@ -76,10 +77,10 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
     // Nothing listens at the etcd addresses yet.
     const servers = await Promise.all(
       hosts.map((host, i) =>
-        agents.server({ name: `s${i}`, host, seeds: hosts, region: 'one', server: stateOf[i] ?? '' }),
+        cluster.addServer({ name: `s${i}`, host, seeds: hosts, server: stateOf[i] ?? '' }).start(),
       ),
     );
-    const [first] = servers as [RunningAgent];
+    const [first] = servers as [BuiltAgent];
     const health = await get(`${first.url}/v1/agent/health`);
     expect([health.status, health.text]).toEqual([500, expect.stringContaining('the server is starting')]);
     expect((await get(`${first.url}/v1/agent/self`)).status).toBe(200);
@@ -164,8 +165,8 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
 
   test('an invalid address stops the start with an error that names it', async () => {
     const server = 'state { engine = "etcd" etcd { addresses = ["http://127.0.0.1:2379"] } }';
-    const file = agents.serverFile({ name: 'bad', host: ownLoopbackHost(), seeds: [], region: 'one', server });
-    const { code, text } = await finished(steppe('agent', `-config=${file}`));
+    const agent = cluster.addServer({ name: 'bad', server });
+    const { code, text } = await finished(agent.spawn());
     expect(code).toBe(1);
     expect(text).toContain(
       'server.state.etcd.addresses: must be host:port, IPv6 in brackets, without a scheme; got "http://127.0.0.1:2379"',

@@ -1,21 +1,20 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
-import { finished, steppe } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 /** Starts three servers of one region. @param server - content of their `server` block */
 async function startThree(server: string) {
   const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()] as const;
-  const servers: RunningAgent[] = [];
+  const servers: BuiltAgent[] = [];
   for (const [i, host] of hosts.entries()) {
-    servers.push(await agents.server({ name: `s${i}`, host, seeds: hosts, region: 'one', server }));
+    servers.push(await cluster.addServer({ name: `s${i}`, host, seeds: hosts, server }).start());
   }
   const run = (command: string, ...flags: readonly string[]) =>
     finished(steppe('operator', ...command.split(' '), `-address=http://${hosts[0]}:4646`, ...flags));
@@ -54,7 +53,7 @@ describeWithEtcd('administrators of three servers choose the leader, and see whe
     const { hosts, servers, run, healthShows } = region;
     await healthShows(0, /^Healthy: true\nFailureTolerance: 2\n/);
     await letAllLead(region);
-    await agents.end(servers[1] as RunningAgent, 'SIGKILL');
+    await (servers[1] as BuiltAgent).stop('SIGKILL');
     expect((await run('raft transfer-leadership', `-peer-address=${hosts[1]}:4647`)).code).toBe(1);
     await healthShows(1, /^Healthy: false\nFailureTolerance: 1\n[^]*s1\.one .* false /);
   });
@@ -65,7 +64,7 @@ describeWithEtcd('administrators of three servers choose the leader, and see whe
     await healthShows(0, /^Healthy: true\nFailureTolerance: 1\n/);
     await letAllLead(region);
     const [, id = ''] = /^s1\.one +(\S+)/m.exec((await run('raft list-peers')).text) ?? [];
-    await agents.end(servers[1] as RunningAgent, 'SIGKILL');
+    await (servers[1] as BuiltAgent).stop('SIGKILL');
     await healthShows(1, /^Healthy: false\nFailureTolerance: 0\n[^]*s1\.one .* true +false /);
     const removed = await run('raft remove-peer', `-peer-id=${id}`);
     expect(removed).toEqual({ code: 0, text: `Removed peer with id "${id}"\n` });

@@ -2,23 +2,22 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { RPC_HOLD_MS } from '@steppe/region';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
-import { finished, steppe } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, get, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished } from '../kit/programs.js';
+import { get, getJson } from '../kit/requests.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const LEASE_SECONDS = 4;
-const agents = new ClusterAgents();
-const { running } = agents;
+const cluster = new Cluster();
 
-const server = (name: string, host: string, seed: string, region: string, state: string): Promise<RunningAgent> =>
-  agents.server({ name, host, seeds: [seed], region, server: state });
+const server = (name: string, host: string, seed: string, region: string, state: string): Promise<BuiltAgent> =>
+  cluster.addServer({ name, host, seeds: [seed], region, server: state }).start();
 
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+afterEach(() => cluster.stop());
 
 /** @returns the status of a write with a definite result; repeats a write that was in progress when the leader died */
-async function writeOnce({ url }: RunningAgent): Promise<number> {
+async function writeOnce({ url }: BuiltAgent): Promise<number> {
   for (;;) {
     const begunMs = performance.now();
     const reply = await fetch(`${url}/v1/namespace/written`, { method: 'PUT', body: '{"Name":"written"}' });
@@ -43,14 +42,16 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     const [seed = ''] = hosts;
     const addresses = JSON.stringify(etcd.addresses);
     const state = `state { engine = "etcd" etcd { addresses = ${addresses} prefix = "/test" lease_ttl = "${LEASE_SECONDS}s" } }`;
-    const servers: RunningAgent[] = [];
+    const servers: BuiltAgent[] = [];
     for (const [i, host] of hosts.entries()) servers.push(await server(`s${i}`, host, seed, 'one', state));
     const other = await server('far', ownLoopbackHost(), seed, 'two', 'bootstrap_expect = 1');
-    const workers = await Promise.all([0, 1, 2].map((i) => agents.worker(`w${i}`, ownLoopbackHost(), hosts)));
+    const workers = await Promise.all(
+      [0, 1, 2].map((i) => cluster.addWorker({ name: `w${i}`, servers: hosts }).start()),
+    );
 
     // All servers report the same leader, including those of the other region.
-    const leaderOf = async (agent: RunningAgent) => getJson<string>(`${agent.url}/v1/status/leader?region=one`);
-    const agreed = async (those: readonly RunningAgent[]): Promise<string> => {
+    const leaderOf = async (agent: BuiltAgent) => getJson<string>(`${agent.url}/v1/status/leader?region=one`);
+    const agreed = async (those: readonly BuiltAgent[]): Promise<string> => {
       const leaders = await Promise.all(those.map(leaderOf));
       expect(new Set(leaders).size).toBe(1);
       return leaders[0] ?? '';
@@ -63,7 +64,7 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     }
 
     // Every server lists the same nodes, and forwards requests to each of them.
-    const nodesAt = async (agent: RunningAgent, query = '') =>
+    const nodesAt = async (agent: BuiltAgent, query = '') =>
       getJson<{ ID: string; Name: string; Status: string }[]>(`${agent.url}/v1/nodes${query}`);
     await eventually(async () => {
       for (const each of [...servers, ...workers]) {
@@ -72,9 +73,9 @@ describeWithEtcd('three servers that share their state through etcd, another reg
       }
       expect(await nodesAt(other, '?region=one')).toHaveLength(3);
     });
-    const nodes = await nodesAt(servers[0] as RunningAgent);
+    const nodes = await nodesAt(servers[0] as BuiltAgent);
     const everywhere = [...servers, other, ...workers];
-    const reachAll = async (those: readonly RunningAgent[]): Promise<void> => {
+    const reachAll = async (those: readonly BuiltAgent[]): Promise<void> => {
       for (const agent of those) {
         for (const { ID } of nodes) {
           const { AgentID } = await getJson<{ AgentID: string }>(`${agent.url}/v1/agent/host?region=one&node_id=${ID}`);
@@ -85,9 +86,9 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     await eventually(() => reachAll(everywhere));
 
     // Three of four workers on the leader are paused to make room for its other work; the other servers keep all of theirs.
-    const byAddress = (address: string): RunningAgent =>
-      servers.find(({ host }) => address === `${host}:4647`) ?? (servers[0] as RunningAgent);
-    const expectPaused = async (those: readonly RunningAgent[]): Promise<void> => {
+    const byAddress = (address: string): BuiltAgent =>
+      servers.find(({ host }) => address === `${host}:4647`) ?? (servers[0] as BuiltAgent);
+    const expectPaused = async (those: readonly BuiltAgent[]): Promise<void> => {
       for (const agent of those) {
         const { schedulers } = await getJson<{ schedulers: { status: string }[] }>(`${agent.url}/v1/agent/schedulers`);
         const { length } = schedulers;
@@ -105,9 +106,10 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     // After the leader is killed, another server takes over after the lease expires, without data loss.
     for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
       const lost = byAddress(leader);
-      const rest = servers.filter((each) => each !== lost && running.has(each));
-      await agents.end(lost, signal);
+      const rest = servers.filter((each) => each !== lost && each.isStarted);
+      lost.program.kill(signal);
       if (signal === 'SIGKILL') {
+        await lost.stop(signal);
         // A write that does not reach the dead leader waits for the next one, whichever server receives it.
         expect(await Promise.all(rest.map(writeOnce))).toEqual([200, 200]);
       }
@@ -136,9 +138,9 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     }
 
     // Every server reports a node without a connection as unreachable.
-    const [gone, ...stay] = workers as [RunningAgent, ...RunningAgent[]];
+    const [gone, ...stay] = workers as [BuiltAgent, ...BuiltAgent[]];
     const { ID } = nodes.find(({ Name }) => Name === gone.name) as { ID: string };
-    await agents.end(gone, 'SIGKILL');
+    await gone.stop('SIGKILL');
     await eventually(async () => {
       for (const agent of [...servers, ...stay]) {
         expect(await get(`${agent.url}/v1/agent/host?node_id=${ID}`)).toMatchObject({
@@ -154,15 +156,8 @@ describe('state on a single server', () => {
   test('a second server of the region is rejected with an error that explains the fix', async () => {
     const [first, second] = [ownLoopbackHost(), ownLoopbackHost()];
     await server('first', first, first, 'one', 'bootstrap_expect = 1');
-    const config = agents.serverFile({
-      name: 'second',
-      host: second,
-      seeds: [first],
-      joinFirst: true,
-      region: 'one',
-      server: 'bootstrap_expect = 1',
-    });
-    const { code, text } = await finished(steppe('agent', `-config=${config}`));
+    const agent = cluster.addServer({ name: 'second', host: second, seeds: [first], joinFirst: true });
+    const { code, text } = await finished(agent.spawn());
     expect(code).toBe(1);
     expect(text).toMatch(/member 'first\.one' is a second server of region 'one'.*set server\.bootstrap_expect/);
   });
@@ -170,14 +165,14 @@ describe('state on a single server', () => {
   test('survives a kill: the registered node is still there after a restart', async () => {
     const host = ownLoopbackHost();
     const first = await server('keep', host, host, 'one', 'bootstrap_expect = 1');
-    const client = await agents.worker('kept', ownLoopbackHost(), [host]);
+    const client = await cluster.addWorker({ name: 'kept', servers: [host] }).start();
     const names = async () =>
       (await getJson<{ Name: string; Status: string }[]>(`http://${host}:4646/v1/nodes`)).map(
         ({ Name, Status }) => `${Name} ${Status}`,
       );
     await eventually(async () => expect(await names()).toEqual(['kept ready']));
-    await agents.end(client, 'SIGKILL');
-    await agents.end(first, 'SIGKILL');
+    await client.stop('SIGKILL');
+    await first.stop('SIGKILL');
     await server('keep', host, host, 'one', 'bootstrap_expect = 1');
     expect(await names()).toEqual(['kept ready']);
   });

@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
 import { closedPort, eventually, ownLoopbackHost } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppe, steppeWorker } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster, startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe, steppeWorker } from '../kit/programs.js';
 
 const examples = fileURLToPath(new URL('../../../examples', import.meta.url));
 const closed = await closedPort();
@@ -14,10 +13,7 @@ let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent('-node=alder', `-meta=examples=${examples}`);
 });
-afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
-});
+afterAll(() => agent.stop());
 
 /** Runs a command against the agent; the flags follow the words of the command. */
 const run = (words: string, ...args: readonly string[]) =>
@@ -208,46 +204,32 @@ test('finds a node by any prefix of its id, even of odd length', async () => {
 });
 
 describe('snapshots', () => {
-  let directory: string;
-  beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'steppe-snapshot-'));
-  });
-  const programs: Program[] = [];
-  afterAll(async () => {
-    await Promise.all(programs.map(stop));
-    rmSync(directory, { recursive: true, force: true });
-  });
-
-  const stop = async (program: Program) => {
-    program.kill('SIGINT');
-    await program.exit;
-  };
+  const cluster = new Cluster();
+  const { directory } = cluster;
+  afterAll(() => cluster.stop());
 
   /** Starts an agent with persistent state and a registered node. */
   const startAgent = async (name: string) => {
-    const host = ownLoopbackHost();
-    const config = join(directory, `${name}.hcl`);
-    const data = join(directory, name);
-    mkdirSync(data, { recursive: true });
-    const advertise = `advertise {\n  http = "${host}"\n  rpc = "${host}"\n  serf = "${host}"\n}\n`;
-    const roles = 'server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n';
-    writeFileSync(config, `data_dir = "${data}"\nbind_addr = "${host}"\nname = "${name}"\n${advertise}${roles}`);
-    const program = steppe('agent', `-config=${config}`);
-    programs.push(program);
-    await program.waitFor('==> Steppe agent started!');
-    const ask = (words: string, ...args: readonly string[]) =>
-      finished(steppe(...words.split(' '), `-address=http://${host}:4646`, ...args));
-    await eventually(async () => expect((await ask('node status', '-quiet')).text).toMatch(/^[0-9a-f-]{36}\n/));
-    return { ask, program };
+    const config = 'server { enabled = true bootstrap_expect = 1 } client { enabled = true }';
+    const started = await cluster.add({ name, config }).start();
+    await eventually(async () =>
+      expect((await started.command('node status', '-quiet')).text).toMatch(/^[0-9a-f-]{36}\n/),
+    );
+    return started;
   };
 
   test('the state of a region can be saved, inspected and restored to another region, where it survives a restart', async () => {
     const elm = await startAgent('elm');
     const fir = await startAgent('fir');
     const file = join(directory, 'elm.snap');
-    expect(await elm.ask('operator snapshot save', file)).toEqual({ code: 0, text: `State file written to ${file}\n` });
+    expect(await elm.command('operator snapshot save', file)).toEqual({
+      code: 0,
+      text: `State file written to ${file}\n`,
+    });
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect((await elm.ask('operator snapshot save', file)).text).toBe(`Destination file already exists: "${file}"\n`);
+    expect((await elm.command('operator snapshot save', file)).text).toBe(
+      `Destination file already exists: "${file}"\n`,
+    );
 
     const told = await finished(steppe('operator', 'snapshot', 'inspect', file));
     expect(told.text).toMatch(
@@ -267,12 +249,12 @@ describe('snapshots', () => {
       Version: 2,
     });
 
-    expect(await fir.ask('operator snapshot restore', file)).toEqual({ code: 0, text: 'Snapshot Restored\n' });
+    expect(await fir.command('operator snapshot restore', file)).toEqual({ code: 0, text: 'Snapshot Restored\n' });
     const names = '{{range .}}{{.Name}} {{end}}';
-    expect((await fir.ask('node status', '-t', names)).text).toContain('elm ');
-    await stop(fir.program);
+    expect((await fir.command('node status', '-t', names)).text).toContain('elm ');
+    await fir.stop();
     const restarted = await startAgent('fir');
-    expect((await restarted.ask('node status', '-t', names)).text).toContain('elm ');
+    expect((await restarted.command('node status', '-t', names)).text).toContain('elm ');
   });
 
   test('a corrupt file is rejected by the command and by the agent', async () => {

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describeWith } from '../interop/describe-with-program.js';
-import { finished, steppePath, workerPath } from './built-agent.js';
+import { finished, steppePath, workerPath } from '../kit/programs.js';
 import type { ShellName } from './terminal-shell.js';
 import { showLine, TerminalShell } from './terminal-shell.js';
 

@@ -1,22 +1,21 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
-import { ConsulServer, eventually, hasConsul, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
+import { ConsulServer, eventually, hasConsul, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { workerPath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const consuls: ConsulServer[] = [];
 afterAll(async () => {
-  await agents.killAll();
+  await cluster.stop();
   await Promise.all(consuls.map((consul) => consul.stop()));
-  agents.removeFiles();
 });
 
 const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(check);
@@ -32,21 +31,16 @@ const block = ({ address }: { readonly address: string }, text = ''): string =>
   `consul { address = "${address}" timeout = "1h" ${text} }`;
 
 /** Starts a server that knows no other. */
-const server = (name: string, bootstrapExpect: number, rest: string): Promise<RunningAgent> =>
-  agents.server({
-    name,
-    host: ownLoopbackHost(),
-    seeds: [],
-    region: 'one',
-    server: `bootstrap_expect = ${bootstrapExpect} raft_multiplier = 2`,
-    rest,
-  });
+const server = (name: string, bootstrapExpect: number, config: string): Promise<BuiltAgent> =>
+  cluster.addServer({ name, server: `bootstrap_expect = ${bootstrapExpect} raft_multiplier = 2`, config }).start();
 
 /** Starts a client agent that knows no server. */
-const worker = (name: string, rest: string): Promise<RunningAgent> =>
-  agents.worker(name, ownLoopbackHost(), [], `plugin "raw_exec" { config { enabled = true } }\n${rest}`);
+const worker = (name: string, config: string): Promise<BuiltAgent> =>
+  cluster
+    .addWorker({ name, servers: [], config: `plugin "raw_exec" { config { enabled = true } }\n${config}` })
+    .start();
 
-const linesOf = ({ program }: RunningAgent, text: string): readonly string[] =>
+const linesOf = ({ program }: BuiltAgent, text: string): readonly string[] =>
   program.output.split('\n').filter((line) => line.includes(text));
 
 async function serviceNames(consul: ConsulServer): Promise<readonly string[]> {
@@ -56,11 +50,11 @@ async function serviceNames(consul: ConsulServer): Promise<readonly string[]> {
     .toSorted();
 }
 
-const isReady = ({ url }: RunningAgent, Name: string): Promise<void> =>
+const isReady = ({ url }: BuiltAgent, Name: string): Promise<void> =>
   soon(async () => expect(await getJson(`${url}/v1/nodes`)).toMatchObject([{ Name, Status: 'ready' }]));
 
 /** Runs a task with a service and a template on the node. */
-async function runTask(node: RunningAgent, EmbeddedTmpl: string): Promise<void> {
+async function runTask(node: BuiltAgent, EmbeddedTmpl: string): Promise<void> {
   const task = {
     Name: 'main',
     Driver: 'raw_exec',
@@ -72,9 +66,9 @@ async function runTask(node: RunningAgent, EmbeddedTmpl: string): Promise<void> 
   await soon(async () => expect((await request(`${node.url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200));
 }
 
-async function rendered(node: RunningAgent): Promise<string> {
+async function rendered(node: BuiltAgent): Promise<string> {
   const [alloc] = await getJson<{ ID: string }[]>(`${node.url}/v1/job/web/allocations`);
-  return readFileSync(join(agents.folder, node.name, 'alloc', alloc?.ID ?? '', 'main/local/out'), 'utf8');
+  return readFileSync(join(cluster.directory, node.name, 'alloc', alloc?.ID ?? '', 'main/local/out'), 'utf8');
 }
 
 skipUnless(
@@ -117,9 +111,9 @@ skipUnless(
   // The services of tasks follow at their own pace.
   const ofAgents = async () => (await serviceNames(near)).filter((name) => name !== 'web');
   await soon(async () => expect(await ofAgents()).toEqual(all.slice(0, 7)));
-  await Promise.all([agents.end(node, 'SIGTERM'), agents.end(two, 'SIGTERM')]);
+  await Promise.all([node.stop('SIGTERM'), two.stop('SIGTERM')]);
   await soon(async () => expect(await ofAgents()).toEqual(all.slice(0, 3)));
-  await Promise.all([agents.end(one, 'SIGKILL'), agents.end(three, 'SIGKILL')]);
+  await Promise.all([one.stop('SIGKILL'), three.stop('SIGKILL')]);
 });
 
 skipUnless(
@@ -139,8 +133,8 @@ skipUnless(
   await isReady(alone, 'limited');
   await node.program.waitFor('give consul.token service:write on nomad-client');
   expect(await serviceNames(consul)).toEqual(['nomad', 'nomad', 'nomad']);
-  await agents.end(node, 'SIGTERM');
-  await agents.end(alone, 'SIGTERM');
+  await node.stop('SIGTERM');
+  await alone.stop('SIGTERM');
   await soon(async () => expect(await serviceNames(consul)).toEqual([]));
   expect(linesOf(node, 'give consul.token')).toHaveLength(1);
   for (const token of [ofServer, readOnly]) expect(alone.program.output + node.program.output).not.toContain(token);
@@ -165,7 +159,7 @@ test.concurrent('an agent survives malformed responses, and starts and stops whi
     await soon(() => expect(count).toBeGreaterThanOrEqual(8));
     isSilent = true;
     await soon(() => expect(held).not.toEqual([]));
-    await agents.end(node, 'SIGTERM');
+    await node.stop('SIGTERM');
     expect(linesOf(node, 'failed to register this agent')).toEqual([expect.stringContaining('is not JSON')]);
     expect(linesOf(node, 'failed to look up servers')).toEqual([expect.stringContaining('is not JSON')]);
     expect(node.program.output).not.toMatch(/\[ERROR\]|did not stop in time/);
@@ -175,17 +169,14 @@ test.concurrent('an agent survives malformed responses, and starts and stops whi
 });
 
 test.concurrent('an agent without Consul neither loads nor mentions it', async () => {
-  const file = agents.workerFile('quiet', ownLoopbackHost(), [], 'log_level = "trace"');
   // Node.js names each module that it loads.
-  const environment = { NODE_DEBUG: 'esm', CONSUL_HTTP_ADDR: undefined };
-  const program = new Program(workerPath, [`-config=${file}`], { environment });
-  try {
-    await program.waitFor('==> Steppe agent started!');
-    await program.waitFor('node registration failed');
-  } finally {
-    program.kill('SIGTERM');
-    await program.exit;
-  }
+  const environment = { NODE_DEBUG: 'esm' };
+  const agent = await cluster
+    .addWorker({ name: 'quiet', servers: [], config: 'log_level = "trace"', environment })
+    .start();
+  const { program } = agent;
+  await program.waitFor('node registration failed');
+  await agent.stop('SIGTERM');
   expect(program.output).toMatch(/chunk-\w+\.mjs/);
   expect(program.output).not.toMatch(/(advertiser|joiner)-\w+\.mjs| consul: /);
 });

@@ -2,11 +2,12 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ContainerEngine, eventually, ownLoopbackHost, TcpProxy } from '@steppe/testing';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 
 const found = await ContainerEngine.start({ ownNetwork: true });
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const COUNT = 2;
 
 interface Alloc {
@@ -21,18 +22,20 @@ function suite(engine: ContainerEngine): void {
   const [serverHost, wayHost, nodeHost] = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
   const way = new TcpProxy({ host: serverHost, port: 4_647 });
   const marks = join(engine.folder, 'marks');
-  let server: RunningAgent;
-  let node: RunningAgent;
+  let server: BuiltAgent;
+  let node: BuiltAgent;
 
-  const startNode = (): Promise<RunningAgent> =>
-    agents.worker(
-      'node',
-      nodeHost,
-      [wayHost],
-      `plugin "docker" {
+  const startNode = (): Promise<BuiltAgent> =>
+    cluster
+      .addWorker({
+        name: 'node',
+        host: nodeHost,
+        servers: [wayHost],
+        config: `plugin "docker" {
          config { endpoint = "${engine.endpoint}" gc { image = false } volumes { enabled = true } }
        }`,
-    );
+      })
+      .start();
   const nodeIs = (status: string) =>
     eventually(async () => {
       const [stub] = await getJson<{ Status: string }[]>(`${server.url}/v1/nodes`);
@@ -101,15 +104,15 @@ function suite(engine: ContainerEngine): void {
   beforeAll(async () => {
     mkdirSync(marks);
     await way.start({ host: wayHost, port: 4_647 });
-    server = await agents.server({
-      name: 'server',
-      host: serverHost,
-      seeds: [],
-      region: 'one',
-      server: 'bootstrap_expect = 1 min_heartbeat_ttl = "1s" heartbeat_grace = "10s"',
-      // Nodes learn this address, and must not find a way around the proxy.
-      rest: `advertise { rpc = "${wayHost}" }`,
-    });
+    server = await cluster
+      .addServer({
+        name: 'server',
+        host: serverHost,
+        server: 'bootstrap_expect = 1 min_heartbeat_ttl = "1s" heartbeat_grace = "10s"',
+        // Nodes learn this address, and must not find a way around the proxy.
+        config: `advertise { rpc = "${wayHost}" }`,
+      })
+      .start();
     node = await startNode();
     await nodeIs('ready');
     // This job waits for a node that misses its heartbeats.
@@ -122,7 +125,7 @@ function suite(engine: ContainerEngine): void {
     const [ended = ''] = before;
     await run('stopped');
     await settled('steady', 'stopped');
-    await agents.end(node, 'SIGKILL');
+    await node.stop('SIGKILL');
     await endContainer(ended);
     await stop('stopped');
     node = await startNode();
@@ -195,9 +198,8 @@ if (typeof found === 'string') {
   describe('faults around containers', () => {
     suite(found);
     afterAll(async () => {
-      await agents.killAll();
+      await cluster.stop();
       await found.stop();
-      agents.removeFiles();
     });
   });
 }

@@ -3,13 +3,14 @@ import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { dockerDriver } from '@steppe/containers';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import type { ContainerEngine } from '@steppe/testing';
-import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { steppePath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { steppePath } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
 import { describeEngines, relay } from './containers-engines.js';
 
 interface Alloc {
@@ -23,7 +24,7 @@ interface Alloc {
   >;
 }
 
-function suite(engine: ContainerEngine, agents: ClusterAgents): void {
+function suite(engine: ContainerEngine, cluster: Cluster): void {
   const { endpoint, enter, image, pauseImage, socket, userImage } = engine;
   const host = ownLoopbackHost();
   const settings = {
@@ -32,7 +33,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
     seeds: [],
     region: 'one',
     server: 'bootstrap_expect = 1',
-    rest: `
+    config: `
       client {
         enabled = true
       }
@@ -40,18 +41,12 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
       plugin "docker" { config { endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }
       plugin "podman" { config { socket_path = "${socket}" } }`,
   };
-  let agent: RunningAgent;
+  let agent: BuiltAgent;
   let closeRelay = (): void => undefined;
 
   /** The agent shares the network of its engine. */
-  async function startAgent(): Promise<RunningAgent> {
-    const args = ['agent', `-config=${agents.serverFile(settings)}`];
-    const program = new Program(steppePath, args, { runner: [...enter, process.execPath] });
-    const started = { name: settings.name, host, url: `http://${host}:4646`, program };
-    agents.running.add(started);
-    await program.waitFor('==> Steppe agent started!');
-    return started;
-  }
+  const startAgent = (): Promise<BuiltAgent> =>
+    cluster.addServer({ ...settings, runner: [...enter, process.execPath] }).start();
 
   /** Fetches the page at the first port of an allocation. */
   function page({ AllocatedResources }: Alloc): string {
@@ -296,7 +291,7 @@ function suite(engine: ContainerEngine, agents: ClusterAgents): void {
 
   test('a container outlives its agent, and no line of its output is lost or repeated', () =>
     interrupted('agent-killed', 200, async () => {
-      await agents.end(agent, 'SIGKILL');
+      await agent.stop('SIGKILL');
       agent = await startAgent();
     }));
 
@@ -327,15 +322,14 @@ function conformance({ endpoint, folder, image }: ContainerEngine): void {
 }
 
 await describeEngines('containers', [{ kind: 'podman' }, { kind: 'docker' }], (engine) => {
-  const agents = new ClusterAgents();
-  describe('in jobs', () => suite(engine, agents));
+  const cluster = new Cluster();
+  describe('in jobs', () => suite(engine, cluster));
   describe('of the docker driver', () => conformance(engine));
 
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     const left = await engine.run('ps', '-a', '--format', '{{.Names}}: {{.Status}}');
     await engine.stop();
-    agents.removeFiles();
     expect(left).toBe('');
   });
 });

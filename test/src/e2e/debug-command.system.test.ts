@@ -10,9 +10,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startServerAgent } from '../api/test-agent.js';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe, steppePath } from '../kit/programs.js';
+import { startServerAgent } from '../kit/test-agent.js';
 
 let directory: string;
 beforeEach(() => {
@@ -62,10 +63,7 @@ describe('steppe operator debug', () => {
   beforeAll(async () => {
     agent = await startBuiltAgent('-node=alder');
   });
-  afterAll(async () => {
-    agent.program.kill('SIGINT');
-    await agent.program.exit;
-  });
+  afterAll(() => agent.stop());
 
   test('creates a tar archive of logs, profiles and state, without the token', async () => {
     const flags = [`-address=${agent.url}`, `-token=${SECRET}`, '-duration=5s', '-interval=3s'];

@@ -1,20 +1,18 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { steppe, steppeWorker } from './built-agent.js';
-import { killTasksIn } from './kill-tasks.js';
+import { ApiClient } from '../kit/api-client.js';
+import { Cluster } from '../kit/cluster.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-drains-'));
+const cluster = new Cluster({ hasAcl: true });
 /** New instances of the service fail their check while this file exists. */
-const WARMING_UP = join(directory, 'warming-up');
+const WARMING_UP = join(cluster.directory, 'warming-up');
 const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
-const programs: Program[] = [];
 let server: Program;
 let worker: Program;
-let token = '';
+const api = new ApiClient(`http://${hosts.server}:4646`);
 
 interface Stub {
   readonly ID: string;
@@ -26,27 +24,13 @@ interface Stub {
   readonly DeploymentStatus?: { readonly Healthy?: boolean };
 }
 
-async function call<T>(path: string, body?: object): Promise<T> {
-  const response = await fetch(`http://${hosts.server}:4646/v1/${path}`, {
-    headers: { 'X-Nomad-Token': token },
-    ...(body && { method: 'PUT', body: JSON.stringify(body) }),
-  });
-  if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
-  return (await response.json()) as T;
-}
+const call = <T>(path: string, body?: object): Promise<T> => api.json(`/v1/${path}`, body && { method: 'PUT', body });
 
 async function start(name: 'server' | 'worker'): Promise<Program> {
-  const path = join(directory, `${name}.hcl`);
   // The nodes share one machine, also with those of other tests, which use the default range.
   const firstPort = 15_000 + 1_000 * Object.keys(hosts).indexOf(name);
-  writeFileSync(
-    path,
-    `name = "${name}"
-     data_dir = "${join(directory, name)}"
-     bind_addr = "${hosts[name]}"
-     advertise { http = "${hosts[name]}" rpc = "${hosts[name]}" serf = "${hosts[name]}" }
+  const config = `
      leave_on_terminate = true
-     acl { enabled = true }
      ${name === 'server' ? 'server { enabled = true bootstrap_expect = 1 }' : ''}
      client {
        enabled = true
@@ -57,12 +41,8 @@ async function start(name: 'server' | 'worker'): Promise<Program> {
        options { "alloc_dir.mounts" = "false" }
        drain_on_shutdown { deadline = "10m" force = ${name === 'server'} }
      }
-     plugin "raw_exec" { config { enabled = true } }`,
-  );
-  const program = name === 'server' ? steppe('agent', `-config=${path}`) : steppeWorker(`-config=${path}`);
-  programs.push(program);
-  await program.waitFor('==> Steppe agent started!');
-  return program;
+     plugin "raw_exec" { config { enabled = true } }`;
+  return (await cluster.add({ name, app: name, host: hosts[name], config }).start()).program;
 }
 
 const nodeOf = (name: string): Promise<Stub> =>
@@ -125,19 +105,14 @@ const JOB = {
 
 beforeAll(async () => {
   [server, worker] = await Promise.all([start('server'), start('worker')]);
-  token = (await eventually(() => call<{ SecretID: string }>('acl/bootstrap', {}))).SecretID;
+  await api.bootstrapAcl();
   await setEligibility('server', 'ineligible');
   await call('jobs', { Job: JOB });
   await expectInstances('worker run healthy', 'worker run healthy');
   await setEligibility('server', 'eligible');
 });
 
-afterAll(async () => {
-  for (const program of programs) program.kill('SIGKILL');
-  await Promise.all(programs.map(({ exit }) => exit));
-  killTasksIn(directory);
-  removeDirectory(directory);
-});
+afterAll(() => cluster.stop());
 
 test('an agent that shuts down keeps one instance until the replacement of the other passes its check', async () => {
   writeFileSync(WARMING_UP, '');

@@ -2,9 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
-import { must } from './token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 
 // Every allocation that has ended is above the limit.
 const CLIENT = `client { gc_max_allocs = 1 options { "driver.allowlist" = "raw_exec" } }
@@ -20,26 +19,28 @@ interface Alloc {
   readonly TaskStates: Record<string, { Events: { DisplayMessage: string }[] }> | null;
 }
 
-const agents = new ClusterAgents();
-const workers = new Map<string, RunningAgent>();
-let server: RunningAgent;
+const cluster = new Cluster();
+const workers = new Map<string, BuiltAgent>();
+let server: BuiltAgent;
 
 async function startWorker(name: string): Promise<void> {
-  workers.set(name, await agents.worker(name, workers.get(name)?.host ?? ownLoopbackHost(), [server.host], CLIENT));
+  workers.set(
+    name,
+    await cluster
+      .addWorker({ name, host: workers.get(name)?.host ?? ownLoopbackHost(), servers: [server.host], config: CLIENT })
+      .start(),
+  );
 }
 
 beforeAll(async () => {
   const settings = { name: 'server', host: ownLoopbackHost(), seeds: [], region: 'one' };
-  server = await agents.server({ ...settings, server: 'bootstrap_expect = 1' });
+  server = await cluster.addServer({ ...settings, server: 'bootstrap_expect = 1' }).start();
   await Promise.all(['a', 'b'].map(startWorker));
 });
-afterAll(async () => {
-  await agents.killAll();
-  agents.removeFiles();
-});
+afterAll(() => cluster.stop());
 
-const put = (path: string, body: object = {}) => must(server, path, { method: 'PUT', body });
-const file = (name: string): string => join(agents.folder, name);
+const put = (path: string, body: object = {}) => server.json(path, { method: 'PUT', body });
+const file = (name: string): string => join(cluster.directory, name);
 
 /** Each version appends its name to both parts of the disk, and publishes them. It ends only once `release` exists. */
 async function register(job: string, version: string, node?: string): Promise<void> {
@@ -71,7 +72,7 @@ const published = (job: string, rows: string): Promise<void> =>
 /** Resolves with the newest allocation of a job once it has an event. */
 const newest = (job: string, version: number, event: string): Promise<Alloc> =>
   eventually(async () => {
-    const all = await must<Alloc[]>(server, `/v1/job/${job}/allocations`, {});
+    const all = await server.json<Alloc[]>(`/v1/job/${job}/allocations`);
     const alloc = all.toSorted((a, b) => a.CreateIndex - b.CreateIndex).at(-1) as Alloc;
     const events = alloc.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage);
     expect([alloc.JobVersion, events]).toEqual([version, expect.arrayContaining([expect.stringContaining(event)])]);
@@ -85,12 +86,12 @@ test('a disk passes through quick updates on two nodes while its agent is killed
   await newest('chain', 1, 'Waiting for previous allocation');
   await register('chain', 'three', 'a');
   await newest('chain', 2, 'Waiting for previous allocation');
-  await agents.end(workers.get('a') as RunningAgent, 'SIGKILL');
+  await (workers.get('a') as BuiltAgent).stop('SIGKILL');
   release('chain');
   await startWorker('a');
   await published('chain', 'one end post three / one three');
   await newest('chain', 2, 'Took over the data');
-  await must(server, '/v1/job/chain', { method: 'DELETE' });
+  await server.json('/v1/job/chain', { method: 'DELETE' });
 });
 
 test('a disk survives a drain without room, garbage collection and the shutdown of its node', async () => {
@@ -98,22 +99,22 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   await register('drained', 'one');
   await published('drained', 'one / one');
   const old = await newest('drained', 0, 'Task started');
-  const nodes = await must<{ ID: string; Name: string }[]>(server, '/v1/nodes', {});
+  const nodes = await server.json<{ ID: string; Name: string }[]>('/v1/nodes');
   const other = nodes.find(({ ID }) => ID !== old.NodeID) as { ID: string; Name: string };
   await put(`/v1/node/${other.ID}/eligibility`, { Eligibility: 'ineligible' });
   await put(`/v1/node/${old.NodeID}/drain`, { DrainSpec: { Deadline: -1 } });
   await eventually(async () => {
-    expect(await must(server, `/v1/allocation/${old.ID}`, {})).toMatchObject({ ClientStatus: 'complete' });
+    expect(await server.json(`/v1/allocation/${old.ID}`)).toMatchObject({ ClientStatus: 'complete' });
   });
   await put('/v1/system/gc');
   await put(`/v1/client/gc?node_id=${old.NodeID}`);
 
   // The new node cannot fetch the disk before the old one has been told to stop.
-  const [from, to] = [workers.get(old.NodeName), workers.get(other.Name)] as [RunningAgent, RunningAgent];
-  await agents.end(to, 'SIGSTOP');
+  const [from, to] = [workers.get(old.NodeName), workers.get(other.Name)] as [BuiltAgent, BuiltAgent];
+  to.program.kill('SIGSTOP');
   await put(`/v1/node/${other.ID}/eligibility`, { Eligibility: 'eligible' });
-  await eventually(async () => expect(await must(server, '/v1/job/drained/allocations', {})).toHaveLength(2));
-  const ended = agents.end(from, 'SIGTERM');
+  await eventually(async () => expect(await server.json('/v1/job/drained/allocations')).toHaveLength(2));
+  const ended = from.stop('SIGTERM');
   await from.program.waitFor('waiting for other nodes to fetch ephemeral disks');
   to.program.kill('SIGCONT');
   await published('drained', 'one end post one / one one');
@@ -123,6 +124,6 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   await startWorker(from.name);
   await eventually(async () => {
     await put(`/v1/client/gc?node_id=${old.NodeID}`);
-    expect(existsSync(join(agents.folder, from.name, 'alloc', old.ID))).toBe(false);
+    expect(existsSync(join(cluster.directory, from.name, 'alloc', old.ID))).toBe(false);
   });
 });

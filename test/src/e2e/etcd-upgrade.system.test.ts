@@ -4,41 +4,40 @@ import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execFileSync } from 'node:child_process';
 import { JobWriter } from '../chaos/job-writer.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, get, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { get, getJson } from '../kit/requests.js';
 
 /** Paths of etcd programs, in the order of a supported upgrade. */
 const [FIRST, ...LATER] = process.env['STEPPE_TEST_ETCD_UPGRADE']?.split(delimiter) ?? [];
 const withPrograms = skipUnless(test, LATER.length > 0, 'STEPPE_TEST_ETCD_UPGRADE is not set');
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const hosts = new Map(['a', 'b', 'c'].map((name) => [name, ownLoopbackHost()]));
-const running = new Map<string, RunningAgent>();
+const running = new Map<string, BuiltAgent>();
 const urls = (): readonly string[] => [...running.values()].map(({ url }) => url);
 
-afterAll(async () => {
-  await agents.killAll();
-  agents.removeFiles();
-});
+afterAll(() => cluster.stop());
 
 /** Starts or restarts a server, and waits until it is healthy with this program. */
 async function run(name: string, program: string, expectServers = 3): Promise<void> {
   const before = running.get(name);
   running.delete(name);
-  if (before !== undefined) await agents.end(before, 'SIGINT');
-  const agent = await agents.server({
-    name,
-    host: hosts.get(name) ?? '',
-    seeds: [...hosts.values()],
-    region: 'one',
-    server: `bootstrap_expect = ${expectServers} raft_multiplier = 2 state { engine = "etcd" etcd { program = "${program}" } }`,
-    rest: 'autopilot { server_stabilization_time = "1s" }',
-  });
+  if (before !== undefined) await before.stop();
+  const agent = await cluster
+    .addServer({
+      name,
+      host: hosts.get(name) ?? '',
+      seeds: [...hosts.values()],
+      server: `bootstrap_expect = ${expectServers} raft_multiplier = 2 state { engine = "etcd" etcd { program = "${program}" } }`,
+      config: 'autopilot { server_stabilization_time = "1s" }',
+    })
+    .start();
   running.set(name, agent);
   const [, version] = /etcd Version: (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
   await eventually(async () => {
     expect(await get(`${agent.url}/v1/agent/health`)).toMatchObject({ status: 200 });
-    const notes: unknown = JSON.parse(readFileSync(join(agents.folder, name, 'server/etcd/member.json'), 'utf8'));
+    const notes: unknown = JSON.parse(readFileSync(join(cluster.directory, name, 'server/etcd/member.json'), 'utf8'));
     expect(notes).toMatchObject({ etcd: { last: version } });
   });
 }

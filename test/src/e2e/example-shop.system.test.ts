@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
+import { eventually, killProcessesIn, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { getJson, request } from './cluster-agents.js';
-import { killTasksIn } from './kill-tasks.js';
+import { getJson, request } from '../kit/requests.js';
 
 interface Instance {
   readonly Address: string;
@@ -35,7 +34,7 @@ beforeAll(async () => {
 afterAll(async () => {
   shop.kill('SIGTERM');
   await shop.exit;
-  killTasksIn(directory);
+  killProcessesIn(directory);
   removeDirectory(directory);
 });
 
@@ -91,7 +90,7 @@ test('the shop stays open while a node dies and while its password changes', asy
   const { NodeName: name = '' } = (await running()).find(({ NodeName }) => NodeName !== 'worker-1') ?? {};
   const before = await proxied();
   process.kill(Number(new RegExp(`${name}, process (\\d+)`).exec(shop.output)?.[1]), 'SIGKILL');
-  killTasksIn(join(directory, readdirSync(directory)[0] ?? '', name));
+  killProcessesIn(join(directory, readdirSync(directory)[0] ?? '', name));
   await eventually(async () => {
     const now = await proxied();
     expect(now).toHaveLength(2);

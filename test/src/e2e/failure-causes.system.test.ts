@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
-import { realTasksModule, runJob, shellTask } from '../api/running-job.js';
-import type { TestAgent } from '../api/test-agent.js';
-import { secretOf, startDevAgent, startServerAgent } from '../api/test-agent.js';
-import { finished, steppe } from './built-agent.js';
+import { runJob, shellTask } from '../api/running-job.js';
+import { finished, steppe } from '../kit/programs.js';
+import { realTasksModule } from '../kit/real-tasks.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent } from '../kit/test-agent.js';
 
 describe('a denied request', () => {
   let agent: TestAgent;

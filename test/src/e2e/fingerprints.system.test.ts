@@ -2,13 +2,15 @@ import { afterAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BuiltNode, shell } from '../settings/built-node.js';
-import { get, getJson, request } from './cluster-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import { get, getJson, request } from '../kit/requests.js';
+import { shell, startSingleNode } from '../kit/single-node.js';
 
-const node = new BuiltNode();
-afterAll(() => node.remove());
+const cluster = new Cluster();
+const node = cluster.add();
+afterAll(() => cluster.stop('SIGTERM'));
 
-const fault = join(node.directory, 'fault');
+const fault = join(cluster.directory, 'fault');
 /** Makes `statfs` fail in the agent while the file `fault` exists. */
 const FAULTY_DISK = `
   import { existsSync, promises } from 'node:fs';
@@ -47,16 +49,15 @@ const running = (count: number): Promise<readonly string[]> =>
   });
 
 test('a node whose fingerprint fails after a restart keeps its allocations, and takes new ones once it succeeds', async () => {
-  const preload = join(node.directory, 'faulty-disk.mjs');
+  const preload = join(cluster.directory, 'faulty-disk.mjs');
   writeFileSync(preload, FAULTY_DISK);
   const start = () =>
-    node.start('plugin "raw_exec" { config { enabled = true } }', { NODE_OPTIONS: `--import=${preload}` });
-  const first = await start();
+    startSingleNode(node, 'plugin "raw_exec" { config { enabled = true } }', { NODE_OPTIONS: `--import=${preload}` });
+  await start();
   await submit('service', 'service');
   await submit('system', 'system');
   const before = await running(2);
-  first.kill('SIGTERM');
-  await first.exit;
+  await node.stop('SIGTERM');
 
   writeFileSync(fault, '');
   await start();

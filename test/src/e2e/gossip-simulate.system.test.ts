@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { finished, steppe } from './built-agent.js';
+import { finished, steppe } from '../kit/programs.js';
 
 const simulate = (...args: readonly string[]) => finished(steppe('gossip', 'simulate', ...args));
 

@@ -1,47 +1,31 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Program } from '@steppe/testing';
 import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWithSerf } from '../interop/describe-with-serf.js';
-import { finished, steppe } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-gossip-'));
-const programs: Program[] = [];
-const agents: SerfAgent[] = [];
-afterEach(async () => {
-  for (const program of programs) program.kill('SIGKILL');
-  await Promise.all([...programs.splice(0).map(({ exit }) => exit), ...agents.splice(0).map((agent) => agent.kill())]);
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
-/** Writes the configuration of a built server agent with a data directory. */
-function configFile(name: string, host: string, text: string): string {
-  const path = join(directory, `${name}.hcl`);
-  writeFileSync(
-    path,
-    `name = "${name}"
-     region = "${name}"
-     bind_addr = "${host}"
-     advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-     data_dir = "${join(directory, name)}"
-     leave_on_interrupt = true
-     server {
-       enabled = true
-       bootstrap_expect = 1
-       ${text}
-     }`,
-  );
-  return path;
+/** Adds the only server of a region, with further content of its `server` block. */
+function addServer(name: string, host: string, text: string): BuiltAgent {
+  const config = `
+    region = "${name}"
+    leave_on_interrupt = true
+    server {
+      enabled = true
+      bootstrap_expect = 1
+      ${text}
+    }`;
+  return cluster.add({ name, host, config });
 }
 
-async function start(name: string, host: string, text = ''): Promise<Program> {
-  const program = steppe('agent', `-config=${configFile(name, host, text)}`);
-  programs.push(program);
-  await program.waitFor('==> Steppe agent started!');
-  return program;
-}
+const start = async (name: string, host: string, text: string): Promise<Program> =>
+  (await addServer(name, host, text).start()).program;
 
 const cli = async (host: string, ...words: readonly string[]): Promise<string> => {
   const command = words.filter((word) => !word.startsWith('-') && !word.includes('='));
@@ -71,7 +55,9 @@ describe('built servers of several regions', () => {
       await cli(two, 'operator', 'gossip', 'keyring', 'rotate'),
     )?.[1];
     for (const name of ['one', 'two']) {
-      expect(JSON.parse(readFileSync(join(directory, name, 'server', 'serf.keyring'), 'utf8'))).toEqual([rotated]);
+      expect(JSON.parse(readFileSync(join(cluster.directory, name, 'server', 'serf.keyring'), 'utf8'))).toEqual([
+        rotated,
+      ]);
     }
 
     second.kill('SIGKILL');
@@ -94,17 +80,17 @@ describe('built servers of several regions', () => {
 
   test('an agent that fails a required join exits with code 1 and the cause', async () => {
     const [host, nobody] = [ownLoopbackHost(), ownLoopbackHost()];
-    const config = configFile('three', host, `server_join { start_join = ["${nobody}"] }`);
-    const { code, text } = await finished(steppe('agent', `-config=${config}`));
+    const required = addServer('three', host, `server_join { start_join = ["${nobody}"] }`);
+    const { code, text } = await finished(required.spawn());
     expect(code).toBe(1);
     expect(text).toContain(`==> failed to join ${nobody}:4648: dial tcp ${nobody}:4648: connect: connection refused\n`);
 
-    const retries = configFile(
+    const retries = addServer(
       'four',
       host,
       `server_join { retry_join = ["${nobody}"] retry_max = 2 retry_interval = "10ms" }`,
     );
-    const exhausted = await finished(steppe('agent', `-config=${retries}`));
+    const exhausted = await finished(retries.spawn());
     expect(exhausted.code).toBe(1);
     expect(exhausted.text).toContain('==> no server could be joined in 2 attempts: ');
   });
@@ -115,7 +101,7 @@ describeWithSerf('a built server with an open pool', () => {
     const host = ownLoopbackHost();
     await start('five', host, 'open_gossip_pool = true');
     const real = await SerfAgent.start('real');
-    agents.push(real);
+    cluster.onStop(() => real.kill());
     await real.run('join', `${host}:4648`);
     await eventually(async () => expect(await statusesAt(host)).toBe('real alive;five.five alive;\n'));
     expect((await real.statuses())['five.five']).toBe('alive');

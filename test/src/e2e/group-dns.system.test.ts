@@ -1,11 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { eventually, Program, removeDirectory, skipUnless } from '@steppe/testing';
+import { eventually, Program, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppePath } from './built-agent.js';
-import { killTasksIn } from './kill-tasks.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppePath } from '../kit/programs.js';
 
 const STUB = '/run/systemd/resolve/stub-resolv.conf';
 
@@ -43,22 +42,17 @@ skipUnless(
 )(
   'tasks in a bridge network use the servers behind systemd-resolved, also after it has replaced its files',
   async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'steppe-dns-'));
+    const cluster = new Cluster();
+    const { directory } = cluster;
     chmodSync(directory, 0o755);
-    writeFileSync(
-      join(directory, 'agent.hcl'),
-      `client { alloc_dir = "${directory}/alloc" network_interface = "lo" cpu_total_compute = 1000 }`,
-    );
+    const config = `client { alloc_dir = "${directory}/alloc" network_interface = "lo" cpu_total_compute = 1000 }`;
     writeFileSync(
       join(directory, 'job.hcl'),
       `job "dns" {\n group "dns" {\n network { mode = "bridge" }\n${task('exec')}${task('raw_exec')}\n}\n}`,
     );
     const machine = ['unshare', '--net', '--mount', 'sh', '-ec', `${withResolved(directory)}; exec "$@"`, 'sh'];
-    const agent = new Program(steppePath, ['agent', '-dev', `-config=${directory}/agent.hcl`], {
-      runner: [...machine, process.execPath],
-    });
     try {
-      await agent.waitFor('==> Steppe agent started!');
+      await cluster.add({ isDev: true, host: '127.0.0.1', config, runner: [...machine, process.execPath] }).start();
       const inside = [`--target=${readFileSync(join(directory, 'pid'), 'utf8').trim()}`, '--net', '--mount', '--'];
       const sh = (script: string): string =>
         execFileSync('nsenter', [...inside, 'sh', '-ec', script], { encoding: 'utf8', stdio: 'pipe' });
@@ -75,10 +69,7 @@ skipUnless(
       }
       expect(sh('cat /etc/resolv.conf')).toBe('nameserver 127.0.0.53\n');
     } finally {
-      agent.kill('SIGINT');
-      await agent.exit;
-      killTasksIn(directory);
-      removeDirectory(directory);
+      await cluster.stop();
     }
   },
 );

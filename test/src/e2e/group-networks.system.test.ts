@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, Program, removeDirectory } from '@steppe/testing';
+import { eventually, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppePath } from './built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppePath } from '../kit/programs.js';
 
 /** A namespace that stands for the machine, so that the real one keeps its interfaces and settings. */
 const MACHINE = `steppe-e2e-${process.pid}`;
@@ -26,17 +26,15 @@ function obstacle(): string {
 }
 
 const reason = obstacle();
-const directory = mkdtempSync(join(tmpdir(), 'steppe-networks-'));
-const agents = new Set<Program>();
-
-async function startAgent(): Promise<Program> {
-  const agent = new Program(steppePath, ['agent', `-config=${join(directory, 'agent.hcl')}`], {
-    runner: [...INSIDE, process.execPath],
-  });
-  agents.add(agent);
-  await agent.waitFor('==> Steppe agent started!');
-  return agent;
-}
+const cluster = new Cluster();
+const agent = cluster.add({
+  host: '127.0.0.1',
+  config: `
+    server { enabled = true bootstrap_expect = 1 }
+    client { enabled = true network_interface = "lo" }
+    plugin "raw_exec" { config { enabled = true } }`,
+  runner: [...INSIDE, process.execPath],
+});
 
 const steppe = async (...args: readonly string[]): Promise<string> =>
   (await finished(new Program(steppePath, args, { runner: [...INSIDE, process.execPath] }))).text;
@@ -66,17 +64,7 @@ const task = (name: string, script: string): string => `
 (reason === '' ? describe : describe.skip)(`a bridge network${reason === '' ? '' : ` (skipped: ${reason})`}`, () => {
   beforeAll(() => {
     writeFileSync(
-      join(directory, 'agent.hcl'),
-      `
-data_dir  = "${directory}/data"
-bind_addr = "127.0.0.1"
-advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
-server { enabled = true bootstrap_expect = 1 }
-client { enabled = true network_interface = "lo" }
-plugin "raw_exec" { config { enabled = true } }`,
-    );
-    writeFileSync(
-      join(directory, 'web.hcl'),
+      join(cluster.directory, 'web.hcl'),
       `
 job "web" {
   group "web" {
@@ -96,14 +84,13 @@ job "web" {
 
   afterAll(async () => {
     await steppe('job', 'stop', '-purge', 'web');
-    for (const agent of agents) agent.kill('SIGKILL');
+    await cluster.stop();
     run('ip', 'netns', 'delete', MACHINE);
-    removeDirectory(directory);
   });
 
   test('connects the tasks of a group, forwards its ports, survives the agent and goes with the job', async () => {
-    const first = await startAgent();
-    await expect(steppe('job', 'run', join(directory, 'web.hcl'))).resolves.toContain(
+    await agent.start();
+    await expect(steppe('job', 'run', join(cluster.directory, 'web.hcl'))).resolves.toContain(
       'finished with status "complete"',
     );
     await eventually(async () => expect(ask()).toMatch(/^from \d+/));
@@ -112,10 +99,9 @@ job "web" {
       await expect(steppe('alloc', 'logs', '-job', 'web', 'neighbour')).resolves.toContain(answer.trim());
     });
 
-    first.kill('SIGKILL');
-    await first.exit;
+    await agent.stop('SIGKILL');
     expect(ask()).toBe(answer);
-    await startAgent();
+    await agent.start();
     expect(ask()).toBe(answer);
 
     await steppe('job', 'stop', 'web');

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
-import { eventually, Program, RecordingLogger, skipUnless } from '@steppe/testing';
+import { eventually, listProcesses, Program, RecordingLogger, skipUnless } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { processes } from '../chaos/processes.js';
-import { BuiltNode } from '../settings/built-node.js';
-import { steppePath } from './built-agent.js';
-import { getJson, request } from './cluster-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import { steppePath } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
+import { startSingleNode } from '../kit/single-node.js';
 
 const canIsolate = new TaskCgroups({}, { logger: new RecordingLogger() }).problem === undefined;
 
@@ -17,7 +17,8 @@ skipUnless(
   canIsolate,
   'needs root and cgroups',
 )('the processes of a node', () => {
-  let node: BuiltNode;
+  const cluster = new Cluster();
+  const node = cluster.add();
   let ofServiceManager: Record<string, string>;
   let allocId = '';
   const TASKS = ['plain', 'isolated', 'module'];
@@ -25,11 +26,15 @@ skipUnless(
   const stalling = createServer(() => undefined);
 
   const start = () =>
-    node.start('plugin "raw_exec" { config { enabled = true } } client { options { "env.denylist" = "OTHER" } }', {
-      ...ofServiceManager,
-      LISTEN_ADDR: 'kept',
-      PATH: `${join(node.directory, 'bin')}:${process.env['PATH']}`,
-    });
+    startSingleNode(
+      node,
+      'plugin "raw_exec" { config { enabled = true } } client { options { "env.denylist" = "OTHER" } }',
+      {
+        ...ofServiceManager,
+        LISTEN_ADDR: 'kept',
+        PATH: `${join(cluster.directory, 'bin')}:${process.env['PATH']}`,
+      },
+    );
 
   async function submit(ID: string, tasks: readonly object[]): Promise<string> {
     const Tasks = tasks.map((task) => ({ Resources: { CPU: 1, MemoryMB: 128 }, ...task }));
@@ -61,14 +66,13 @@ skipUnless(
 
   /** The lines of `ps` that contain a text. */
   const linesWith = (text: string): readonly string[] =>
-    processes()
+    listProcesses()
       .map(({ args }) => args.join(' ').trim())
       .filter((line) => line.includes(text))
       .toSorted();
 
   beforeAll(async () => {
-    node = new BuiltNode();
-    const inside = (name: string): string => join(node.directory, name);
+    const inside = (name: string): string => join(cluster.directory, name);
     ofServiceManager = {
       NOTIFY_SOCKET: inside('notify'),
       CREDENTIALS_DIRECTORY: inside('credentials'),
@@ -100,7 +104,7 @@ skipUnless(
       await request(`${node.url}/v1/job/shop`, { method: 'DELETE' });
       await eventually(() => expect(linesWith(` ${allocId.slice(0, 8)}`)).toEqual([]));
     } finally {
-      await node.remove();
+      await cluster.stop('SIGTERM');
     }
   });
 
@@ -114,7 +118,7 @@ skipUnless(
         `steppe-node module ${id}`,
       ]),
     );
-    expect(linesWith(`steppe-task-supervisor ${node.directory}`)).toHaveLength(1);
+    expect(linesWith(`steppe-task-supervisor ${cluster.directory}`)).toHaveLength(1);
   });
 
   test('so has a download', async () => {
@@ -129,7 +133,7 @@ skipUnless(
   test("only the agent's notifications get the variables of its service manager", async () => {
     const names = new RegExp(`^(${Object.keys(ofServiceManager).join('|')}|STEPPE_SH\\w*)=`, 'm');
     const ofTasks = await eventually(() => {
-      const found = processes().filter(({ environment }) => environment.includes(`NOMAD_ALLOC_ID=${allocId}`));
+      const found = listProcesses().filter(({ environment }) => environment.includes(`NOMAD_ALLOC_ID=${allocId}`));
       expect(found).toHaveLength(TASKS.length);
       return found.map(({ environment }) => environment.join('\n'));
     });
@@ -138,14 +142,14 @@ skipUnless(
       expect(environment).toContain('LISTEN_ADDR=kept');
     }
     await eventually(() =>
-      expect(readFileSync(join(node.directory, 'notified'), 'utf8')).toContain(
-        `${join(node.directory, 'notify')} READY=1`,
+      expect(readFileSync(join(cluster.directory, 'notified'), 'utf8')).toContain(
+        `${join(cluster.directory, 'notify')} READY=1`,
       ),
     );
   });
 
   test('commands get the token of their task after a restart of the agent', async () => {
-    await node.stopAgent();
+    await node.stop('SIGTERM');
     await start();
     for (const task of TASKS) {
       await eventually(async () => expect(await environmentIn(task)).toMatch(/^NOMAD_TOKEN=ey/m));

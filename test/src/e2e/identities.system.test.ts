@@ -1,10 +1,9 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
-import { ClusterAgents } from './cluster-agents.js';
+import { Cluster } from '../kit/cluster.js';
 
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const ACL = 'acl { enabled = true }';
 const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
@@ -47,14 +46,7 @@ interface Alloc {
 test('expiring tokens are renewed while their tasks run, across a key rotation and a restart of the agent', async () => {
   const host = ownLoopbackHost();
   const workerHost = ownLoopbackHost();
-  await agents.server({
-    name: 'server',
-    host,
-    seeds: [host],
-    region: 'one',
-    server: 'bootstrap_expect = 1',
-    rest: ACL,
-  });
+  await cluster.addServer({ name: 'server', host, seeds: [host], config: ACL }).start();
   const call = async (method: string, path: string, token: string, body?: object) => {
     const reply = await fetch(`http://${host}:4646${path}`, {
       method,
@@ -68,7 +60,8 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
     SecretID: string;
   };
   const json = async <T>(path: string): Promise<T> => JSON.parse((await call('GET', path, management)).text) as T;
-  const launch = () => agents.worker('worker', workerHost, [host], `${ACL} ${RAW_EXEC}`);
+  const launch = () =>
+    cluster.addWorker({ name: 'worker', host: workerHost, servers: [host], config: `${ACL} ${RAW_EXEC}` }).start();
   let worker = await launch();
 
   await call(
@@ -101,7 +94,7 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
     expect(task?.State).toBe('running');
     expect(task?.Restarts).toBeGreaterThan(1);
   });
-  await agents.end(worker, 'SIGKILL');
+  await worker.stop('SIGKILL');
   const before = await allocOf('told');
   worker = await launch();
   const count = (await eventuallySome(noted)).length;

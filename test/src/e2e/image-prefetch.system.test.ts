@@ -2,8 +2,9 @@ import { afterAll, expect, test } from '@jest/globals';
 import { Deferred } from '@steppe/runtime';
 import type { ContainerEngine } from '@steppe/testing';
 import { eventually, ImageRegistry, ownLoopbackHost } from '@steppe/testing';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 import type { EngineKind } from './containers-engines.js';
 import { describeEngines } from './containers-engines.js';
 
@@ -33,20 +34,18 @@ const downloadsOf = (alloc: Alloc, sinceMs = 0): readonly string[] =>
 
 /** A service job with Docker, and a system job with Podman, each through the driver of that name. */
 function suite(engine: ContainerEngine, kind: EngineKind): void {
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   const host = ownLoopbackHost();
   const url = `http://${host}:4646`;
   const plugin = kind === 'docker' ? `endpoint = "${engine.endpoint}"` : `socket_path = "${engine.socket}"`;
   let registry: ImageRegistry | undefined;
 
-  const startAgent = (client = ''): Promise<RunningAgent> =>
-    agents.server({
-      name: 'one',
-      host,
-      seeds: [],
-      region: 'one',
-      server: 'bootstrap_expect = 1',
-      rest: `
+  const startAgent = (client = ''): Promise<BuiltAgent> =>
+    cluster
+      .addServer({
+        name: 'one',
+        host,
+        config: `
         client {
           enabled = true
           network_interface = "lo"
@@ -54,7 +53,8 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
           ${client}
         }
         plugin "${kind}" { config { ${plugin} } }`,
-    });
+      })
+      .start();
 
   async function register(image: string, version: string): Promise<void> {
     const args = ['-c', 'cat /version; echo; exec sleep 600'];
@@ -97,10 +97,9 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
     (await getJson<{ AllocID: string }[]>(`${url}/v1/service/web`)).map(({ AllocID }) => AllocID);
 
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     await registry?.stop();
     await engine.stop();
-    agents.removeFiles();
   });
 
   test('an allocation runs until the image of its replacement is there, unless prefetch_images is false', async () => {
@@ -112,7 +111,7 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
     const download = new Deferred<void>();
     await register(registry.publish('latest', { version: 'second', pace: () => download.promise }), 'second');
     await downloading(1, 'Image Prefetch');
-    await agents.end(agent, 'SIGKILL');
+    await agent.stop('SIGKILL');
     const restartMs = Date.now();
     agent = await startAgent();
     const next = await downloading(1, 'Image Prefetch', restartMs);
@@ -133,7 +132,7 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
       expect([logs.text, await registered()]).toEqual(['second\n', [next.ID]]);
     });
 
-    await agents.end(agent, 'SIGKILL');
+    await agent.stop('SIGKILL');
     await startAgent('prefetch_images = false');
     await register(registry.publish('third', { pace: () => new Deferred<void>().promise }), 'third');
     await withStatus(1, 'complete');

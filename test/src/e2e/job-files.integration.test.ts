@@ -4,8 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { startBuiltAgent, steppePath } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { steppePath } from '../kit/programs.js';
 
 const JOB = `variable "motd" {}
 
@@ -41,8 +42,7 @@ beforeAll(async () => {
   agent = await startBuiltAgent();
 });
 afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
+  await agent.stop();
   removeDirectory(directory);
 });
 

@@ -1,26 +1,19 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { availableParallelism, tmpdir } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { finished, startBuiltAgent, steppe, steppePath, steppeWorker } from './built-agent.js';
-import { getJson } from './cluster-agents.js';
+import { Cluster, startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { getJson } from '../kit/requests.js';
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-e2e-'));
-});
-afterAll(() => removeDirectory(directory));
-
-const file = (name: string, text: string): string => {
-  const path = join(directory, name);
-  writeFileSync(path, text);
-  return path;
-};
+const cluster = new Cluster();
+const { directory } = cluster;
+afterEach(() => cluster.stop());
 
 describe('signals and exit codes', () => {
   const leaving = 'leave_on_interrupt = true\nleave_on_terminate = true\n';
@@ -31,7 +24,7 @@ describe('signals and exit codes', () => {
     ['SIGINT', leaving, 0],
     ['SIGTERM', leaving, 0],
   ] as const)('%s with %p ends the agent with %i, streams and idle connections open', async (signal, text, code) => {
-    const config = file(`${signal}-${code}.hcl`, text);
+    const config = cluster.write(`${signal}-${code}.hcl`, text);
     const { program, url, host } = await startBuiltAgent(`-config=${config}`);
     const stream = await fetch(`${url}/v1/agent/monitor?plain=true`);
     const idle = connect(4646, host);
@@ -46,7 +39,7 @@ describe('signals and exit codes', () => {
   });
 
   test('SIGHUP reloads, and logs which settings changed and which need a restart', async () => {
-    const config = file('reload.hcl', 'log_level = "INFO"\n');
+    const config = cluster.write('reload.hcl', 'log_level = "INFO"\n');
     const { program, url } = await startBuiltAgent(`-config=${config}`, '-log-level=');
     writeFileSync(config, 'log_level = "DEBUG"\nregion = "elsewhere"\n');
     program.kill('SIGHUP');
@@ -71,7 +64,7 @@ describe('signals and exit codes', () => {
     copyFileSync(fixture('server-global-key'), key);
     const settings = (level: string) =>
       `log_level = "${level}"\ntls {\n  http = true\n  cert_file = "${cert}"\n  key_file = "${key}"\n}\n`;
-    const config = file('tls.hcl', settings('INFO'));
+    const config = cluster.write('tls.hcl', settings('INFO'));
     const { program, host } = await startBuiltAgent(`-config=${config}`, '-log-level=');
     copyFileSync(fixture('stranger'), cert);
     writeFileSync(config, settings('DEBUG'));
@@ -91,11 +84,11 @@ describe('signals and exit codes', () => {
 });
 
 test('systemd is notified when the agent is ready, reloads and stops, in this order', async () => {
-  const log = file('notified', '');
+  const log = cluster.write('notified', '');
   const program = join(directory, 'systemd-notify');
   writeFileSync(program, `#!/bin/sh\necho "$@" >> ${log}\n`, { mode: 0o755 });
   const environment = { NOTIFY_SOCKET: '/run/systemd/notify', PATH: `${directory}:${process.env['PATH']}` };
-  const agent = new Program(steppePath, ['agent', '-dev', `-bind=${ownLoopbackHost()}`], { environment });
+  const agent = cluster.add({ isDev: true, environment }).spawn();
   const lines = (): readonly string[] => readFileSync(log, 'utf8').trim().split('\n');
   await eventually(() => expect(lines()).toEqual(['READY=1']));
   agent.kill('SIGHUP');
@@ -118,7 +111,7 @@ describe('scheduler workers', () => {
   test('follow the configuration at startup and on reload, and stay unchanged if it is invalid', async () => {
     const settings = (workers: number, types = '["batch"]') =>
       `server {\n  num_schedulers = ${workers}\n  enabled_schedulers = ${types}\n}\n`;
-    const config = file('schedulers.hcl', settings(count));
+    const config = cluster.write('schedulers.hcl', settings(count));
     const { program, url } = await startBuiltAgent(`-config=${config}`);
     const workers = async () => {
       const { schedulers } = await getJson<{ schedulers: { id: string; enabled_schedulers: string[] }[] }>(
@@ -158,7 +151,7 @@ describe('scheduler workers', () => {
       'invalid configuration: unknown scheduler "cron" in enabled schedulers',
     ],
   ])('%s: %s stops the start with an error that names the valid values', async (name, setting, reason) => {
-    const config = file(`schedulers-${name.replaceAll(' ', '-')}.hcl`, `server {\n  ${setting}\n}\n`);
+    const config = cluster.write(`schedulers-${name.replaceAll(' ', '-')}.hcl`, `server {\n  ${setting}\n}\n`);
     const { code, text } = await finished(steppe('agent', '-dev', `-bind=${ownLoopbackHost()}`, `-config=${config}`));
     expect(code).toBe(1);
     expect(text).toContain(reason);
@@ -212,7 +205,7 @@ describe('a failed start prints one sentence and exits with code 1', () => {
     ['a wrong type', 'ports {\n  http = "many"\n}\n', 'ports.http must be an integer, got "many" (line 2)'],
     ['a syntax error', 'server {\n', 'At 2:1: object expected closing RBRACE got: EOF'],
   ])('%s names the file, line and key', async (name, text, reason) => {
-    const config = file(`${name.replaceAll(/\W/g, '-')}.hcl`, text);
+    const config = cluster.write(`${name.replaceAll(/\W/g, '-')}.hcl`, text);
     expect(await finished(steppe('agent', '-dev', `-config=${config}`))).toEqual({
       code: 1,
       text: `==> Error loading configuration from ${config}: Error loading ${config}: ${reason}\n`,
@@ -227,19 +220,11 @@ describe('a failed start prints one sentence and exits with code 1', () => {
 });
 
 test('a worker registers with a server on the same machine and becomes ready', async () => {
-  const host = ownLoopbackHost();
-  const common = (role: string, rest: string): string =>
-    file(
-      `${role}.hcl`,
-      `bind_addr = "${host}"
-       advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-       data_dir = "${join(directory, role)}"
-       ${rest}`,
-    );
-  const server = steppe('agent', `-config=${common('server', 'server { enabled = true\n bootstrap_expect = 1 }')}`);
-  await server.waitFor('==> Steppe agent started!');
-  const config = common('worker', `ports { http = 4656 }\n client { servers = ["${host}:4647"] }`);
-  const worker = steppeWorker(`-config=${config}`, '-node=worker-1');
+  const { host, program: server } = await cluster
+    .add({ config: 'server { enabled = true bootstrap_expect = 1 }' })
+    .start();
+  const config = `ports { http = 4656 }\n client { servers = ["${host}:4647"] }`;
+  const worker = cluster.add({ name: 'worker', app: 'worker', host, config, flags: ['-node=worker-1'] }).spawn();
   await worker.waitFor('node registration complete');
   const nodes = (await (await fetch(`http://${host}:4646/v1/nodes`)).json()) as Record<string, unknown>[];
   expect(nodes).toMatchObject([{ Name: 'worker-1', Status: expect.stringMatching(/^(initializing|ready)$/) }]);

@@ -5,8 +5,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppePath } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppePath } from '../kit/programs.js';
 
 const ANY_PORT = '-oidc-callback-addr=127.0.0.1:0';
 const root = mkdtempSync(join(tmpdir(), 'steppe-login-'));

@@ -10,11 +10,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cluster } from '../api/forwarding-cluster.js';
-import { startCluster } from '../api/forwarding-cluster.js';
-import type { TestAgent } from '../api/test-agent.js';
-import { startDevAgent } from '../api/test-agent.js';
-import { finished, steppe } from './built-agent.js';
+import type { TwoRegions } from '../api/forwarding-cluster.js';
+import { startTwoRegions } from '../api/forwarding-cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-monitor-'));
 const logFile = join(directory, 'agent.log');
@@ -181,19 +181,19 @@ describe('steppe monitor with a Nomad agent', () => {
 });
 
 describe('steppe monitor -all', () => {
-  let cluster: Cluster;
+  let cluster: TwoRegions;
   beforeAll(async () => {
-    cluster = await startCluster();
+    cluster = await startTwoRegions();
   });
   afterAll(() => cluster.stop());
 
   test('merges the logs of servers in all regions and of the given nodes, with the source of each line', async () => {
-    const { north, south, workers, nodeIds, loggers } = cluster;
+    const { north, south, workers, nodeIds } = cluster;
     const node = nodeIds[0].slice(0, 8);
     for (const isJson of [false, true]) {
       const program = steppe('monitor', `-address=${north.url}`, '-all', `-node-id=${node}`, `-log-json=${isJson}`);
       const timer = setInterval(() => {
-        for (const each of [north, south, ...workers]) loggers.get(each)?.named('here').warn('hello');
+        for (const each of [north, south, ...workers]) each.logger.named('here').warn('hello');
       }, 50);
       for (const name of ['alder.global', 'birch.elsewhere', node]) {
         await program.waitFor(isJson ? `{"@agent":"${name}","@level":"warn"` : `[${name}] 2`);

@@ -1,14 +1,14 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson } from '../kit/requests.js';
 
 const testWithEtcd = skipUnless(test, HAS_ETCD, 'etcd is not installed');
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 interface Gauge {
   readonly Name: string;
@@ -16,16 +16,16 @@ interface Gauge {
   readonly Labels: Readonly<Record<string, string>>;
 }
 
-const statusesAt = async ({ url }: RunningAgent): Promise<readonly string[]> =>
+const statusesAt = async ({ url }: BuiltAgent): Promise<readonly string[]> =>
   (await getJson<{ Status: string }[]>(`${url}/v1/nodes`)).map(({ Status }) => Status);
 
 /** The servers of a client agent, in calling order. */
-async function serversOf({ url }: RunningAgent): Promise<readonly string[]> {
+async function serversOf({ url }: BuiltAgent): Promise<readonly string[]> {
   const { stats } = await getJson<{ stats: { client: { known_servers: string } } }>(`${url}/v1/agent/self`);
   return stats.client.known_servers.split(',');
 }
 
-async function nodesServedBy({ url }: RunningAgent): Promise<number> {
+async function nodesServedBy({ url }: BuiltAgent): Promise<number> {
   const { Gauges } = await getJson<{ Gauges: Gauge[] }>(`${url}/v1/metrics`);
   const isReverse = ({ Name, Labels }: Gauge) => Name.endsWith('rpc.sessions') && Labels['direction'] === 'reverse';
   return Gauges.find(isReverse)?.Value ?? 0;
@@ -34,15 +34,15 @@ async function nodesServedBy({ url }: RunningAgent): Promise<number> {
 test('a leader that was paused for longer than the TTL expires only the node that has died', async () => {
   const host = ownLoopbackHost();
   const settings = 'min_heartbeat_ttl = "1s" heartbeat_grace = "10s"';
-  const server = await agents.server({ name: 'paused', host, seeds: [host], region: 'one', server: settings });
+  const server = await cluster.addServer({ name: 'paused', host, seeds: [host], server: settings }).start();
   const [, dying] = await Promise.all([
-    agents.worker('alive', ownLoopbackHost(), [host]),
-    agents.worker('dying', ownLoopbackHost(), [host]),
+    cluster.addWorker({ name: 'alive', servers: [host] }).start(),
+    cluster.addWorker({ name: 'dying', servers: [host] }).start(),
   ]);
   await eventually(async () => expect(await statusesAt(server)).toEqual(['ready', 'ready']));
 
-  await agents.end(server, 'SIGSTOP');
-  await agents.end(dying, 'SIGKILL');
+  server.program.kill('SIGSTOP');
+  await dying.stop('SIGKILL');
   // The length of the fault: more than the longest TTL and its grace.
   await sleep(13_000);
   server.program.kill('SIGCONT');
@@ -61,9 +61,11 @@ testWithEtcd('nodes learn of added servers, and each is served by the one that i
     const seed = ownLoopbackHost();
     const server = `min_heartbeat_ttl = "1s" heartbeat_grace = "5m"
       state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} prefix = "/test" } }`;
-    const start = (name: string, host: string) => agents.server({ name, host, seeds: [seed], region: 'one', server });
+    const start = (name: string, host: string) => cluster.addServer({ name, host, seeds: [seed], server }).start();
     const first = await start('s0', seed);
-    const workers = await Promise.all(['w0', 'w1', 'w2'].map((name) => agents.worker(name, ownLoopbackHost(), [seed])));
+    const workers = await Promise.all(
+      ['w0', 'w1', 'w2'].map((name) => cluster.addWorker({ name, servers: [seed] }).start()),
+    );
     await eventually(async () => expect(await nodesServedBy(first)).toBe(workers.length));
 
     const servers = [first, ...(await Promise.all(['s1', 's2'].map((name) => start(name, ownLoopbackHost()))))];
@@ -74,7 +76,7 @@ testWithEtcd('nodes learn of added servers, and each is served by the one that i
       expect(await Promise.all(servers.map(nodesServedBy))).toEqual(preferring);
     });
   } finally {
-    await agents.killAll();
+    await cluster.stop();
     await etcd.stop();
   }
 });

@@ -5,8 +5,9 @@ import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runt
 import { RegisterHistory } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { CLUSTER_KEY } from '../kit/agent-config.js';
+import { get } from '../kit/requests.js';
 import { madeUpNode } from './made-up-node.js';
-import { CLUSTER_KEY, get } from './cluster-agents.js';
 
 const NodeRegister = defineRpcMethod<
   { readonly node: NodeRegistration; readonly secretId: string },

@@ -1,16 +1,16 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { JobWriter } from '../chaos/job-writer.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, get, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { get, getJson } from '../kit/requests.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const LEAVING = 'leave_on_interrupt = true autopilot { server_stabilization_time = "1s" }';
 
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+afterEach(() => cluster.stop());
 
 interface Peer {
   readonly ID: string;
@@ -22,25 +22,25 @@ interface Peer {
 /** Servers of one region that run their own etcd members. */
 class Region {
   readonly seeds: string[] = [];
-  readonly servers = new Map<string, RunningAgent>();
+  readonly servers = new Map<string, BuiltAgent>();
 
   get urls(): readonly string[] {
     return [...this.servers.values()].map(({ url }) => url);
   }
 
-  async start(name: string, expectServers = 3, host = ownLoopbackHost()): Promise<RunningAgent> {
+  async start(name: string, expectServers = 3, host = ownLoopbackHost()): Promise<BuiltAgent> {
     this.seeds.push(host);
     // Other suites keep the machine busy.
     const server = `bootstrap_expect = ${expectServers} raft_multiplier = 2`;
-    const agent = await agents.server({ name, host, seeds: this.seeds, region: 'one', server, rest: LEAVING });
+    const agent = await cluster.addServer({ name, host, seeds: this.seeds, server, config: LEAVING }).start();
     this.servers.set(name, agent);
     return agent;
   }
 
   async end(name: string, signal: NodeJS.Signals): Promise<string> {
-    const agent = this.servers.get(name) as RunningAgent;
+    const agent = this.servers.get(name) as BuiltAgent;
     this.servers.delete(name);
-    await agents.end(agent, signal);
+    await agent.stop(signal);
     return agent.host;
   }
 

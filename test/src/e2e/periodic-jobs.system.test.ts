@@ -1,15 +1,15 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
-const LOG = join(agents.folder, 'launches');
+const LOG = join(cluster.directory, 'launches');
 /** Adds the id of the launched job to a file. */
 const JOB = {
   ID: 'tick',
@@ -44,16 +44,15 @@ const ran = (): readonly string[] =>
 
 test('a job that is due every second is never launched twice, however often its agent is killed', async () => {
   const host = ownLoopbackHost();
-  const start = (): Promise<RunningAgent> =>
-    agents.server({
-      name: 'alder',
-      host,
-      seeds: [],
-      region: 'one',
-      server: 'bootstrap_expect = 1',
-      rest: `client { enabled = true }
+  const start = (): Promise<BuiltAgent> =>
+    cluster
+      .addServer({
+        name: 'alder',
+        host,
+        config: `client { enabled = true }
         plugin "raw_exec" { config { enabled = true } }`,
-    });
+      })
+      .start();
   let agent = await start();
   await eventually(async () => {
     const { status, text } = await request(`${agent.url}/v1/jobs`, { method: 'PUT', body: { Job: JOB } });
@@ -62,7 +61,7 @@ test('a job that is due every second is never launched twice, however often its 
   for (let round = 0; round < 4; round += 1) {
     const before = ran().length;
     await eventually(async () => expect(ran().length).toBeGreaterThan(before + 2));
-    await agents.end(agent, 'SIGKILL');
+    await agent.stop('SIGKILL');
     agent = await start();
   }
   const before = ran().length;

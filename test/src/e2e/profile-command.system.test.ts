@@ -3,8 +3,10 @@ import { decodePprof } from '@steppe/profiling';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppe, whileAsked } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { whileAsked } from '../kit/request-load.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-profile-'));
 const file = (name: string): string => join(directory, name);
@@ -15,8 +17,7 @@ beforeAll(async () => {
   agent = await startBuiltAgent('-node=alder', `-config=${config}`);
 });
 afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
+  await agent.stop();
   rmSync(directory, { recursive: true });
 });
 

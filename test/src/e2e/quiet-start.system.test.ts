@@ -1,4 +1,4 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import type { Program } from '@steppe/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
@@ -6,16 +6,15 @@ import { execFile, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster, startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe, steppePath } from '../kit/programs.js';
 
 const HAS_CURL = spawnSync('curl', ['--version']).status === 0;
 const MISLEADING = /\[ERROR\]|failed to dequeue|is not registered/;
 
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
@@ -39,7 +38,7 @@ const suggested = ({ stdout }: Program, command: string): readonly string[] =>
 
 /** Runs a script in a shell in which the user has pasted the variables of the banner. */
 async function shell(program: Program, script: string, token = ''): Promise<string> {
-  const env = { PATH: process.env['PATH'], HOME: agents.folder, NOMAD_TOKEN: token };
+  const env = { PATH: process.env['PATH'], HOME: cluster.directory, NOMAD_TOKEN: token };
   const lines = [
     `steppe() { "${process.execPath}" "${steppePath}" "$@"; }`,
     ...suggested(program, 'export'),
@@ -80,30 +79,34 @@ skipUnless(
   'curl or etcd is not installed',
 )('a secure region starts one agent after another, changes its leader and stops without an error', async () => {
   const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
-  const all: RunningAgent[] = [];
-  const started = async (starting: Promise<RunningAgent>): Promise<RunningAgent> => {
+  const all: BuiltAgent[] = [];
+  const started = async (starting: Promise<BuiltAgent>): Promise<BuiltAgent> => {
     const agent = await starting;
     all.push(agent);
     return agent;
   };
-  const server = (index: number): Promise<RunningAgent> =>
+  const server = (index: number): Promise<BuiltAgent> =>
     started(
-      agents.server({
-        name: `server-${index}`,
-        host: hosts[index] ?? '',
-        seeds: hosts,
-        region: 'global',
-        server: 'bootstrap_expect = 3 raft_multiplier = 2',
-        rest: secured('server-global'),
-      }),
+      cluster
+        .addServer({
+          name: `server-${index}`,
+          host: hosts[index] ?? '',
+          seeds: hosts,
+          region: 'global',
+          server: 'bootstrap_expect = 3 raft_multiplier = 2',
+          config: secured('server-global'),
+        })
+        .start(),
     );
-  const worker = (name: string): Promise<RunningAgent> =>
+  const worker = (name: string): Promise<BuiltAgent> =>
     started(
-      agents.plainWorker(
-        name,
-        ownLoopbackHost(),
-        `client { servers = ${JSON.stringify(hosts)} }\n${secured('client')}`,
-      ),
+      cluster
+        .add({
+          name,
+          app: 'worker',
+          config: `enable_debug = true\nclient { servers = ${JSON.stringify(hosts)} }\n${secured('client')}`,
+        })
+        .start(),
     );
 
   const early = await worker('early');
@@ -120,10 +123,10 @@ skipUnless(
   await eventually(() => shell(early.program, 'steppe node meta read -node-id=late', token));
 
   const leader = servers.findLast(({ program }) => program.output.includes('leadership acquired')) ?? first;
-  await agents.end(leader, 'SIGINT');
+  await leader.stop();
   const restarted = await server(servers.indexOf(leader));
   await expectBannerToWork(restarted.program, token);
-  await agents.end(late, 'SIGINT');
-  for (const agent of agents.running) await agents.end(agent, 'SIGINT');
+  await late.stop();
+  for (const agent of cluster.running) await agent.stop();
   expect(all.flatMap(({ program }) => misleadingLines(program))).toEqual([]);
 });

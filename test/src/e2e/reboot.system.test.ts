@@ -1,12 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { workerPath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
-import { must } from './token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 
 /** Namespaces stand for the machine: its processes and mounts end at once, and its pids repeat. */
 const MACHINE = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -21,35 +19,26 @@ interface Alloc {
 }
 
 (canReboot ? describe : describe.skip)(`a node${canReboot ? '' : ' (skipped: no PID namespaces)'}`, () => {
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   const host = ownLoopbackHost();
-  const file = (name: string): string => join(agents.folder, name);
-  let server: RunningAgent;
-  let machine: Program;
+  const file = (name: string): string => join(cluster.directory, name);
+  let server: BuiltAgent;
+  let machine: BuiltAgent;
 
   async function boot(): Promise<void> {
-    const config = `-config=${agents.workerFile('node', host, [server.host], CLIENT)}`;
     // The shell reaps orphans, as the first process of a machine does.
     const runner = [...MACHINE, 'sh', '-c', '"$@"; true', 'sh', process.execPath];
-    machine = new Program(workerPath, [config], { runner });
-    await machine.waitFor('==> Steppe agent started!');
+    machine = await cluster.addWorker({ name: 'node', host, servers: [server.host], config: CLIENT, runner }).start();
   }
 
-  async function powerOff(): Promise<void> {
-    machine.kill('SIGKILL');
-    await machine.exit;
-  }
+  const powerOff = (): Promise<void> => machine.stop('SIGKILL');
 
   beforeAll(async () => {
     const settings = { name: 'server', host: ownLoopbackHost(), seeds: [], region: 'one' };
-    server = await agents.server({ ...settings, server: 'bootstrap_expect = 1 heartbeat_grace = "5m"' });
+    server = await cluster.addServer({ ...settings, server: 'bootstrap_expect = 1 heartbeat_grace = "5m"' }).start();
     await boot();
   });
-  afterAll(async () => {
-    await powerOff();
-    await agents.killAll();
-    agents.removeFiles();
-  });
+  afterAll(() => cluster.stop());
 
   const task = (Name: string, script: string, Lifecycle?: object) => ({
     Name,
@@ -60,11 +49,11 @@ interface Alloc {
   });
   const register = (ID: string, ...Tasks: readonly object[]) => {
     const group = { Name: 'g', RestartPolicy: { Attempts: 0, Mode: 'fail' }, Tasks };
-    return must(server, '/v1/jobs', { method: 'PUT', body: { Job: { ID, TaskGroups: [group] } } });
+    return server.json('/v1/jobs', { method: 'PUT', body: { Job: { ID, TaskGroups: [group] } } });
   };
   const allocWith = (job: string, name: string, State: string): Promise<Alloc> =>
     eventually(async () => {
-      const allocs = await must<Alloc[]>(server, `/v1/job/${job}/allocations`, {});
+      const allocs = await server.json<Alloc[]>(`/v1/job/${job}/allocations`);
       expect(allocs).toMatchObject([{ TaskStates: { [name]: { State } } }]);
       return allocs[0] as Alloc;
     });
@@ -91,7 +80,7 @@ interface Alloc {
     const script = `trap 'echo killed >${file(job)}; exit' INT; echo ready >${file(job)}; while :; do sleep 0.1; done`;
     await register(job, task('main', 'exec sleep 1000'), task('last', script, { Hook: 'poststop' }));
     const alloc = await allocWith(job, 'main', 'running');
-    await must(server, `/v1/job/${job}`, { method: 'DELETE' });
+    await server.json(`/v1/job/${job}`, { method: 'DELETE' });
     await noted(job, 'ready\n');
     return alloc;
   }
@@ -101,14 +90,14 @@ interface Alloc {
 
   test('kills an endless poststop task when its job is purged', async () => {
     await registerEndless('purged');
-    await must(server, '/v1/job/purged?purge=true', { method: 'DELETE' });
+    await server.json('/v1/job/purged?purge=true', { method: 'DELETE' });
     await noted('purged', 'killed\n');
   });
 
   test('kills an endless poststop task when its allocation is collected', async () => {
     const { ID } = await registerEndless('collected');
     // The request fails if the servers take too long to acknowledge the end.
-    await eventually(() => must(server, `/v1/client/allocation/${ID}/gc`, { method: 'PUT' }));
+    await eventually(() => server.json(`/v1/client/allocation/${ID}/gc`, { method: 'PUT' }));
     await allocWith('collected', 'last', 'dead');
   });
 });

@@ -5,8 +5,8 @@ import { eventually, RecordingLogger, removeDirectory, skipUnless } from '@stepp
 import { existsSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { startBuiltAgent } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
 
 /** Keeps the agent apart from others on this machine. */
 const PARENT = `steppe-cores-${process.pid}`;
@@ -16,8 +16,7 @@ const directory = mkdtempSync(join(tmpdir(), 'steppe-cores-'));
 let agent: BuiltAgent | undefined;
 
 afterAll(async () => {
-  agent?.program.kill('SIGTERM');
-  await agent?.program.exit;
+  await agent?.stop('SIGTERM');
   removeDirectory(directory);
   const groups = ['cpuset', 'cpu', 'memory', 'freezer'].flatMap((controller) =>
     ['share', 'reserve', ''].map((group) => join(controller, PARENT, group)),

@@ -2,19 +2,15 @@ import { afterAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppe } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
-import { ask, must } from './token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
 
 const RAW_EXEC =
   'client { gc_interval = "0s" options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
 
-const agents = new ClusterAgents();
-afterAll(async () => {
-  await agents.killAll();
-  agents.removeFiles();
-});
+const cluster = new Cluster();
+afterAll(() => cluster.stop());
 
 interface Alloc {
   readonly ID: string;
@@ -26,8 +22,8 @@ class Region {
   readonly host = ownLoopbackHost();
   readonly name: string;
   readonly acl: string;
-  server!: RunningAgent;
-  worker!: RunningAgent;
+  server!: BuiltAgent;
+  worker!: BuiltAgent;
   token = '';
 
   constructor(name: string, hasAcls: boolean) {
@@ -37,17 +33,17 @@ class Region {
 
   async start() {
     await this.#startServer();
-    const rest = `${RAW_EXEC} ${this.acl}`;
-    this.worker = await agents.worker(`${this.name}-worker`, ownLoopbackHost(), [this.host], rest);
+    const config = `${RAW_EXEC} ${this.acl}`;
+    this.worker = await cluster.addWorker({ name: `${this.name}-worker`, servers: [this.host], config }).start();
   }
 
   /** Replaces the server by an empty one, and waits until the node has noticed. */
   async rebuild() {
-    await agents.end(this.server, 'SIGKILL');
-    removeDirectory(join(agents.folder, this.server.name));
+    await this.server.stop('SIGKILL');
+    removeDirectory(join(cluster.directory, this.server.name));
     await this.#startServer();
     await eventually(async () => {
-      const { status, text } = await ask(this.worker, '/v1/agent/health');
+      const { status, text } = await this.worker.request('/v1/agent/health');
       expect([status, text]).toEqual([
         500,
         expect.stringContaining('the servers are empty or belong to another region'),
@@ -64,11 +60,11 @@ class Region {
   }
 
   get<T>(path: string) {
-    return must<T>(this.server, path, { token: this.token });
+    return this.server.json<T>(path, { token: this.token });
   }
 
   put(path: string, body: object) {
-    return must(this.server, path, { token: this.token, method: 'PUT', body });
+    return this.server.json(path, { token: this.token, method: 'PUT', body });
   }
 
   /** Runs a service that appends its pid to a file in its disk. @returns paths in its allocation */
@@ -93,7 +89,7 @@ class Region {
     return eventually(async () => {
       const [alloc] = await this.get<Alloc[]>(`/v1/job/${job}/allocations`);
       expect([alloc?.ClientStatus, await this.get(`/v1/service/${job}`)]).toEqual(['running', [expect.anything()]]);
-      const root = join(agents.folder, this.worker.name, 'alloc', alloc?.ID ?? '');
+      const root = join(cluster.directory, this.worker.name, 'alloc', alloc?.ID ?? '');
       const pids = () => readFileSync(join(root, 'alloc/data/pids'), 'utf8').trim().split('\n').map(Number);
       expect(pids()).toEqual([expect.any(Number)]);
       const isRunning = () => existsSync(`/proc/${pids().at(-1)}/cwd`);
@@ -103,10 +99,10 @@ class Region {
 
   async #startServer() {
     const server = 'bootstrap_expect = 1 min_heartbeat_ttl = "1s"';
-    const { host, acl: rest } = this;
-    this.server = await agents.server({ name: `${this.name}-server`, host, seeds: [], region: 'one', server, rest });
-    if (!rest.includes('true')) return;
-    const bootstrap = () => must<{ SecretID: string }>(this.server, '/v1/acl/bootstrap', { method: 'PUT' });
+    const { host, acl: config } = this;
+    this.server = await cluster.addServer({ name: `${this.name}-server`, host, server, config }).start();
+    if (!config.includes('true')) return;
+    const bootstrap = () => this.server.json<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' });
     this.token = (await eventually(bootstrap)).SecretID;
   }
 }
@@ -117,7 +113,7 @@ test('a snapshot is restored into a new server with ACLs while the tasks keep ru
   const original = region.token;
   await region.put('/v1/var/nomad/jobs', { Items: { value: 'saved' } });
   const [web, db] = [await region.run('web'), await region.run('db')];
-  const snapshot = join(agents.folder, 'acl.snap');
+  const snapshot = join(cluster.directory, 'acl.snap');
   await region.cli('operator', 'snapshot', 'save', snapshot);
 
   await region.put('/v1/var/nomad/jobs', { Items: { value: 'later' } });
@@ -133,7 +129,7 @@ test('a snapshot is restored into a new server with ACLs while the tasks keep ru
     expect([web.value(), db.pids().length, db.isRunning(), extra.isRunning()]).toEqual(['saved', 2, true, false]);
     const services = await region.get<{ Services: { ServiceName: string }[] }[]>('/v1/services');
     expect(services.flatMap(({ Services }) => Services.map(({ ServiceName }) => ServiceName))).toEqual(['db', 'web']);
-    expect((await ask(region.worker, '/v1/agent/health')).status).toBe(200);
+    expect((await region.worker.request('/v1/agent/health')).status).toBe(200);
   });
   const [revived] = await region.get<Alloc[]>('/v1/job/db/allocations');
   expect(revived).toMatchObject({ TaskStates: { t: { Restarts: 0 } } });
@@ -161,7 +157,7 @@ test('a node tells empty servers why it is not ready, and follows them on comman
     return nodes[0]?.ID ?? '';
   });
   expect(await region.cli('node', 'status', node)).toContain('the servers are empty');
-  expect((await ask(region.server, '/v1/vars?epoch=another')).status).toBe(409);
+  expect((await region.server.request('/v1/vars?epoch=another')).status).toBe(409);
   expect([old.isRunning(), old.value()]).toEqual([true, 'old']);
 
   expect(await eventually(() => region.cli('node', 'accept-region', '-all'))).toContain('now follows');

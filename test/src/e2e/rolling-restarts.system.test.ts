@@ -1,34 +1,33 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, ServiceLoad, skipUnless } from '@steppe/testing';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 import { SecretService } from './secret-service.js';
-import { must } from './token-requests.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const ACL = 'acl { enabled = true }';
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
-const startServer = (name: string): Promise<RunningAgent> =>
-  agents.server({ name, host: ownLoopbackHost(), seeds: [], region: 'one', server: 'bootstrap_expect = 1', rest: ACL });
+const startServer = (name: string): Promise<BuiltAgent> => cluster.addServer({ name, config: ACL }).start();
 
-const startWorker = (name: string, servers: readonly RunningAgent[], client = '', host = ownLoopbackHost()) =>
-  agents.worker(
-    name,
-    host,
-    servers.map((server) => server.host),
-    `${ACL}
+const startWorker = (name: string, servers: readonly BuiltAgent[], client = '', host = ownLoopbackHost()) =>
+  cluster
+    .addWorker({
+      name,
+      host,
+      servers: servers.map((server) => server.host),
+      config: `${ACL}
      client { network_interface = "lo" options { "driver.allowlist" = "raw_exec" } ${client} }
      plugin "raw_exec" { config { enabled = true } }`,
-  );
+    })
+    .start();
 
 /** Runs the service on two client agents. */
-async function startService(name: string, servers: readonly RunningAgent[], client = '') {
+async function startService(name: string, servers: readonly BuiltAgent[], client = '') {
   const workers = await Promise.all(['a', 'b'].map((each) => startWorker(`${name}-${each}`, servers, client)));
-  const service = await SecretService.start(servers[0] as RunningAgent, { folder: agents.folder, name, nodes: 2 });
+  const service = await SecretService.start(servers[0] as BuiltAgent, { folder: cluster.directory, name, nodes: 2 });
   return { service, workers };
 }
 
@@ -64,7 +63,7 @@ test('without servers, waiting instances restart after unreachable_timeout', asy
   const { service, workers } = await startService('lost', [server], 'rolling_restart { unreachable_timeout = "8s" }');
   await service.setSecret('bad');
   await service.waiting(2);
-  await agents.end(server, 'SIGKILL');
+  await server.stop('SIGKILL');
   await service.served(['bad', 'bad', 'bad']);
   await eventually(() => {
     const logs = workers.map(({ program }) => program.output).join();
@@ -82,7 +81,7 @@ describeWithEtcd('with three servers', () => {
       const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "6s" } }`;
       const servers = await Promise.all(
         hosts.map((host, i) =>
-          agents.server({ name: `s${i}`, host, seeds: hosts.slice(0, 1), region: 'one', server, rest: ACL }),
+          cluster.addServer({ name: `s${i}`, host, seeds: hosts.slice(0, 1), server, config: ACL }).start(),
         ),
       );
       const { service, workers } = await startService('faults', servers);
@@ -90,11 +89,11 @@ describeWithEtcd('with three servers', () => {
       await service.waiting(2);
       await service.served(['first', 'first', 'slow']);
 
-      const leader = await eventually(() => must<string>(service.api, '/v1/status/leader', {}));
+      const leader = await eventually(() => service.api.json<string>('/v1/status/leader'));
       const left = servers.filter(({ host }) => leader !== `${host}:4647`);
-      await agents.end(servers.find((each) => !left.includes(each)) as RunningAgent, 'SIGKILL');
-      await Promise.all(workers.map((worker) => agents.end(worker, 'SIGKILL')));
-      service.api = left[0] as RunningAgent;
+      await (servers.find((each) => !left.includes(each)) as BuiltAgent).stop('SIGKILL');
+      await Promise.all(workers.map((worker) => worker.stop('SIGKILL')));
+      service.api = left[0] as BuiltAgent;
       await Promise.all(workers.map(({ name, host }) => startWorker(name, left, '', host)));
       // The restarted agents have asked the new leader, which knows the holder.
       await service.waiting(2, { times: 2 });
@@ -104,7 +103,7 @@ describeWithEtcd('with three servers', () => {
       await service.served(['slow', 'slow', 'slow']);
       expect(service.changes()).toEqual(ONE_BY_ONE);
     } finally {
-      await agents.killAll();
+      await cluster.stop();
       await etcd.stop();
     }
   });

@@ -1,17 +1,14 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { closedPort } from '@steppe/testing';
-import { startDevAgent } from '../api/test-agent.js';
-import type { BuiltAgent } from './built-agent.js';
-import { startBuiltAgent } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { startDevAgent } from '../kit/test-agent.js';
 
 let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent();
 });
-afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
-});
+afterAll(() => agent.stop());
 
 interface Row {
   readonly method?: string;

@@ -3,13 +3,14 @@ import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson } from '../kit/requests.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const JOBS = 120;
 const LEASE_SECONDS = 6;
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
 /**
  * Short intervals, so that lost nodes are detected within seconds, even by a new leader, which would otherwise wait for
@@ -17,8 +18,7 @@ const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
  */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "15s" failover_heartbeat_ttl = "20s"';
 
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+afterEach(() => cluster.stop());
 
 interface AllocStub {
   readonly ID: string;
@@ -57,7 +57,7 @@ function task(i: number, type: string): object {
       }
     : {
         Driver: 'node',
-        Config: { module: join(agents.folder, 'waiting.mjs'), args, isolation: 'thread' },
+        Config: { module: join(cluster.directory, 'waiting.mjs'), args, isolation: 'thread' },
         Resources: { CPU: 1, MemoryMB: 32 },
       };
 }
@@ -81,11 +81,11 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
   afterAll(() => etcd.stop());
 
   test('every job reaches its requested state, although a worker and then the leader are killed', async () => {
-    writeFileSync(join(agents.folder, 'waiting.mjs'), WAITING_MODULE);
+    writeFileSync(join(cluster.directory, 'waiting.mjs'), WAITING_MODULE);
     const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
     const addresses = JSON.stringify(etcd.addresses);
     const state = `state { engine = "etcd" etcd { addresses = ${addresses} prefix = "/jobs" lease_ttl = "${LEASE_SECONDS}s" } }`;
-    const servers: RunningAgent[] = [];
+    const servers: BuiltAgent[] = [];
     for (const [i, host] of hosts.entries()) {
       const settings = {
         name: `s${i}`,
@@ -94,13 +94,14 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
         region: 'one',
         server: `${state} ${HEARTBEATS}`,
       };
-      servers.push(await agents.server(settings));
+      servers.push(await cluster.addServer(settings).start());
     }
     const workerHosts = [0, 1, 2, 3].map(() => ownLoopbackHost());
-    const startWorker = (i: number) => agents.worker(`w${i}`, workerHosts[i] ?? '', hosts, RAW_EXEC);
+    const startWorker = (i: number) =>
+      cluster.addWorker({ name: `w${i}`, host: workerHosts[i] ?? '', servers: hosts, config: RAW_EXEC }).start();
     const workers = await Promise.all(workerHosts.map((_, i) => startWorker(i)));
     const ask = <T>(path: string): Promise<T> => {
-      const alive = servers.find((each) => agents.running.has(each));
+      const alive = servers.find((each) => each.isStarted);
       return getJson<T>(`${alive?.url}${path}`);
     };
     await eventually(async () => {
@@ -112,14 +113,14 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     const types = Array.from({ length: JOBS }, (_, i) => (i % 4 === 0 ? 'batch' : 'service'));
     const killed: Promise<void>[] = [];
     for (const [i, type] of types.entries()) {
-      if (i === Math.floor(JOBS * 0.3)) killed.push(agents.end(workers[0] as RunningAgent, 'SIGKILL'));
+      if (i === Math.floor(JOBS * 0.3)) killed.push((workers[0] as BuiltAgent).stop('SIGKILL'));
       if (i === Math.floor(JOBS * 0.6)) {
         const leader = await eventually(() => ask<string>('/v1/status/leader'));
-        const lost = servers.find(({ host }) => leader === `${host}:4647`) as RunningAgent;
-        await agents.end(lost, 'SIGKILL');
+        const lost = servers.find(({ host }) => leader === `${host}:4647`) as BuiltAgent;
+        await lost.stop('SIGKILL');
       }
       const submit = () => {
-        const alive = servers.filter((each) => agents.running.has(each));
+        const alive = servers.filter((each) => each.isStarted);
         return send(`${alive[i % alive.length]?.url}/v1/jobs`, 'PUT', job(i, type));
       };
       // Writes are rejected while there is no leader, so they are repeated.
@@ -161,7 +162,7 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     });
     for (const [i, type] of types.entries()) {
       if (type === 'service')
-        await eventually(() => send(`${servers.find((s) => agents.running.has(s))?.url}/v1/job/job-${i}`, 'DELETE'));
+        await eventually(() => send(`${servers.find((s) => s.isStarted)?.url}/v1/job/job-${i}`, 'DELETE'));
     }
     await eventually(async () => {
       expect(await stillRunning()).toEqual([]);

@@ -2,8 +2,7 @@ import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningAgent } from './cluster-agents.js';
-import { must } from './token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
 
 const COUNT = 3;
 
@@ -70,11 +69,11 @@ const jobOf = (folder: string): object => ({
 
 /** A service of three instances that read a secret from a variable, in a region with ACLs. */
 export class SecretService {
-  api: RunningAgent;
+  api: BuiltAgent;
   readonly token: string;
   readonly #folder: string;
 
-  private constructor(api: RunningAgent, token: string, folder: string) {
+  private constructor(api: BuiltAgent, token: string, folder: string) {
     this.api = api;
     this.token = token;
     this.#folder = folder;
@@ -82,21 +81,21 @@ export class SecretService {
 
   /** Bootstraps the ACLs, and resolves when all instances are healthy with the secret `first`. */
   static async start(
-    api: RunningAgent,
+    api: BuiltAgent,
     { folder, name, nodes }: { readonly folder: string; readonly name: string; readonly nodes: number },
   ): Promise<SecretService> {
-    await eventually(async () => expect(await must(api, '/v1/status/leader', {})).not.toBe(''));
-    const { SecretID: token } = await must<{ SecretID: string }>(api, '/v1/acl/bootstrap', { method: 'PUT' });
+    await eventually(async () => expect(await api.json('/v1/status/leader')).not.toBe(''));
+    const { SecretID: token } = await api.json<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' });
     const own = join(folder, `${name}-service`);
     mkdirSync(own);
     const service = new SecretService(api, token, own);
     service.accept('first');
     await eventually(async () => {
-      const all = await must<readonly { Status: string }[]>(api, '/v1/nodes', { token });
+      const all = await api.json<readonly { Status: string }[]>('/v1/nodes', { token });
       expect(all.filter(({ Status }) => Status === 'ready')).toHaveLength(nodes);
       await service.setSecret('first');
     });
-    await must(api, '/v1/jobs', { method: 'PUT', token, body: { Job: jobOf(own) } });
+    await api.json('/v1/jobs', { method: 'PUT', token, body: { Job: jobOf(own) } });
     await eventually(async () => {
       const healthy = (await service.#allocations()).filter(({ DeploymentStatus }) => DeploymentStatus?.Healthy);
       expect([healthy.length, new Set(healthy.map(({ NodeID }) => NodeID)).size]).toEqual([COUNT, nodes]);
@@ -110,7 +109,7 @@ export class SecretService {
   }
 
   async setSecret(secret: string): Promise<void> {
-    await must(this.api, '/v1/var/nomad/jobs/web', { method: 'PUT', token: this.token, body: { Items: { secret } } });
+    await this.api.json('/v1/var/nomad/jobs/web', { method: 'PUT', token: this.token, body: { Items: { secret } } });
   }
 
   /** Resolves when the instances listen with these secrets, in alphabetical order. */
@@ -142,7 +141,7 @@ export class SecretService {
   }
 
   #allocations(): Promise<readonly Alloc[]> {
-    return must(this.api, '/v1/job/web/allocations', { token: this.token });
+    return this.api.json('/v1/job/web/allocations', { token: this.token });
   }
 
   #log(): readonly (readonly string[])[] {

@@ -1,10 +1,10 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { chmodSync } from 'node:fs';
-import { steppePath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 import { describeEngines, relay } from './containers-engines.js';
 
 /** Answers 192.0.2.99 to all queries for IPv4 addresses. */
@@ -35,36 +35,23 @@ const RESOLVED = 'nameserver 172.26.72.1 192.0.2.1 192.0.2.99 192.0.2.99';
 
 await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }], (engine) => {
   const { endpoint, enter, image, pauseImage } = engine;
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   const host = ownLoopbackHost();
   const url = `http://${host}:4646`;
   const cleanUps: (() => void)[] = [];
 
   afterAll(async () => {
     for (const cleanUp of cleanUps) cleanUp();
-    await agents.killAll();
+    await cluster.stop();
     await engine.stop();
-    agents.removeFiles();
   });
 
-  async function startAgent(dns = ''): Promise<RunningAgent> {
-    const rest = `client { enabled = true cpu_total_compute = 4000 }
+  function startAgent(dns = ''): Promise<BuiltAgent> {
+    const config = `client { enabled = true cpu_total_compute = 4000 }
       dns { enabled = true recursors = ["127.0.0.1:5353"] ${dns} }
       plugin "raw_exec" { config { enabled = true } }
       plugin "docker" { config { endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }`;
-    const file = agents.serverFile({
-      name: 'one',
-      host,
-      seeds: [],
-      region: 'one',
-      server: 'bootstrap_expect = 1',
-      rest,
-    });
-    const program = new Program(steppePath, ['agent', `-config=${file}`], { runner: [...enter, process.execPath] });
-    const agent = { name: 'one', host, url, program };
-    agents.running.add(agent);
-    await program.waitFor('==> Steppe agent started!');
-    return agent;
+    return cluster.addServer({ name: 'one', host, config, runner: [...enter, process.execPath] }).start();
   }
 
   const group = (Name: string, Driver: string, rest: object = {}, script?: string) => {
@@ -95,7 +82,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     });
 
   test('tasks in bridge networks and containers resolve services and other names, also after a restart of the agent', async () => {
-    chmodSync(agents.folder, 0o755);
+    chmodSync(cluster.directory, 0o755);
     const [program, ...args] = [...enter, process.execPath, '-e', RECURSOR];
     const recursor = spawn(program, args);
     cleanUps.push(
@@ -126,11 +113,11 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     );
     await printed('own-servers', 'nameserver 127.0.0.9');
 
-    await agents.end(agent, 'SIGKILL');
+    await agent.stop('SIGKILL');
     agent = await startAgent();
     await printed('process', RESOLVED, (await printed('process', 'nameserver')) + 1);
 
-    await agents.end(agent, 'SIGKILL');
+    await agent.stop('SIGKILL');
     await startAgent('serve_tasks = false');
     await run('unserved', group('unserved', 'raw_exec', bridge, once('grep -c 172.26.72.1')));
     await printed('unserved', 'found 0');

@@ -1,35 +1,31 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
+import type { Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { workerPath } from './built-agent.js';
-import type { RunningAgent } from './cluster-agents.js';
-import { ClusterAgents } from './cluster-agents.js';
-import { must } from './token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 
 const CLIENT = `client { options { "driver.allowlist" = "raw_exec" } }
   plugin "raw_exec" { config { enabled = true } }`;
 
 describe('a client agent under systemd', () => {
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   const host = ownLoopbackHost();
-  const marks = join(agents.folder, 'marks');
-  const bin = join(agents.folder, 'bin');
-  const programs: Program[] = [];
-  let server: RunningAgent;
+  const marks = join(cluster.directory, 'marks');
+  const bin = join(cluster.directory, 'bin');
+  let server: BuiltAgent;
   let agent: Program;
 
-  function run(...flags: readonly string[]): Program {
-    const config = `-config=${agents.workerFile('node', host, [server.host], CLIENT)}`;
+  function addNode(): BuiltAgent {
     const environment = { INVOCATION_ID: '1', STEPPE_DETAILED_EXIT_CODES: '1', PATH: `${bin}:${process.env['PATH']}` };
-    const program = new Program(workerPath, [config, ...flags], { environment });
-    programs.push(program);
-    return program;
+    return cluster.addWorker({ name: 'node', host, servers: [server.host], config: CLIENT, environment });
   }
 
+  const run = (...flags: readonly string[]): Program => addNode().spawn({ flags });
+
   async function start(): Promise<void> {
-    agent = run();
-    await agent.waitFor('==> Steppe agent started!');
+    agent = (await addNode().start()).program;
   }
 
   /** @param state - what `systemctl is-system-running` prints */
@@ -43,7 +39,7 @@ describe('a client agent under systemd', () => {
   async function expectRunning(expected: string): Promise<void> {
     await eventually(async () => {
       expect(marked()).toBe(expected);
-      expect(await must(server, '/v1/job/work/allocations', {})).toMatchObject([
+      expect(await server.json('/v1/job/work/allocations')).toMatchObject([
         { ClientStatus: 'running', TaskStates: { main: { Restarts: 0 } } },
       ]);
     });
@@ -53,7 +49,7 @@ describe('a client agent under systemd', () => {
   beforeAll(async () => {
     mkdirSync(bin);
     const settings = { name: 'server', host: ownLoopbackHost(), seeds: [], region: 'one' };
-    server = await agents.server({ ...settings, server: 'bootstrap_expect = 1 heartbeat_grace = "5m"' });
+    server = await cluster.addServer({ ...settings, server: 'bootstrap_expect = 1 heartbeat_grace = "5m"' }).start();
     await start();
     const script = `trap 'echo stops >>${marks}; exit 0' USR1; echo starts >>${marks}; sleep 1000 & wait`;
     const task = {
@@ -65,18 +61,16 @@ describe('a client agent under systemd', () => {
       KillTimeout: 30e9,
     };
     const group = { Name: 'g', RestartPolicy: { Attempts: 0, Mode: 'fail' }, Tasks: [task] };
-    await must(server, '/v1/jobs', {
+    await server.json('/v1/jobs', {
       method: 'PUT',
       body: { Job: { ID: 'work', Type: 'batch', TaskGroups: [group] } },
     });
     await expectRunning('starts\n');
   });
   afterAll(async () => {
-    for (const program of programs) program.kill('SIGKILL');
-    await Promise.all(programs.map(({ exit }) => exit));
+    await Promise.all(cluster.running.filter((each) => each !== server).map((each) => each.stop('SIGKILL')));
     await run('-stop-tasks').exit;
-    await agents.killAll();
-    agents.removeFiles();
+    await cluster.stop();
   });
 
   test('refuses -stop-tasks while it runs, with the exit code of failures', async () => {

@@ -1,14 +1,14 @@
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
-import { ClusterAgents, get } from './cluster-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import { get } from '../kit/requests.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const STARTING = { status: 500, text: expect.stringContaining('the server is starting') };
 
-const agents = new ClusterAgents();
-afterEach(() => agents.killAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 describeWithEtcd('a server that restarts while its etcd cannot be reached', () => {
   const etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
@@ -18,19 +18,19 @@ describeWithEtcd('a server that restarts while its etcd cannot be reached', () =
     await etcd.start();
     const host = ownLoopbackHost();
     const startServer = (address: string) =>
-      agents.server({
-        name: 'one',
-        host,
-        seeds: [],
-        region: 'one',
-        server: `bootstrap_expect = 1\nstate {\nengine = "etcd"\netcd { addresses = ["${address}"] }\n}`,
-      });
+      cluster
+        .addServer({
+          name: 'one',
+          host,
+          server: `bootstrap_expect = 1\nstate {\nengine = "etcd"\netcd { addresses = ["${address}"] }\n}`,
+        })
+        .start();
     const first = await startServer(etcd.addresses[0] ?? '');
-    const worker = await agents.worker('worker', ownLoopbackHost(), [host]);
+    const worker = await cluster.addWorker({ name: 'worker', servers: [host] }).start();
     const nodeIsReady = (): Promise<void> =>
       eventually(async () => expect((await get(`${worker.url}/v1/nodes`)).text).toContain('"Status":"ready"'));
     await nodeIsReady();
-    await agents.end(first, 'SIGTERM');
+    await first.stop('SIGTERM');
 
     const second = await startServer(`${host}:2379`);
     const paths = [
@@ -49,7 +49,7 @@ describeWithEtcd('a server that restarts while its etcd cannot be reached', () =
       expect(await get(`${second.url}${path}`)).toMatchObject({ status: 200 });
     }
     await eventually(() => expect(second.program.output).toContain('the server is starting'));
-    await agents.end(second, 'SIGTERM');
+    await second.stop('SIGTERM');
 
     const third = await startServer(etcd.addresses[0] ?? '');
     await nodeIsReady();

@@ -3,8 +3,8 @@ import { Program, removeDirectory } from '@steppe/testing';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { finished } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { finished } from './built-agent.js';
 
 test('a program ends by itself after it has stopped agents that were starting, or starting tasks', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'steppe-stopping-'));

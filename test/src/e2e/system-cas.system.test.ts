@@ -7,9 +7,10 @@ import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { BuiltNode, shell } from '../settings/built-node.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppePath } from '../kit/programs.js';
+import { runBatchTask, shell, startSingleNode } from '../kit/single-node.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { finished, steppePath } from './built-agent.js';
 
 const fixture = (name: string): string => join(root, 'packages/agent/test-fixtures/tls', `${name}.pem`);
 const UNSET = Object.fromEntries(
@@ -31,15 +32,16 @@ const port = (): number => (server.address() as AddressInfo).port;
 const site = (): string => `https://127.0.0.1:${port()}`;
 const BEHIND_PROXY = 'https://server.global.nomad';
 
-const node = new BuiltNode();
-const directory = join(node.directory, 'cas');
+const cluster = new Cluster();
+const node = cluster.add();
+const directory = join(cluster.directory, 'cas');
 beforeAll(async () => {
   mkdirSync(directory);
   copyFileSync(fixture('ca'), join(directory, 'company.crt'));
   await once(server.listen(0, '127.0.0.1'), 'listening');
 });
 afterAll(async () => {
-  await node.remove();
+  await cluster.stop('SIGTERM');
   server.close();
 });
 
@@ -72,13 +74,14 @@ test('the command line names a file of CAs that it cannot read, but only if it u
 });
 
 test("artifacts trust the CAs in the agent's environment, also through a proxy", async () => {
-  await node.start(
+  await startSingleNode(
+    node,
     `plugin "raw_exec" { config { enabled = true } }
      client { artifact { set_environment_variables = "HTTPS_PROXY,NO_PROXY" } }`,
     { ...UNSET, SSL_CERT_DIR: directory, HTTPS_PROXY: site(), NO_PROXY: '127.0.0.1' },
   );
   const Artifacts = [`${site()}/a`, `${BEHIND_PROXY}/b`].map((GetterSource) => ({ GetterSource }));
-  expect(await node.run('raw_exec', shell('cat local/a local/b'), { Artifacts })).toMatchObject({
+  expect(await runBatchTask(node, 'raw_exec', shell('cat local/a local/b'), { Artifacts })).toMatchObject({
     status: 'complete',
     output: '"from the site"'.repeat(2),
   });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -7,8 +7,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { finished, steppe, steppePath } from './built-agent.js';
-import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
 
 const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
@@ -23,15 +25,15 @@ interface Alloc {
 const describeWithNamespaces = skipUnless(describe, canIsolate, 'needs root and namespaces');
 
 describeWithNamespaces('a node that runs jobs of others (needs root and namespaces)', () => {
-  const agents = new ClusterAgents();
+  const cluster = new Cluster();
   const host = ownLoopbackHost();
   const url = `http://${host}:4646`;
   const artifacts = createServer((_, response) => response.end('downloaded\n'));
-  let agent: Program;
+  let agent: BuiltAgent;
 
   async function startAgent(): Promise<void> {
     const system = ['/bin', '/lib', '/lib64', '/usr', '/etc/passwd'].map((path) => `"${path}" = "${path}"`);
-    const rest = `
+    const config = `
       client {
         enabled = true
         options {
@@ -40,29 +42,17 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
           "env.denylist" = "HIDDEN"
         }
         # A careless choice, which contains the agent's configuration and data.
-        chroot_env { ${system.join('\n')} \n "${agents.folder}" = "/node" }
+        chroot_env { ${system.join('\n')} \n "${cluster.directory}" = "/node" }
       }
       plugin "raw_exec" { config { enabled = true } }`;
-    const file = agents.serverFile({
-      name: 'one',
-      host,
-      seeds: [],
-      region: 'one',
-      server: 'bootstrap_expect = 1',
-      rest,
-    });
-    agent = new Program(steppePath, ['agent', `-config=${file}`], { environment: { HIDDEN: '1', SHOWN_TOKEN: '2' } });
-    await agent.waitFor('==> Steppe agent started!');
-  }
-
-  async function stopAgent(): Promise<void> {
-    agent.kill('SIGTERM');
-    await agent.exit;
+    agent = await cluster
+      .addServer({ name: 'one', host, config, environment: { HIDDEN: '1', SHOWN_TOKEN: '2' } })
+      .start();
   }
 
   beforeAll(async () => {
-    chmodSync(agents.folder, 0o755);
-    writeFileSync(join(agents.folder, 'public'), 'public\n');
+    chmodSync(cluster.directory, 0o755);
+    writeFileSync(join(cluster.directory, 'public'), 'public\n');
     await once(artifacts.listen(0, host), 'listening');
     await startAgent();
   });
@@ -74,8 +64,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
       const allocs = await getJson<Alloc[]>(`${url}/v1/allocations`);
       expect(allocs.filter(({ ClientStatus }) => !['complete', 'failed'].includes(ClientStatus))).toEqual([]);
     });
-    await stopAgent();
-    agents.removeFiles();
+    await cluster.stop('SIGTERM');
   });
 
   async function run(ID: string, script: string, { status = 'complete', task = {}, group = {}, version = 0 } = {}) {
@@ -98,7 +87,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     const output = async () =>
       (await request(`${url}/v1/client/fs/logs/${alloc.ID}?task=t&type=stdout&plain=true`)).text;
     const events = alloc.TaskStates['t']?.Events.map(({ DisplayMessage }) => DisplayMessage);
-    return { id: alloc.ID, output, events, folder: join(agents.folder, 'one/alloc', alloc.ID) };
+    return { id: alloc.ID, output, events, folder: join(cluster.directory, 'one/alloc', alloc.ID) };
   }
 
   test.each([
@@ -135,14 +124,14 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
   });
 
   test('links of a task mislead neither a restarted agent nor the next allocation', async () => {
-    const outside = join(agents.folder, 'outside');
+    const outside = join(cluster.directory, 'outside');
     mkdirSync(outside, { mode: 0o700 });
     const script = `set -e; echo kept >/secrets/own; cd /alloc; for name in data tmp logs; do mv $name $name.old; ln -s ${outside} $name; done
       touch /local/done; exec sleep 600`;
     const group = { EphemeralDisk: { SizeMB: 101, Sticky: true } };
     const first = await run('links', script, { status: 'running', group });
     await eventually(() => statSync(join(first.folder, 't/local/done')));
-    await stopAgent();
+    await agent.stop('SIGTERM');
     await startAgent();
     await eventually(async () => {
       const command = steppe('exec', `-address=${url}`, '-i=false', first.id, 'cat', '/secrets/own');

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { startBuiltAgent } from './built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
 
 /** One function call that takes minutes, because each match scans the rest of the text. */
 const ENDLESS = '{{ regexReplaceAll "a*b|a" "" (sprig_repeat 300000 "a") }}';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ownLoopbackHost, Program } from '@steppe/testing';
 import { fileURLToPath } from 'node:url';
-import { getJson } from './cluster-agents.js';
+import { getJson } from '../kit/requests.js';
 
 test('the agent logs unhandled errors and keeps running', async () => {
   const host = ownLoopbackHost();

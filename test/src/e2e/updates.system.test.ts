@@ -3,8 +3,9 @@ import { eventually, removeDirectory } from '@steppe/testing';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BuiltAgent } from './built-agent.js';
-import { finished, startBuiltAgent, steppe } from './built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-updates-'));
 let agent: BuiltAgent;
@@ -12,8 +13,7 @@ beforeAll(async () => {
   agent = await startBuiltAgent();
 });
 afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
+  await agent.stop();
   removeDirectory(directory);
 });
 

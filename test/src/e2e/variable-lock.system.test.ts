@@ -4,7 +4,7 @@ import { eventually } from '@steppe/testing';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { steppe } from './built-agent.js';
+import { steppe } from '../kit/programs.js';
 
 /** Grants every request, with a shorter TTL than servers allow. */
 const server = createServer((_, reply) => reply.end(JSON.stringify({ Lock: { ID: 'x', TTL: '5s' } })));

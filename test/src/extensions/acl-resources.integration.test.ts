@@ -4,8 +4,8 @@ import { defineRoute, json } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { AclResource, defineAclResource } from '@steppe/extension';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../api/test-agent.js';
-import { startServerAgent, startWorkerAgent } from '../api/test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 
 const invoice = defineAclResource({ name: 'invoice', capabilities: ['view', 'approve'] });
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 
 interface Token {
   readonly AccessorID: string;
@@ -11,12 +11,13 @@ interface Token {
 
 /** Read at each start of an agent. */
 const examples: Record<string, string> = { 'acl-resource': '' };
-const cluster = new ExtendedCluster({ examples, withAcls: true });
+const cluster = createExtendedCluster({ examples, withAcls: true });
+const server = cluster.agent('server');
 const CLERK = 'invoice "acme-*" { policy = "write" }\ninvoice "acme-13" { policy = "deny" }\n';
 const AGENTS = ['server', 'worker'] as const;
 let clerk: Token;
 
-const put = <T>(path: string, body: object): Promise<T> => cluster.json<T>(path, { method: 'PUT', body });
+const put = <T>(path: string, body: object): Promise<T> => server.json<T>(path, { method: 'PUT', body });
 const newToken = (links: object): Promise<Token> => put('/v1/acl/token', { Type: 'client', ...links });
 
 function fileOf(rules: string): string {
@@ -30,7 +31,8 @@ const approvals = (token: string): Promise<number[]> =>
   Promise.all(
     AGENTS.flatMap((via) =>
       ['acme-1', 'acme-13', 'other'].map(
-        async (id) => (await cluster.request(`/v1/acme/invoice/${id}/approve`, { method: 'PUT', token, via })).status,
+        async (id) =>
+          (await cluster.agent(via).request(`/v1/acme/invoice/${id}/approve`, { method: 'PUT', token })).status,
       ),
     ),
   );
@@ -38,7 +40,7 @@ const OF_CLERKS = [200, 403, 403, 200, 403, 403];
 
 beforeAll(async () => {
   await cluster.start();
-  expect(await cluster.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
+  expect(await server.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
   await put('/v1/acl/policy/agents', { Name: 'agents', Rules: 'agent { policy = "read" }' });
   clerk = await newToken({ Policies: ['clerk', 'agents'] });
 });
@@ -48,7 +50,7 @@ test('tokens and roles get the capabilities of their policies, and management to
   await put('/v1/acl/role', { Name: 'clerks', Policies: [{ Name: 'clerk' }] });
   expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
   expect(await approvals((await newToken({ Roles: [{ Name: 'clerks' }] })).SecretID)).toEqual(OF_CLERKS);
-  expect(await approvals(cluster.token)).toEqual(OF_CLERKS.map(() => 200));
+  expect(await approvals(server.token)).toEqual(OF_CLERKS.map(() => 200));
   expect(await approvals('')).toEqual(OF_CLERKS.map(() => 403));
 });
 
@@ -69,19 +71,19 @@ test('a task gets the capabilities of the policies of its job', async () => {
     Job: { ID: 'billing', TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: [task] }] },
   });
   await eventually(async () => {
-    const [{ ID }] = await cluster.json<readonly [{ readonly ID: string }]>('/v1/job/billing/allocations');
+    const [{ ID }] = await server.json<readonly [{ readonly ID: string }]>('/v1/job/billing/allocations');
     const token = readFileSync(join(cluster.directory, 'worker/alloc', ID, 'main/secrets/nomad_token'), 'utf8');
     expect(token).not.toBe('');
     expect(await approvals(token)).toEqual(OF_CLERKS);
   });
-  await cluster.json('/v1/job/billing', { method: 'DELETE' });
+  await server.json('/v1/job/billing', { method: 'DELETE' });
   await eventually(async () => {
-    expect(await cluster.json('/v1/job/billing/allocations')).toMatchObject([{ ClientStatus: 'complete' }]);
+    expect(await server.json('/v1/job/billing/allocations')).toMatchObject([{ ClientStatus: 'complete' }]);
   });
 });
 
 test('a policy with an unknown capability is refused', async () => {
-  const { code, text } = await cluster.command(
+  const { code, text } = await server.command(
     'acl policy apply',
     'bad',
     fileOf('invoice "*" { capabilities = ["aprove"] }'),
@@ -90,7 +92,7 @@ test('a policy with an unknown capability is refused', async () => {
 });
 
 test('acl explain names the rule that decides, for a route or a check', async () => {
-  const ofRoute = await cluster.command(
+  const ofRoute = await server.command(
     'acl explain',
     `-accessor=${clerk.AccessorID}`,
     '-method=PUT',
@@ -99,7 +101,7 @@ test('acl explain names the rule that decides, for a route or a check', async ()
   expect(ofRoute.text).toContain(
     'ResourceOp(invoice, acme-13, approve): no, denied by invoice "acme-13" (policy "clerk", line 2)',
   );
-  const ofFile = await cluster.command(
+  const ofFile = await server.command(
     'acl explain',
     `-policy=${fileOf(CLERK)}`,
     'ResourceOp',
@@ -112,13 +114,14 @@ test('acl explain names the rule that decides, for a route or a check', async ()
 
 test('the other rules of a token keep working without the extension, and its own rules return with it', async () => {
   delete examples['acl-resource'];
-  for (const role of AGENTS) await cluster.restart(role);
-  for (const via of AGENTS) await eventually(() => cluster.json('/v1/agent/self', { token: clerk.SecretID, via }));
+  for (const role of AGENTS) await cluster.agent(role).restart();
+  for (const via of AGENTS)
+    await eventually(() => cluster.agent(via).json('/v1/agent/self', { token: clerk.SecretID }));
   examples['acl-resource'] = '';
-  for (const role of AGENTS) await cluster.restart(role);
+  for (const role of AGENTS) await cluster.agent(role).restart();
   await eventually(async () => {
     expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
-    expect(cluster.outputOf('server')).toMatch(
+    expect(server.program.output).toMatch(
       /stored policies apply to an added resource: resource=invoice policies=.*clerk/,
     );
   });

@@ -3,8 +3,8 @@ import type { AdmissionRequest } from '@steppe/extension';
 import { JobAdmission } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../api/test-agent.js';
-import { secretOf, startServerAgent } from '../api/test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent;
 let admit: JobAdmission['admit'];

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 
-const cluster = new ExtendedCluster({
+const cluster = createExtendedCluster({
   examples: { 'registry-policy': 'registries = ["registry.internal"]' },
   withAcls: true,
 });
+const server = cluster.agent('server');
 beforeAll(() => cluster.start());
 afterAll(() => cluster.stop());
 
@@ -23,22 +24,22 @@ function jobFile(image: string): string {
 test.each(['server', 'worker'] as const)('a job from another registry is refused through the %s', async (via) => {
   const Tasks = [{ Name: 'main', Driver: 'docker', Config: { image: 'nginx:1' } }];
   const body = { Job: { ID: 'web', TaskGroups: [{ Name: 'app', Tasks }] } };
-  expect(await cluster.request('/v1/jobs', { method: 'PUT', body, via })).toEqual({
+  expect(await cluster.agent(via).request('/v1/jobs', { method: 'PUT', body })).toEqual({
     status: 400,
     text: expect.stringContaining(REFUSAL),
   });
 });
 
 test.each(['job validate', 'job plan', 'job run'])('%s prints the refusal', async (command) => {
-  const { code, text } = await cluster.command(command, jobFile('nginx:1'));
+  const { code, text } = await server.command(command, jobFile('nginx:1'));
   expect([code === 0, text]).toEqual([false, expect.stringContaining(REFUSAL)]);
 });
 
 test('an admitted job is changed once, and the command prints the warning', async () => {
   const file = jobFile('registry.internal/web:latest');
   for (let run = 0; run < 2; run += 1) {
-    const { code, text } = await cluster.command('job run', '-detach', file);
+    const { code, text } = await server.command('job run', '-detach', file);
     expect([code, text]).toEqual([0, expect.stringContaining('image registry.internal/web:latest is not pinned')]);
   }
-  expect(await cluster.json('/v1/job/web')).toMatchObject({ Version: 0, Meta: { policy: 'registries' } });
+  expect(await server.json('/v1/job/web')).toMatchObject({ Version: 0, Meta: { policy: 'registries' } });
 });

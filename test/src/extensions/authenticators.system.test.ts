@@ -3,14 +3,15 @@ import { detachKeyPair, eventually } from '@steppe/testing';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppe } from '../e2e/built-agent.js';
-import { ExtendedCluster } from './extended-cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { createExtendedCluster } from './extended-cluster.js';
 
 const { publicKey, privateKey } = detachKeyPair(generateKeyPairSync('ed25519'));
-const cluster = new ExtendedCluster({
+const cluster = createExtendedCluster({
   examples: { 'company-tokens': `key = "${publicKey.export({ format: 'jwk' }).x}"\naudience = "steppe"` },
   withAcls: true,
 });
+const server = cluster.agent('server');
 const ROLES = ['server', 'worker'] as const;
 
 function jwt(claims: object = {}, key = privateKey): string {
@@ -24,7 +25,7 @@ const token = jwt();
 let allocId = '';
 
 const asAda = (via: (typeof ROLES)[number], name: string, ...args: readonly string[]) =>
-  finished(steppe(...name.split(' '), `-address=${cluster.urlOf(via)}`, `-token=${token}`, ...args));
+  finished(steppe(...name.split(' '), `-address=${cluster.agent(via).url}`, `-token=${token}`, ...args));
 
 beforeAll(async () => {
   await cluster.start();
@@ -33,8 +34,8 @@ beforeAll(async () => {
     capabilities = ["alloc-node-exec"]
   }
   agent { policy = "read" }`;
-  await cluster.json('/v1/acl/policy/develop', { method: 'PUT', body: { Name: 'develop', Rules } });
-  await cluster.json('/v1/acl/role', { method: 'PUT', body: { Name: 'developers', Policies: [{ Name: 'develop' }] } });
+  await server.json('/v1/acl/policy/develop', { method: 'PUT', body: { Name: 'develop', Rules } });
+  await server.json('/v1/acl/role', { method: 'PUT', body: { Name: 'developers', Policies: [{ Name: 'develop' }] } });
   const file = join(cluster.directory, 'job.hcl');
   writeFileSync(
     file,
@@ -52,31 +53,31 @@ beforeAll(async () => {
   );
   await asAda('worker', 'job run', '-detach', file);
   await eventually(async () => {
-    const allocations = await cluster.json<readonly { readonly ID: string }[]>('/v1/allocations');
+    const allocations = await server.json<readonly { readonly ID: string }[]>('/v1/allocations');
     expect(allocations).toMatchObject([{ ClientStatus: 'running' }]);
     allocId = allocations[0]?.ID ?? '';
   });
 });
 afterAll(async () => {
-  await cluster.request('/v1/job/web', { method: 'DELETE' });
+  await server.request('/v1/job/web', { method: 'DELETE' });
   await eventually(async () =>
-    expect(await cluster.json('/v1/allocations')).not.toMatchObject([{ ClientStatus: 'running' }]),
+    expect(await server.json('/v1/allocations')).not.toMatchObject([{ ClientStatus: 'running' }]),
   );
 });
 afterAll(() => cluster.stop());
 
 test.each(ROLES)('a principal has the rights of its roles, and no others, on the %s', async (via) => {
-  const statusOf = async (path: string): Promise<number> => (await cluster.request(path, { token, via })).status;
+  const statusOf = async (path: string): Promise<number> => (await cluster.agent(via).request(path, { token })).status;
   const paths = ['/v1/jobs', '/v1/agent/self', '/v1/nodes', '/v1/acl/tokens'];
   expect(await Promise.all(paths.map(statusOf))).toEqual([200, 200, 403, 403]);
-  const bearer = await fetch(`${cluster.urlOf(via)}/v1/acl/token/self`, {
+  const bearer = await fetch(`${cluster.agent(via).url}/v1/acl/token/self`, {
     headers: { Authorization: `Bearer ${token}` },
   });
   expect(await bearer.json()).toMatchObject({ AccessorID: 'company:Ada', Name: 'Ada', Type: 'client', SecretID: '' });
 });
 
 test.each(ROLES)('forged, foreign and expired tokens are refused on the %s', async (via) => {
-  const replyTo = (bad: string) => cluster.request('/v1/agent/self', { token: bad, via });
+  const replyTo = (bad: string) => cluster.agent(via).request('/v1/agent/self', { token: bad });
   const forged = jwt({}, generateKeyPairSync('ed25519').privateKey);
   for (const bad of [forged, token.toLowerCase(), 'nonsense', jwt({ exp: 1 }), jwt({ groups: 'developers' })]) {
     expect(await replyTo(bad)).toMatchObject({ status: 403 });
@@ -105,14 +106,14 @@ test('streams and blocking queries end when the token expires', async () => {
   await eventually(async () => {
     seconds *= 2;
     const headers = { 'X-Nomad-Token': jwt({ exp: Date.now() / 1_000 + seconds }) };
-    const blocked = fetch(`${cluster.urlOf('worker')}/v1/jobs?index=999999&wait=10m`, { headers });
-    const streams = await Promise.all(ROLES.map((via) => fetch(cluster.urlOf(via) + logs(), { headers })));
+    const blocked = fetch(`${cluster.agent('worker').url}/v1/jobs?index=999999&wait=10m`, { headers });
+    const streams = await Promise.all(ROLES.map((via) => fetch(cluster.agent(via).url + logs(), { headers })));
     await Promise.allSettled(streams.map((stream) => stream.text()));
     expect([...streams, await blocked].map(({ status }) => status)).toEqual([200, 200, 403]);
   });
 });
 
 test('logs name the principal, and never contain its token', () => {
-  expect(cluster.outputOf('server')).toContain('token:company:Ada');
-  for (const role of ROLES) expect(cluster.outputOf(role)).not.toContain(token.split('.')[2]);
+  expect(server.program.output).toContain('token:company:Ada');
+  for (const role of ROLES) expect(cluster.agent(role).program.output).not.toContain(token.split('.')[2]);
 });

@@ -3,31 +3,32 @@ import { Program } from '@steppe/testing';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { finished, steppePath } from '../e2e/built-agent.js';
+import { finished, steppePath } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 import { waitingJob } from './waiting-job.js';
 
-const cluster = new ExtendedCluster({
+const cluster = createExtendedCluster({
   examples: { 'owners-command': 'key = "team"', 'greeting-extension': 'greeting = "Servus"' },
   withAcls: true,
 });
+const server = cluster.agent('server');
 /** The agent's own configuration, in which another extension binds a route. */
-const config = join(cluster.directory, 'server.hcl');
+const config = server.configFile;
 const example = join(root, 'docs/extending/dist/owners-command.js');
 
 beforeAll(async () => {
   await cluster.start();
-  await cluster.json('/v1/jobs', { method: 'PUT', body: waitingJob('web', { team: 'shop\u001b[2J', owner: 'ada' }) });
-  await cluster.json('/v1/jobs', { method: 'PUT', body: waitingJob('mail') });
+  await server.json('/v1/jobs', { method: 'PUT', body: waitingJob('web', { team: 'shop\u001b[2J', owner: 'ada' }) });
+  await server.json('/v1/jobs', { method: 'PUT', body: waitingJob('mail') });
 });
 afterAll(() => cluster.stop());
 
 function steppe(paths: readonly string[], line: string, variables: Readonly<Record<string, string>> = {}) {
   const environment = {
     STEPPE_EXTENSIONS: paths.join(delimiter),
-    STEPPE_ADDR: cluster.urlOf('worker'),
-    STEPPE_TOKEN: cluster.token,
+    STEPPE_ADDR: cluster.agent('worker').url,
+    STEPPE_TOKEN: server.token,
     ...variables,
   };
   return finished(new Program(steppePath, line.split(' '), { environment }));

@@ -2,33 +2,34 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { ConsoleBrowser } from '../console/console-page.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 import { waitingJob } from './waiting-job.js';
 
 const RUNBOOKS = 'https://wiki.example/runbooks';
-const cluster = new ExtendedCluster({ examples: { 'owners-page': `runbooks = "${RUNBOOKS}"` }, withAcls: true });
+const cluster = createExtendedCluster({ examples: { 'owners-page': `runbooks = "${RUNBOOKS}"` }, withAcls: true });
+const server = cluster.agent('server');
 let reader = '';
 
 beforeAll(async () => {
   await cluster.start();
-  await cluster.json('/v1/jobs', { method: 'PUT', body: waitingJob('web', { owner: 'ada' }) });
+  await server.json('/v1/jobs', { method: 'PUT', body: waitingJob('web', { owner: 'ada' }) });
   const Rules = 'namespace "default" { policy = "read" }';
-  await cluster.json('/v1/acl/policy/reader', { method: 'PUT', body: { Name: 'reader', Rules } });
+  await server.json('/v1/acl/policy/reader', { method: 'PUT', body: { Name: 'reader', Rules } });
   const body = { Type: 'client', Policies: ['reader'] };
-  reader = (await cluster.json<{ readonly SecretID: string }>('/v1/acl/token', { method: 'PUT', body })).SecretID;
+  reader = (await server.json<{ readonly SecretID: string }>('/v1/acl/token', { method: 'PUT', body })).SecretID;
 });
 afterAll(() => cluster.stop());
 
 test('callers only learn of the entries that they may see', async () => {
   const names = async (token: string): Promise<readonly string[]> =>
-    (await cluster.json<readonly { readonly Name: string }[]>('/v1/agent/console', { token })).map(({ Name }) => Name);
-  expect(await Promise.all(['', reader, cluster.token].map(names))).toEqual([[], ['owners'], ['owners', 'runbooks']]);
-  expect((await cluster.request('/v1/agent/console', { token: 'wrong' })).status).toBe(403);
-  expect((await cluster.request('/ui/extensions/owners', { token: '' })).text).not.toMatch(/owners|runbooks/i);
+    (await server.json<readonly { readonly Name: string }[]>('/v1/agent/console', { token })).map(({ Name }) => Name);
+  expect(await Promise.all(['', reader, server.token].map(names))).toEqual([[], ['owners'], ['owners', 'runbooks']]);
+  expect((await server.request('/v1/agent/console', { token: 'wrong' })).status).toBe(403);
+  expect((await server.request('/ui/extensions/owners', { token: '' })).text).not.toMatch(/owners|runbooks/i);
 });
 
 test('a worker has no console, and ignores the entries', async () => {
-  expect(await cluster.json('/v1/agent/console', { via: 'worker' })).toEqual([]);
+  expect(await cluster.agent('worker').json('/v1/agent/console')).toEqual([]);
 });
 
 describeWith(CHROMIUM, 'chromium is not installed')('in a browser', () => {
@@ -45,14 +46,14 @@ describeWith(CHROMIUM, 'chromium is not installed')('in a browser', () => {
 
   test('a page appears after signing in, and reads the API with that token', () =>
     browser.visit(
-      `${cluster.urlOf('server')}/ui/extensions/owners`,
+      `${server.url}/ui/extensions/owners`,
       async (page) => {
-        await signIn(page, cluster.token);
+        await signIn(page, server.token);
         await page.getByRole('listitem').getByText('web: ada').waitFor();
         const owners = page.getByRole('group', { name: 'Work' }).getByRole('link', { name: 'Owners' });
         expect(await owners.getAttribute('aria-current')).toBe('page');
         expect(await page.getByRole('link', { name: 'Runbooks' }).getAttribute('href')).toBe(RUNBOOKS);
-        await cluster.json('/v1/jobs', { method: 'PUT', body: waitingJob('mail') });
+        await server.json('/v1/jobs', { method: 'PUT', body: waitingJob('mail') });
         await page.getByText('mail: nobody').waitFor();
         await page.getByRole('main').getByRole('link', { name: 'web' }).click();
         await page.getByRole('heading', { name: 'web', level: 1 }).waitFor();

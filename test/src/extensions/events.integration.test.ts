@@ -3,8 +3,8 @@ import type { RegionEvent } from '@steppe/extension';
 import { EventSubscriber } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../api/test-agent.js';
-import { secretOf, startServerAgent } from '../api/test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent } from '../kit/test-agent.js';
 
 const events: RegionEvent[] = [];
 let agent: TestAgent;

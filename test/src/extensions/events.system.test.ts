@@ -1,33 +1,31 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 import { failDeployment } from './failed-deployment.js';
 import { MockWebhook } from './mock-webhook.js';
 
 const webhook = new MockWebhook();
-let cluster: ExtendedCluster;
-beforeAll(async () => {
-  cluster = new ExtendedCluster({ examples: { 'deployment-webhook': `url = "${await webhook.start()}"` } });
-  await cluster.start();
-});
+const cluster = createExtendedCluster({ examples: { 'deployment-webhook': `url = "${await webhook.start()}"` } });
+const server = cluster.agent('server');
+beforeAll(() => cluster.start());
 afterAll(async () => {
   await cluster.stop();
   webhook.stop();
 });
 
 test('a failed deployment reaches the webhook', async () => {
-  await failDeployment(cluster.urlOf('worker'), 'first');
+  await failDeployment(cluster.agent('worker').url, 'first');
   await webhook.waitFor('accepted', 'first');
 });
 
 test('an event that the webhook has refused is delivered after a restart', async () => {
   webhook.isDown = true;
-  await failDeployment(cluster.urlOf('server'), 'second');
+  await failDeployment(server.url, 'second');
   await eventually(async () => {
-    expect(cluster.outputOf('server')).toMatch(/event subscriber failed.*deployment-webhook.*the webhook answered 503/);
+    expect(server.program.output).toMatch(/event subscriber failed.*deployment-webhook.*the webhook answered 503/);
   });
-  await cluster.restart('server');
+  await server.restart();
   webhook.isDown = false;
   await webhook.waitFor('accepted', 'second');
-  expect(cluster.outputOf('server')).not.toContain('missed events');
+  expect(server.program.output).not.toContain('missed events');
 });

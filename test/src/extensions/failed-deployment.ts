@@ -1,5 +1,5 @@
 import { eventually } from '@steppe/testing';
-import { getJson, request } from '../e2e/cluster-agents.js';
+import { getJson, request } from '../kit/requests.js';
 
 /** Registers a job that no node can run, and fails its deployment. @param url - of an agent without ACLs */
 export async function failDeployment(url: string, jobId: string): Promise<void> {

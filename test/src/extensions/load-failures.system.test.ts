@@ -1,9 +1,10 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { finished, steppe } from '../e2e/built-agent.js';
-import { ExtensionDirectory } from './extension-directory.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { addLoneAgent } from './extended-cluster.js';
 
-const directory = new ExtensionDirectory();
-afterAll(() => directory.delete());
+const cluster = new Cluster();
+afterAll(() => cluster.stop());
 
 const WITH_SCHEMA = `import { defineExtension } from '@steppe/extension';
 import * as v from "valibot";
@@ -44,9 +45,11 @@ test.each([
     'JobRegistry of @steppe/region is not part of steppe-worker; use it only if roles.server is true (at FILE:2:22)',
   ],
 ])('%s ends the start with one line', async (_kind, name, source, settings, problem) => {
-  if (source !== undefined) directory.write(name, source);
-  const { program } = directory.start('worker', `extension "policy" { module = "./${name}" ${settings} }`);
-  const line = `==> extension "policy": ${problem.replaceAll('FILE', `${directory.path}/${name}`)}\n`;
+  if (source !== undefined) cluster.write(name, source);
+  const program = addLoneAgent(cluster, 'worker').spawn({
+    config: `extension "policy" { module = "./${name}" ${settings} }`,
+  });
+  const line = `==> extension "policy": ${problem.replaceAll('FILE', `${cluster.directory}/${name}`)}\n`;
   expect([await program.exit, program.stderr]).toEqual([1, line]);
 });
 
@@ -56,8 +59,10 @@ test.each([
   ['loop', LOOP],
   ['wait', 'await new Promise(() => {});'],
 ])('an endless %s ends the start at the timeout', async (kind, source) => {
-  directory.write(`${kind}.mjs`, source);
-  const { program } = directory.start('server', `extension "policy" { module = "${kind}.mjs" timeout = "1s" }`);
+  cluster.write(`${kind}.mjs`, source);
+  const program = addLoneAgent(cluster, 'server').spawn({
+    config: `extension "policy" { module = "${kind}.mjs" timeout = "1s" }`,
+  });
   expect(await program.exit).toBe(1);
   // On a busy machine, either of the two timers may come first.
   expect(program.stderr).toMatch(
@@ -66,16 +71,18 @@ test.each([
 });
 
 test.each(['SIGINT', 'SIGTERM'] as const)('%s ends an agent whose extension is still loading', async (signal) => {
-  directory.write('loop.mjs', LOOP);
-  const { program } = directory.start('worker', 'extension "policy" { module = "loop.mjs" timeout = "1h" }');
+  cluster.write('loop.mjs', LOOP);
+  const program = addLoneAgent(cluster, 'worker').spawn({
+    config: 'extension "policy" { module = "loop.mjs" timeout = "1h" }',
+  });
   await program.waitFor('looping');
   program.kill(signal);
   expect(await program.exit).toBeUndefined();
 });
 
 test('config validate warns about a missing module, and runs none', async () => {
-  directory.write('exits.mjs', 'process.exit(3);');
-  const file = directory.write(
+  cluster.write('exits.mjs', 'process.exit(3);');
+  const file = cluster.write(
     'validated.hcl',
     `data_dir = "/var/lib/steppe" bind_addr = "127.0.0.1" client { enabled = true }
     advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
@@ -85,6 +92,6 @@ test('config validate warns about a missing module, and runs none', async () => 
   const { code, text } = await finished(steppe('config', 'validate', file));
   expect([code, text.match(/WARNING: extension.*/g)]).toEqual([
     0,
-    [`WARNING: extension "elsewhere": ${directory.path}/nowhere.mjs does not exist`],
+    [`WARNING: extension "elsewhere": ${cluster.directory}/nowhere.mjs does not exist`],
   ]);
 });

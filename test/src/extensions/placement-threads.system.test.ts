@@ -1,11 +1,10 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { eventually } from '@steppe/testing';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jobOf } from '../api/scheduling-agent.js';
-import { steppe } from '../e2e/built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Its rule refuses every node, and gives as the reason where it runs. */
@@ -29,28 +28,20 @@ export default ({ config, runsIn }) => {
   });
 };`;
 
-let directory: string;
-let agent: Program;
-afterEach(async () => {
-  agent.kill('SIGINT');
-  await agent.exit;
-  removeDirectory(directory);
-});
+let cluster: Cluster;
+let agent: BuiltAgent;
+afterEach(() => cluster.stop());
 
 /** Starts an agent with both roles. @returns its URL */
 async function start(mode: string): Promise<string> {
-  const host = ownLoopbackHost();
-  directory = mkdtempSync(join(tmpdir(), 'steppe-rules-'));
+  cluster = new Cluster();
+  const { directory } = cluster;
   mkdirSync(join(directory, 'node_modules'));
   symlinkSync(join(root, 'packages'), join(directory, 'node_modules/@steppe'));
   symlinkSync(join(root, 'node_modules/inversify'), join(directory, 'node_modules/inversify'));
   writeFileSync(join(directory, 'where.mjs'), EXTENSION);
-  writeFileSync(
-    join(directory, 'agent.hcl'),
-    `data_dir = "${join(directory, 'data')}"
-    bind_addr = "${host}"
-    advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-    server { enabled = true bootstrap_expect = 1 }
+  const config = `
+     server { enabled = true bootstrap_expect = 1 }
     client {
       enabled = true
       network_interface = "lo"
@@ -60,11 +51,9 @@ async function start(mode: string): Promise<string> {
     extension "where" {
       module = "${join(directory, 'where.mjs')}"
       config { mode = "${mode}" }
-    }`,
-  );
-  agent = steppe('agent', `-config=${join(directory, 'agent.hcl')}`);
-  await agent.waitFor('==> Steppe agent started!');
-  return `http://${host}:4646`;
+    }`;
+  agent = await cluster.add({ config }).start();
+  return agent.url;
 }
 
 test.each([
@@ -78,7 +67,7 @@ test.each([
   await read('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: jobOf('web') }) });
   await eventually(async () => {
     expect(await read('/v1/job/web/evaluations')).toContain(`rule where: ${where}`);
-    expect(agent.output).toMatch(logged);
+    expect(agent.program.output).toMatch(logged);
   });
   expect(await read('/v1/job/web/allocations')).toBe('[]');
 });

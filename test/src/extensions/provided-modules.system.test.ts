@@ -1,13 +1,12 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { Program } from '@steppe/testing';
-import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { steppePath, workerPath } from '../e2e/built-agent.js';
-import { ExtensionDirectory } from './extension-directory.js';
+import { Cluster } from '../kit/cluster.js';
+import { steppePath, workerPath } from '../kit/programs.js';
+import { addLoneAgent } from './extended-cluster.js';
 
-const STARTED = '==> Steppe agent started!';
-const directory = new ExtensionDirectory();
-afterAll(() => directory.delete());
+const cluster = new Cluster();
+afterAll(() => cluster.stop());
 
 const IMPORTS = {
   '@steppe/agent': 'Agent as AgentClass, apiError, defineRoute, json',
@@ -31,11 +30,11 @@ const PROBE = `({ name, roles, logger }) => new ContainerModule(({ bind, isBound
   bind(HttpRouteContribution).toConstantValue({ routes: [defineRoute({ ...route, acl })] });
 })`;
 
-directory.write('files/module.mjs', `import 'reflect-metadata';\n${imports.join('\n')}\nexport default ${PROBE};`);
-directory.write('files/script.cjs', `require('reflect-metadata');\n${requires.join('\n')}\nmodule.exports = ${PROBE};`);
+cluster.write('files/module.mjs', `import 'reflect-metadata';\n${imports.join('\n')}\nexport default ${PROBE};`);
+cluster.write('files/script.cjs', `require('reflect-metadata');\n${requires.join('\n')}\nmodule.exports = ${PROBE};`);
 const MANIFEST = { name: '@acme/probe', version: '1.2.3', type: 'module', exports: { import: './index.js' } };
-directory.write('node_modules/@acme/probe/package.json', JSON.stringify(MANIFEST));
-directory.write(
+cluster.write('node_modules/@acme/probe/package.json', JSON.stringify(MANIFEST));
+cluster.write(
   'node_modules/@acme/probe/index.js',
   `${imports.join('\n')}
   import required from './required.cjs';
@@ -43,10 +42,10 @@ directory.write(
   if (required !== ContainerModule || !own) throw new Error('wrong copy');
   export default ${PROBE};`,
 );
-directory.write('node_modules/@acme/probe/required.cjs', "module.exports = require('inversify').ContainerModule;");
-directory.write('node_modules/@acme/probe/node_modules/valibot/index.js', 'exports.own = true;');
+cluster.write('node_modules/@acme/probe/required.cjs', "module.exports = require('inversify').ContainerModule;");
+cluster.write('node_modules/@acme/probe/node_modules/valibot/index.js', 'exports.own = true;');
 for (const name of ['inversify', '@steppe/agent']) {
-  directory.write(`node_modules/@acme/probe/node_modules/${name}/index.js`, "throw new Error('second copy');");
+  cluster.write(`node_modules/@acme/probe/node_modules/${name}/index.js`, "throw new Error('second copy');");
 }
 
 const BLOCKS = `extension "package" { module = "@acme/probe" }
@@ -56,8 +55,8 @@ const BLOCKS = `extension "package" { module = "@acme/probe" }
 test.each(['server', 'worker'] as const)(
   "files and packages get the %s's own classes, by import and by require",
   async (role) => {
-    const { program, url, file } = directory.start(role, BLOCKS);
-    await program.waitFor(STARTED);
+    const agent = await addLoneAgent(cluster, role).start({ config: BLOCKS });
+    const { program, url } = agent;
     const get = async (path: string): Promise<unknown> => (await fetch(`${url}/v1/${path}`)).json();
     for (const name of ['package', 'module', 'script']) {
       expect(await get(name)).toEqual({
@@ -77,7 +76,7 @@ test.each(['server', 'worker'] as const)(
     });
     expect(program.stderr).toBe('');
 
-    writeFileSync(file, `${BLOCKS}\nextension "module" { config { changed = true } }`);
+    agent.writeConfig(`${BLOCKS}\nextension "module" { config { changed = true } }`);
     program.kill('SIGHUP');
     await program.waitFor('needs_restart=["extension"]');
   },
@@ -88,7 +87,7 @@ test.each([
   ['worker', workerPath],
 ])('a thread can import every module that the %s provides', async (role, main) => {
   const provided = join(dirname(main), 'provided');
-  const file = directory.write(
+  const file = cluster.write(
     `${role}-thread.mjs`,
     `import { createRequire } from 'node:module';
       import { isMainThread, Worker } from 'node:worker_threads';
@@ -112,10 +111,10 @@ test.each([
 });
 
 test('a program that embeds the bundled worker loads the extensions of its configuration', async () => {
-  const file = directory.write(
+  const file = cluster.write(
     'embeds.mjs',
     `import { defaultAgentConfig, loadConfiguredExtensions } from '${join(dirname(workerPath), 'index.mjs')}';
-      const extension = [{ name: 'probe', module: '@acme/probe', directory: '${directory.path}', config: null }];
+      const extension = [{ name: 'probe', module: '@acme/probe', directory: '${cluster.directory}', config: null }];
       const [loaded] = await loadConfiguredExtensions({ ...defaultAgentConfig(), extension });
       console.log(loaded.package.version, loaded.config);`,
   );

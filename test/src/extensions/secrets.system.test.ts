@@ -4,14 +4,15 @@ import { createHmac } from 'node:crypto';
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ExtendedCluster } from './extended-cluster.js';
+import { createExtendedCluster } from './extended-cluster.js';
 
 const SEED = 'a seed for the tests';
 const store = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
-const cluster = new ExtendedCluster({
+const cluster = createExtendedCluster({
   examples: { 'file-secrets': `directory = "${store}"\nttl_ms = 1000`, 'derived-keys': `seed = "${SEED}"` },
   withAcls: true,
 });
+const server = cluster.agent('server');
 
 interface Allocation {
   readonly ID: string;
@@ -50,14 +51,14 @@ async function run(id: string, text: string, { job = '', group = '', task = '' }
       }
     }`,
   );
-  return (await cluster.command('job run', '-detach', file)).text;
+  return (await server.command('job run', '-detach', file)).text;
 }
 
 const secretBlock = (name: string, provider: string, path: string, rest = ''): string =>
   `secret "${name}" {\nprovider = "${provider}"\npath = "${path}"\n${rest}\n}\n`;
 
 const allocationOf = async (job: string): Promise<Allocation | undefined> =>
-  (await cluster.json<readonly Allocation[]>(`/v1/job/${job}/allocations`))[0];
+  (await server.json<readonly Allocation[]>(`/v1/job/${job}/allocations`))[0];
 
 const eventsOf = async (job: string): Promise<string> =>
   (await allocationOf(job))?.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
@@ -65,7 +66,7 @@ const eventsOf = async (job: string): Promise<string> =>
 const prints = (job: string, text: string): Promise<void> =>
   eventually(async () => {
     const path = `/v1/client/fs/logs/${(await allocationOf(job))?.ID}?task=main&type=stdout&plain=true`;
-    expect((await cluster.request(path)).text).toContain(text);
+    expect((await server.request(path)).text).toContain(text);
   });
 
 beforeAll(async () => {
@@ -73,11 +74,11 @@ beforeAll(async () => {
   await cluster.start();
 });
 afterAll(async () => {
-  for (const { ID } of await cluster.json<readonly { readonly ID: string }[]>('/v1/jobs')) {
-    await cluster.request(`/v1/job/${ID}`, { method: 'DELETE' });
+  for (const { ID } of await server.json<readonly { readonly ID: string }[]>('/v1/jobs')) {
+    await server.request(`/v1/job/${ID}`, { method: 'DELETE' });
   }
   await eventually(async () => {
-    const allocations = await cluster.json<readonly Allocation[]>('/v1/allocations');
+    const allocations = await server.json<readonly Allocation[]>('/v1/allocations');
     expect(allocations.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
   });
 });
@@ -88,7 +89,7 @@ afterAll(async () => {
 
 test('secret blocks fill the environment and the driver settings', async () => {
   setSecret('db', { password: 'from-a-file' });
-  await cluster.json('/v1/var/nomad/jobs/blocks', { method: 'PUT', body: { Items: { 'api-key': 'from-a-variable' } } });
+  await server.json('/v1/var/nomad/jobs/blocks', { method: 'PUT', body: { Items: { 'api-key': 'from-a-variable' } } });
   const output = await run('blocks', '$PASSWORD ${secret.own.api-key} ${secret.again.password}', {
     job: secretBlock('own', 'nomad', 'nomad/jobs/${NOMAD_JOB_ID}', 'config { namespace = "default" }'),
     group: secretBlock('again', 'files', 'db'),
@@ -97,12 +98,12 @@ test('secret blocks fill the environment and the driver settings', async () => {
   expect(output).not.toMatch(/warning/i);
   await prints('blocks', 'from-a-file from-a-variable from-a-file');
   const id = (await allocationOf('blocks'))?.ID ?? '';
-  expect((await cluster.request(`/v1/allocation/${id}`)).text).not.toContain('from-a-');
+  expect((await server.request(`/v1/allocation/${id}`)).text).not.toContain('from-a-');
 
   rmSync(join(store, 'default/db.json'));
-  await cluster.restart('worker');
+  await cluster.agent('worker').restart();
   await eventually(async () => {
-    const { text: variable } = await cluster.command('alloc exec', '-i=false', '-t=false', id, 'printenv', 'PASSWORD');
+    const { text: variable } = await server.command('alloc exec', '-i=false', '-t=false', id, 'printenv', 'PASSWORD');
     expect(variable).toContain('from-a-file');
   });
 });
@@ -131,7 +132,7 @@ test('the error of a template does not quote a secret from the environment', asy
 test('a job is not placed on a node without its provider', async () => {
   await run('elsewhere', 'started', { task: secretBlock('db', 'other', 'db') });
   await eventually(async () => {
-    const { text } = await cluster.request('/v1/job/elsewhere/evaluations');
+    const { text } = await server.request('/v1/job/elsewhere/evaluations');
     expect(text).toContain('${attr.plugins.secrets.other.version} is_set');
   });
   expect(await allocationOf('elsewhere')).toBeUndefined();
@@ -160,5 +161,5 @@ test('templates call functions of extensions, and follow secrets that change', a
   await prints('rendered', `first-password ${key}`);
   setSecret('rotating', { password: 'second-password' });
   await prints('rendered', `second-password ${key}`);
-  expect((await eventsOf('rendered')) + cluster.outputOf('worker')).not.toContain('-password');
+  expect((await eventsOf('rendered')) + cluster.agent('worker').program.output).not.toContain('-password');
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { startDevAgent } from '../api/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import type { DescribedApi } from '../openapi/described-responses.js';
 import { DescribedResponses } from '../openapi/described-responses.js';
 import type { GeneratedRequest, RequestDocument } from '../openapi/generated-requests.js';

@@ -1,8 +1,8 @@
 // `npm run fuzz [-- gossip|jobs|requests|api] [INPUTS [SEED]]`: runs the long versions of the fuzz tests; the default is
 // gossip. Exits with 1 if an input was harmful or the memory kept growing.
+import { startDevAgent } from '../kit/test-agent.js';
 import { fuzzDescribedApi } from './described-api.js';
 import { fuzzGossipInput } from './gossip-input.js';
-import { startDevAgent } from '../api/test-agent.js';
 import { fuzzRequests } from './api-requests.js';
 import { fuzzJobFiles } from './job-files.js';
 

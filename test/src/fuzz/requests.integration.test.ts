@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
 import { connect } from 'node:net';
-import type { TestAgent } from '../api/test-agent.js';
-import { startDevAgent } from '../api/test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { fuzzRequests } from './api-requests.js';
 
 const REQUESTS = 3_000;

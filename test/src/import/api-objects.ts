@@ -1,4 +1,5 @@
-import { ask, must } from '../e2e/token-requests.js';
+import { ApiClient } from '../kit/api-client.js';
+import { request } from '../kit/requests.js';
 
 /** An agent of Nomad or Steppe, with a token for it. */
 export interface Api {
@@ -6,10 +7,10 @@ export interface Api {
   readonly token: string;
 }
 
-export const read = <T>(api: Api, path: string): Promise<T> => must<T>(api, path, { token: api.token });
+export const read = <T>(api: Api, path: string): Promise<T> => new ApiClient(api.url, api.token).json(path);
 
 export const write = <T>(api: Api, path: string, body: object = {}): Promise<T> =>
-  must<T>(api, path, { token: api.token, method: 'PUT', body });
+  new ApiClient(api.url, api.token).put(path, body);
 
 /** Maps a few items at a time, to stay below the agents' limit of connections. */
 export async function mapInGroups<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<readonly R[]> {
@@ -47,7 +48,7 @@ export async function readObjects(api: Api): Promise<Map<string, unknown>> {
     );
   }
   const entries = await mapInGroups(paths, async (path): Promise<[string, unknown][]> => {
-    const { status, text } = await ask(api, path, { token: api.token });
+    const { status, text } = await request(api.url + path, { token: api.token });
     if (status === 404 && path.includes('/submission')) return [];
     if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
     // Times in nanoseconds exceed the precision of a number.

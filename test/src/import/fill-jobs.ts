@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { must } from '../e2e/token-requests.js';
+import { ApiClient } from '../kit/api-client.js';
 import type { Api } from './api-objects.js';
 import { read, write } from './api-objects.js';
 
@@ -104,7 +104,7 @@ export async function fillJobs(nomad: Api): Promise<string> {
     Payload: btoa(PAYLOAD),
     Meta: { format: 'png' },
   });
-  await must(nomad, '/v1/job/stopped', { token: nomad.token, method: 'DELETE' });
+  await new ApiClient(nomad.url, nomad.token).json('/v1/job/stopped', { method: 'DELETE' });
   await eventually(async () => {
     expect(await jobStatuses(nomad)).toMatchObject({
       db: 'running',

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppe } from '../e2e/built-agent.js';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents } from '../e2e/cluster-agents.js';
-import { ask } from '../e2e/token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { request } from '../kit/requests.js';
 import type { Api } from './api-objects.js';
 import { differences, read, readObjects, write } from './api-objects.js';
 import type { Cut } from './api-proxy.js';
@@ -17,14 +17,13 @@ import { CANARY, fillNomad } from './fill-nomad.js';
 import { IsolatedNomad, nomadObstacle } from './isolated-nomad.js';
 
 const obstacle = nomadObstacle();
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const proxies: ApiProxy[] = [];
 /** The output of every command and agent of Steppe. */
 const outputs: { readonly output: string }[] = [];
-afterAll(() => agents.removeFiles());
 
 interface Destination extends Api {
-  readonly agent: RunningAgent;
+  readonly agent: BuiltAgent;
   readonly accessor: string;
   readonly proxy: ApiProxy;
 }
@@ -40,9 +39,9 @@ async function bootstrap(url: string): Promise<Api & { readonly accessor: string
   return { url, token: created.SecretID, accessor: created.AccessorID };
 }
 
-async function startServer(name: string, host: string): Promise<RunningAgent> {
-  const rest = 'acl { enabled = true }\nlog_level = "debug"';
-  const agent = await agents.server({ name, host, seeds: [], region: 'one', server: 'bootstrap_expect = 1', rest });
+async function startServer(name: string, host: string): Promise<BuiltAgent> {
+  const config = 'acl { enabled = true }\nlog_level = "debug"';
+  const agent = await cluster.addServer({ name, host, config }).start();
   outputs.push(agent.program);
   return agent;
 }
@@ -94,7 +93,7 @@ skipUnless(
     });
 
   beforeAll(async () => {
-    source = new IsolatedNomad(agents.folder);
+    source = new IsolatedNomad(cluster.directory);
     nomadProxy = await startProxy({ socketPath: source.socketPath });
     [main] = await Promise.all([startDestination('main'), source.started()]);
     nomad = await bootstrap(nomadProxy.url);
@@ -104,7 +103,7 @@ skipUnless(
 
   afterAll(async () => {
     for (const proxy of proxies) proxy.close();
-    await Promise.all([source?.kill(), agents.killAll()]);
+    await Promise.all([source?.kill(), cluster.stop()]);
   });
 
   test('-check reports on the jobs, and only reads', async () => {
@@ -155,7 +154,7 @@ skipUnless(
     const { reader, byRole, admin, expiring, expired } = filled.tokens;
     const paths = ['/v1/job/web?namespace=shop', '/v1/job/monitor', '/v1/var/app/0?namespace=shop', '/v1/acl/tokens'];
     const allowed = (api: Api, token: string): Promise<readonly boolean[]> =>
-      Promise.all(paths.map(async (path) => (await ask(api, path, { token })).status === 200));
+      Promise.all(paths.map(async (path) => (await request(api.url + path, { token })).status === 200));
     for (const [{ SecretID }, expected] of [
       [reader, [true, false, false, false]],
       [expiring, [true, false, false, false]],
@@ -169,7 +168,7 @@ skipUnless(
     const login = await write<typeof admin>({ url: main.url, token: '' }, '/v1/acl/login', body);
     expect(await allowed(main, login.SecretID)).toEqual([false, false, true, false]);
     // The next test compares this server with another.
-    await ask(main, `/v1/acl/token/${login.AccessorID}`, { token: main.token, method: 'DELETE' });
+    await main.agent.request(`/v1/acl/token/${login.AccessorID}`, { token: main.token, method: 'DELETE' });
   });
 
   test('an import that is interrupted at each of its writes, and repeated, has the same result', async () => {
@@ -194,7 +193,7 @@ skipUnless(
     expect(differences(whole, pieced).filter((each) => !isIndex(each))).toEqual([]);
     const held = '/v1/operator/import/held?namespace=*';
     expect(await read(other, held)).toEqual(await read(main, held));
-    await agents.end(other.agent, 'SIGKILL');
+    await other.agent.stop('SIGKILL');
   });
 
   test('a node with the identity of Nomad’s gets the volume with its data', async () => {
@@ -202,13 +201,15 @@ skipUnless(
     const path = `/v1/volume/host/${ID}?namespace=shop`;
     expect(await read(main, path)).toMatchObject({ State: 'unavailable' });
     await source?.kill();
-    const identity = join(agents.folder, 'alder', 'client');
+    const identity = join(cluster.directory, 'alder', 'client');
     mkdirSync(identity, { recursive: true });
     for (const name of ['client-id', 'secret-id']) {
       copyFileSync(join(source?.dataDir ?? '', 'client', name), join(identity, name));
     }
     const settings = 'client { cpu_total_compute = 4000 }\nplugin "raw_exec" { config { enabled = true } }';
-    outputs.push((await agents.worker('alder', ownLoopbackHost(), [main.agent.host], settings)).program);
+    outputs.push(
+      (await cluster.addWorker({ name: 'alder', servers: [main.agent.host], config: settings }).start()).program,
+    );
     await eventually(async () => {
       expect(await read(main, path)).toMatchObject({ State: 'ready', NodeID, HostPath });
       expect(await read(main, `/v1/node/${NodeID}`)).toMatchObject({
@@ -221,13 +222,13 @@ skipUnless(
 
   test('after a restart of the server, only a released job runs', async () => {
     expect(await allocations()).toEqual([]);
-    await agents.end(main.agent, 'SIGKILL');
+    await main.agent.stop('SIGKILL');
     main = { ...main, agent: await startServer('main', main.agent.host) };
     const { text } = await onMain('status');
     const held = ['convert', filled.dispatchedId, 'leap-day', 'monitor', 'unfinished', 'db', 'web'];
     expect(text.match(/(?<=^(default|shop) +)\S+/gm)?.toSorted()).toEqual(held.toSorted());
     const dispatch = { token: main.token, method: 'PUT', body: { Payload: btoa('x'), Meta: { format: 'png' } } };
-    expect((await ask(main, '/v1/job/convert/dispatch', dispatch)).text).toContain('held');
+    expect((await main.agent.request('/v1/job/convert/dispatch', dispatch)).text).toContain('held');
     expect(await allocations()).toEqual([]);
     // By the time this job runs, the scheduler has had its chance to place the others.
     expect(await onMain('release', '-namespace=shop', 'db')).toMatchObject({ code: 0 });
@@ -246,7 +247,7 @@ skipUnless(
     await expectRunning('db', 'web', 'monitor', 'unfinished', filled.dispatchedId);
     const dispatched = (await allocations()).find(({ JobID }) => JobID === filled.dispatchedId);
     const input = `/v1/client/fs/cat/${dispatched?.ID}?path=main/local/input`;
-    expect((await ask(main, input, { token: main.token })).text).toBe(PAYLOAD);
+    expect((await main.agent.request(input, { token: main.token })).text).toBe(PAYLOAD);
     expect(await jobStatuses(main)).toMatchObject({
       finished: 'dead',
       stopped: 'dead',

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ExtendedCluster } from '../extensions/extended-cluster.js';
+import { createExtendedCluster } from '../extensions/extended-cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { EXAMPLE_SETTINGS } from './example-settings.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
@@ -17,11 +17,12 @@ const examples = readdirSync(SOURCES)
   .filter((name) => /^export default /m.test(sourceOf(name)));
 
 const project = new Project();
-const cluster = new ExtendedCluster({
+const cluster = createExtendedCluster({
   examples: Object.fromEntries(examples.map((name) => [name, EXAMPLE_SETTINGS[name] ?? ''])),
   withAcls: true,
   installedIn: project.folder,
 });
+const server = cluster.agent('server');
 
 beforeAll(async () => {
   await project.run('npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs('server', 'worker'));
@@ -39,19 +40,18 @@ test('all settings belong to an example, and no example is long', () => {
 });
 
 test.each(['server', 'worker'] as const)('the %s from its tarball runs every example of an extension', async (via) => {
-  const self = await cluster.json<{ readonly extensions: readonly { readonly Name: string }[] }>('/v1/agent/self', {
-    via,
-  });
+  const self = await cluster
+    .agent(via)
+    .json<{ readonly extensions: readonly { readonly Name: string }[] }>('/v1/agent/self');
   expect(self.extensions.map(({ Name }) => Name)).toEqual(examples);
-  expect(await cluster.json('/v1/acme/hello', { via })).toEqual({ Greeting: 'Servus' });
-  expect(cluster.outputOf(via)).not.toMatch(/\[ERROR\].*extension/);
+  expect(await cluster.agent(via).json('/v1/acme/hello')).toEqual({ Greeting: 'Servus' });
+  expect(cluster.agent(via).program.output).not.toMatch(/\[ERROR\].*extension/);
 });
 
 test('a job that is sent to the worker passes admission, placement and a template function', async () => {
   const submit = (task: object) =>
-    cluster.request('/v1/jobs', {
+    cluster.agent('worker').request('/v1/jobs', {
       method: 'PUT',
-      via: 'worker',
       body: {
         Job: {
           ID: 'keys',
@@ -70,8 +70,8 @@ test('a job that is sent to the worker passes admission, placement and a templat
   });
   expect(admitted.status).toBe(200);
   await eventually(async () => {
-    const [first] = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
-    expect(await cluster.json(`/v1/allocation/${first?.ID}`)).toMatchObject({
+    const [first] = await server.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
+    expect(await server.json(`/v1/allocation/${first?.ID}`)).toMatchObject({
       ClientStatus: 'complete',
       Job: { Meta: { policy: 'registries' } },
       Metrics: { ScoreMetaData: [{ Scores: { price: expect.any(Number) } }] },

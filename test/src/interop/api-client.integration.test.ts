@@ -2,17 +2,17 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { bytes, defineRoute } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { build } from 'esbuild';
 import { ContainerModule } from 'inversify';
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
-import type { TestAgent } from '../api/test-agent.js';
-import { startDevAgent } from '../api/test-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { CHROMIUM, describeWith } from './describe-with-program.js';
 
@@ -92,23 +92,15 @@ describeWith(NOMAD, 'STEPPE_TEST_NOMAD is not set')(
   'the example in the README of @steppe/api, with a Nomad agent',
   () => {
     test('prints the same', async () => {
-      const host = ownLoopbackHost();
-      const config = join(directory, 'nomad.hcl');
-      writeFileSync(
-        config,
-        'client { options = { "driver.allowlist" = "none", "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce" } }',
-      );
-      const args = ['agent', '-dev', '-node=alder', `-bind=${host}`, `-config=${config}`];
-      const nomad = spawn(NOMAD ?? '', args, { stdio: 'ignore' });
+      const config =
+        'client { options = { "driver.allowlist" = "none", "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce" } }';
+      const nomad = new Cluster().add({ name: 'alder', isDev: true, config, executable: NOMAD ?? '', runner: [] });
       try {
-        await eventually(async () => {
-          const nodes = await (await fetch(`http://${host}:4646/v1/nodes`)).text();
-          expect(nodes).toContain('"ready"');
-        });
-        expect(await runInNode(`http://${host}:4646`)).toBe(printed);
+        await nomad.start();
+        await nomad.waitForNodes(1);
+        expect(await runInNode(nomad.url)).toBe(printed);
       } finally {
-        nomad.kill('SIGINT');
-        await new Promise((resolve) => nomad.once('exit', resolve));
+        await nomad.stop();
       }
     });
   },

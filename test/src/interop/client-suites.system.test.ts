@@ -3,7 +3,8 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startBuiltAgent, steppePath } from '../e2e/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { steppePath } from '../kit/programs.js';
 import { describeWith, GO_FOR_SUITES as GO, PYTHON_FOR_SUITES as PYTHON } from './describe-with-program.js';
 import type { Run, RunOptions } from './run-to-end.js';
 import { runToEnd } from './run-to-end.js';
@@ -95,8 +96,7 @@ describeWith(PYTHON, 'needs STEPPE_TEST_CLIENTS=1 and Python')("python-nomad's o
         });
         expect(unexpected(pytestResults(text), fails)).toEqual(NOTHING_UNEXPECTED);
       } finally {
-        agent.program.kill('SIGINT');
-        await agent.program.exit;
+        await agent.stop();
       }
     },
     SUITE_WAIT_MS,

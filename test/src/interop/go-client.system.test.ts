@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BuiltAgent } from '../e2e/built-agent.js';
-import { startBuiltAgent } from '../e2e/built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
 import { describeWith, GO_THAT_BUILDS as GO } from './describe-with-program.js';
 import { runToEnd } from './run-to-end.js';
 

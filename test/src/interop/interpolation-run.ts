@@ -1,10 +1,10 @@
-import type { Program } from '@steppe/testing';
-import { eventually, removeDirectory } from '@steppe/testing';
+import { eventually } from '@steppe/testing';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { LaunchOptions } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
 import { interpolationJob } from './interpolation-job.js';
 
 export type Values = Readonly<Record<string, string>>;
@@ -20,7 +20,8 @@ export interface Interpolated {
 }
 
 export interface InterpolationRun {
-  readonly startAgent: (args: readonly string[], environment: Values) => Program;
+  /** Default: Steppe. */
+  readonly program?: LaunchOptions;
   readonly busybox: string;
   readonly configNames: readonly string[];
 }
@@ -30,23 +31,22 @@ const URL_OF_AGENT = 'http://127.0.0.1:14646';
 const PORT = 29_000;
 
 /** Runs the job with references in every place on a new agent. */
-export async function runInterpolationJob({
-  startAgent,
-  busybox,
-  configNames,
-}: InterpolationRun): Promise<Interpolated> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-interpolation-'));
+export async function runInterpolationJob({ program, busybox, configNames }: InterpolationRun): Promise<Interpolated> {
+  const cluster = new Cluster();
+  const { directory } = cluster;
   chmodSync(directory, 0o755);
   mkdirSync(join(directory, 'volume'));
-  writeFileSync(join(directory, 'agent.hcl'), configuration(directory, busybox));
   const requests = new Map<string, string>();
   const server = createServer(({ url = '', headers }, response) => {
     requests.set(url, String(headers['x-values']));
     response.end('content');
   });
   await once(server.listen(PORT, '127.0.0.1'), 'listening');
-  const agent = startAgent(['agent', `-config=${join(directory, 'agent.hcl')}`], { OF_AGENT: 'agent' });
   try {
+    const config = configuration(directory, busybox);
+    await cluster
+      .add({ name: 'compared', host: '127.0.0.1', config, environment: { OF_AGENT: 'agent' } })
+      .start(program);
     const Job = interpolationJob({ port: PORT, configNames });
     await eventually(() => ask('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job }) }));
     const result = await eventually(() => collect(requests));
@@ -57,10 +57,8 @@ export async function runInterpolationJob({
     });
     return result;
   } finally {
-    agent.kill('SIGINT');
-    await agent.exit;
+    await cluster.stop('SIGINT');
     server.close();
-    removeDirectory(directory);
   }
 }
 
@@ -128,12 +126,8 @@ function resolved(pairs: readonly string[]): Values {
 }
 
 const configuration = (directory: string, busybox: string): string => `
-  name = "compared"
-  data_dir = "${join(directory, 'data')}"
-  bind_addr = "127.0.0.1"
   disable_update_check = true
   ports { http = 14646 rpc = 14647 serf = 14648 }
-  advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
   server { enabled = true bootstrap_expect = 1 }
   client {
     enabled = true

@@ -1,6 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { Program, programOnPath } from '@steppe/testing';
-import { steppePath } from '../e2e/built-agent.js';
+import { programOnPath } from '@steppe/testing';
 import { describeWith } from './describe-with-program.js';
 import { inConfig } from './interpolation-job.js';
 import type { Interpolated, Values } from './interpolation-run.js';
@@ -31,14 +30,13 @@ describeWith(busybox === '' ? undefined : NOMAD, 'needs STEPPE_TEST_NOMAD and bu
         runInterpolationJob({
           busybox,
           configNames,
-          startAgent: (args, environment) => new Program(NOMAD ?? '', args, { environment, runner: [] }),
+          program: { executable: NOMAD ?? '', runner: [] },
         });
       const configNames = inConfig(Object.keys((await onNomad([])).places['service of the task'] ?? {}));
       nomad = await onNomad(configNames);
       steppe = await runInterpolationJob({
         busybox,
         configNames,
-        startAgent: (args, environment) => new Program(steppePath, args, { environment }),
       });
     }, 400_000);
 

@@ -5,8 +5,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { BuiltAgent } from '../e2e/built-agent.js';
-import { startBuiltAgent, whileAsked } from '../e2e/built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { startBuiltAgent } from '../kit/cluster.js';
+import { whileAsked } from '../kit/request-load.js';
 import { chromiumPage } from './chromium-page.js';
 import { CHROMIUM, describeWith, GO_WITH_PPROF } from './describe-with-program.js';
 
@@ -17,8 +18,7 @@ beforeAll(async () => {
   agent = await startBuiltAgent('-node=alder');
 });
 afterAll(async () => {
-  agent.program.kill('SIGINT');
-  await agent.program.exit;
+  await agent.stop();
   rmSync(directory, { recursive: true });
 });
 

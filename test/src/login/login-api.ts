@@ -1,8 +1,8 @@
 import type { OidcProvider } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
-import type { PlainReply } from '../e2e/cluster-agents.js';
-import { request } from '../e2e/cluster-agents.js';
-import { must } from '../e2e/token-requests.js';
+import { ApiClient } from '../kit/api-client.js';
+import type { PlainReply } from '../kit/requests.js';
+import { request } from '../kit/requests.js';
 
 export const REDIRECT = 'http://localhost:4649/oidc/callback';
 
@@ -14,16 +14,16 @@ export type Callback = Readonly<
 /** The login routes of one agent, and the writes that prepare them. */
 export class LoginApi {
   readonly url: string;
-  readonly #token: string;
+  readonly #client: ApiClient;
 
   /** @param token - a management token */
   constructor(url: string, token: string) {
     this.url = url;
-    this.#token = token;
+    this.#client = new ApiClient(url, token);
   }
 
   write<T>(path: string, body: object): Promise<T> {
-    return must<T>(this, path, { method: 'PUT', token: this.#token, body });
+    return this.#client.put(path, body);
   }
 
   /** Adds a method whose users get a management token if they match the selector. @returns its name */

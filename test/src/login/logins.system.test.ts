@@ -6,10 +6,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:http';
 import { join } from 'node:path';
-import { finished, steppe } from '../e2e/built-agent.js';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents } from '../e2e/cluster-agents.js';
-import { must } from '../e2e/token-requests.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
 import { answer, DISCOVERY, TLS } from './fixtures.js';
 import { inSeconds, LoginApi, outcome, REDIRECT } from './login-api.js';
 
@@ -21,15 +20,15 @@ skipUnless(
   HAS_ETCD,
   'etcd is not installed',
 )('two servers, a worker and a real provider', () => {
-  const agents = new ClusterAgents();
-  const auditLog = (name: string): string => join(agents.folder, `${name}.audit`);
+  const cluster = new Cluster();
+  const auditLog = (name: string): string => join(cluster.directory, `${name}.audit`);
   const settings = (name: string): string =>
     `log_level = "TRACE" acl { enabled = true } audit_log { enabled = true path = "${auditLog(name)}" }`;
   let etcd: EtcdCluster;
   let provider: OidcProvider;
-  let leader: RunningAgent;
-  let follower: RunningAgent;
-  let worker: RunningAgent;
+  let leader: BuiltAgent;
+  let follower: BuiltAgent;
+  let worker: BuiltAgent;
   let viaFollower: LoginApi;
   let viaWorker: LoginApi;
   let sso: string;
@@ -40,13 +39,13 @@ skipUnless(
     [provider] = await Promise.all([OidcProvider.start({ tls: TLS }), etcd.start()]);
     const hosts = [ownLoopbackHost(), ownLoopbackHost()] as const;
     const server = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} } }`;
-    const start = (name: string, host: string): Promise<RunningAgent> =>
-      agents.server({ name, host, seeds: hosts, region: 'one', server, rest: settings(name) });
+    const start = (name: string, host: string): Promise<BuiltAgent> =>
+      cluster.addServer({ name, host, seeds: hosts, server, config: settings(name) }).start();
     leader = await start('first', hosts[0]);
-    const root = await eventually(() => must<{ SecretID: string }>(leader, '/v1/acl/bootstrap', { method: 'PUT' }));
+    const root = await eventually(() => leader.json<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' }));
     [follower, worker] = await Promise.all([
       start('second', hosts[1]),
-      agents.worker('worker', ownLoopbackHost(), hosts, settings('worker')),
+      cluster.addWorker({ name: 'worker', servers: hosts, config: settings('worker') }).start(),
     ]);
     viaFollower = new LoginApi(follower.url, root.SecretID);
     viaWorker = new LoginApi(worker.url, root.SecretID);
@@ -55,9 +54,8 @@ skipUnless(
     ci = await eventually(() => viaWorker.addMethod('JWT', keys));
   });
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     await Promise.all([etcd.stop(), provider.stop()]);
-    agents.removeFiles();
   });
 
   const jwt = (): Promise<string> => provider.sign({ sub: 'pipeline', aud: 'steppe', exp: inSeconds(3_600) });
@@ -68,7 +66,7 @@ skipUnless(
     expect(await outcome(viaFollower.complete({ ...callback, ClientNonce: 'other' }))).toContain('no OIDC request');
     const reply = await viaFollower.post('oidc/complete-auth?stale', callback);
     const { AccessorID, SecretID } = JSON.parse(reply.text) as { AccessorID: string; SecretID: string };
-    await must(worker, '/v1/agent/self', { token: SecretID });
+    await worker.json('/v1/agent/self', { token: SecretID });
     expect(await outcome(viaWorker.complete(callback))).toContain('the login was used already');
     expect(await outcome(viaWorker.logIn(ci, `${await jwt()}x`))).toMatch(/^401 /);
     await eventually(() => {
@@ -142,9 +140,9 @@ skipUnless(
     NOMAD !== undefined,
     'STEPPE_TEST_NOMAD is not set',
   )('the nomad CLI logs in', async () => {
-    const opened = join(agents.folder, 'opened');
-    writeFileSync(join(agents.folder, 'xdg-open'), `#!/bin/sh\necho "$1" > ${opened}\n`, { mode: 0o755 });
-    const environment = { NOMAD_ADDR: worker.url, PATH: agents.folder };
+    const opened = join(cluster.directory, 'opened');
+    writeFileSync(join(cluster.directory, 'xdg-open'), `#!/bin/sh\necho "$1" > ${opened}\n`, { mode: 0o755 });
+    const environment = { NOMAD_ADDR: worker.url, PATH: cluster.directory };
     const nomad = (...flags: readonly string[]) =>
       finished(new Program(NOMAD ?? '', ['login', ...flags], { runner: [], environment }));
     const done = nomad(`-method=${sso}`, '-oidc-callback-addr=localhost:4651');
@@ -159,7 +157,7 @@ skipUnless(
   test('the next leader completes a begun login, and no completed one', async () => {
     const [begun, used] = [await viaFollower.callback(provider, sso), await viaFollower.callback(provider, sso)];
     expect(await outcome(viaFollower.complete(used))).toBe('ok');
-    await agents.end(leader, 'SIGTERM');
+    await leader.stop('SIGTERM');
     await eventually(async () => expect(await outcome(viaFollower.logIn(ci, await jwt()))).toBe('ok'));
     expect(await outcome(viaFollower.complete(begun))).toBe('ok');
     expect(await outcome(viaFollower.complete(used))).toContain('invalid_grant');

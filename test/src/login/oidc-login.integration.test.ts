@@ -6,8 +6,8 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { TestAgent } from '../api/test-agent.js';
-import { secretOf, startServerAgent } from '../api/test-agent.js';
+import type { TestAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent } from '../kit/test-agent.js';
 import { answer, DISCOVERY, pem, pemPath, TLS } from './fixtures.js';
 import { authUrlOf, inSeconds, LoginApi, outcome, REDIRECT } from './login-api.js';
 

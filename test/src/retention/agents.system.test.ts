@@ -23,7 +23,7 @@ let region: ProbedRegion;
 beforeEach(() => {
   region = new ProbedRegion();
 });
-afterEach(() => region.stop());
+afterEach(() => region.cluster.stop());
 
 const leaksOf = (activities: Activities, processes = region.processes()): Promise<readonly string[]> =>
   findLeaks(processes, REPETITIONS, (times) => repeatAll(activities, times));
@@ -42,7 +42,7 @@ test('queries, abandoned streams, task restarts and collected jobs retain nothin
 
 test('reconnects and reports to Consul retain nothing', async () => {
   const consul = new FakeConsul();
-  region.onStop(() => consul.close());
+  region.cluster.onStop(() => consul.close());
   await region.start(
     `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
   );
@@ -58,8 +58,8 @@ skipUnless(
 )('renewals of Vault tokens and leases retain nothing', async () => {
   const vault = await VaultServer.start();
   const proxy = new SecretsProxy();
-  region.onStop(() => proxy.close());
-  region.onStop(() => vault.stop());
+  region.cluster.onStop(() => proxy.close());
+  region.cluster.onStop(() => vault.stop());
   const address = await proxy.listen(vault.address);
   await region.start(
     `vault { enabled = true address = "${address}" default_identity { aud = ["vault.io"] ttl = "1h" } }`,
@@ -75,7 +75,7 @@ skipUnless(
   'etcd is not installed',
 )('reads, writes and watches on etcd retain nothing', async () => {
   const etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 1 });
-  region.onStop(() => etcd.stop());
+  region.cluster.onStop(() => etcd.stop());
   await etcd.start();
   // The lease must outlast a heap snapshot.
   const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2m" } }`;

@@ -94,7 +94,7 @@ async function startTargets(region: ProbedRegion): Promise<Record<string, number
   const targets = new CheckTargets();
   const silent = createServer((socket) => socket.on('error', () => undefined).resume());
   const stalled = new Program('--eval', [STALLED_LISTENER]);
-  region.onStop(() => {
+  region.cluster.onStop(() => {
     targets.close();
     silent.close();
     stalled.kill('SIGKILL');

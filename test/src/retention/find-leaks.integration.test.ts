@@ -3,8 +3,9 @@ import { removeDirectory, skipUnless } from '@steppe/testing';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runProgram } from '../kit/programs.js';
 import { findLeaks } from './find-leaks.js';
-import { ProbedProgram } from './probed-program.js';
+import { installProbe } from './probed-program.js';
 
 /** Examines a program that runs `work` for each signal. */
 async function leaksOf(setup: string, work: string): Promise<readonly string[]> {
@@ -18,11 +19,12 @@ async function leaksOf(setup: string, work: string): Promise<readonly string[]> 
     setInterval(() => {}, 1e9);
     console.log('ready');`,
   );
-  const program = new ProbedProgram(join(directory, 'planted'), file, []);
+  const probe = join(directory, 'planted.cjs');
+  const program = runProgram(file, [], { runner: installProbe(probe) });
   let done = 0;
   try {
     await program.waitFor('ready');
-    return await findLeaks([program], 20, async (times) => {
+    return await findLeaks([{ name: 'planted', pid: program.pid, probe }], 20, async (times) => {
       for (let i = 0; i < times; i += 1) {
         program.kill('SIGUSR2');
         await program.waitFor(`done ${(done += 1)}\n`);

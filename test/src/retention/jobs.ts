@@ -54,7 +54,8 @@ export async function runJob(region: ProbedRegion, id: string, group: object): P
   return runningAllocation(region, id);
 }
 
-const directoryOf = (region: ProbedRegion, allocId: string): string => join(region.directory, 'client/alloc', allocId);
+const directoryOf = (region: ProbedRegion, allocId: string): string =>
+  join(region.cluster.directory, 'client/alloc', allocId);
 
 export const readAllocFile = (region: ProbedRegion, allocId: string, path: string): Promise<string> =>
   readFile(join(directoryOf(region, allocId), path), 'utf8');
@@ -88,7 +89,7 @@ export async function startJobs(region: ProbedRegion, copies: number): Promise<A
   return {
     ...(await startRestarts(region, copies)),
     'dispatched jobs': driven(async (serial) => {
-      const receipt = join(region.directory, `receipt-${serial}`);
+      const receipt = join(region.cluster.directory, `receipt-${serial}`);
       const { DispatchedJobID: id } = await server.json<{ DispatchedJobID: string }>('PUT', '/v1/job/batch/dispatch', {
         Meta: { receipt },
       });

@@ -1,9 +1,6 @@
-import type { ProgramOptions } from '@steppe/testing';
-import { Program } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { basename } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { HeapCensus } from './heap-census.js';
 import { HeapGraph } from './heap-graph.js';
@@ -46,22 +43,15 @@ export async function takeCensus({ probe, pid }: ProbedProcess): Promise<HeapCen
 /** Needs Linux. */
 export const descriptorsOf = ({ pid }: ProbedProcess): number => readdirSync(`/proc/${pid}/fd`).length;
 
-/** Starts a program with the probe. */
-export class ProbedProgram extends Program implements ProbedProcess {
-  readonly name: string;
-  readonly probe: string;
-
-  /** @param stem - path of the probe without its extension; its last part names the program */
-  constructor(stem: string, file: string, args: readonly string[], options: ProgramOptions = {}) {
-    const probe = `${stem}.cjs`;
-    writeFileSync(probe, PROBE);
-    super(file, args, { ...options, runner: [process.execPath, '--expose-gc', `--require=${probe}`] });
-    this.name = basename(stem);
-    this.probe = probe;
-  }
-
-  /** @throws an `Error` if the program has started no task supervisor */
-  supervisor(): ProbedProcess {
-    return { name: 'supervisor', pid: Number(readFileSync(`${this.probe}.supervisor`, 'utf8')), probe: this.probe };
-  }
+/** Writes the probe to a `.cjs` file. @returns the command that runs a program with it */
+export function installProbe(probe: string): readonly string[] {
+  writeFileSync(probe, PROBE);
+  return [process.execPath, '--expose-gc', `--require=${probe}`];
 }
+
+/** @throws an `Error` if the process has started no task supervisor */
+export const findSupervisor = ({ probe }: ProbedProcess): ProbedProcess => ({
+  name: 'supervisor',
+  pid: Number(readFileSync(`${probe}.supervisor`, 'utf8')),
+  probe,
+});

@@ -1,29 +1,25 @@
-import { eventually, ownLoopbackHost, removeDirectory, TcpProxy } from '@steppe/testing';
+import { eventually, ownLoopbackHost, TcpProxy } from '@steppe/testing';
 import { equal } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
-import { steppePath } from '../e2e/built-agent.js';
-import { killTasksIn } from '../e2e/kill-tasks.js';
+import { Cluster } from '../kit/cluster.js';
 import { AgentApi } from './agent-api.js';
 import type { ProbedProcess } from './probed-program.js';
-import { ProbedProgram } from './probed-program.js';
+import { findSupervisor, installProbe } from './probed-program.js';
 
 const ca = await newCa();
 
 /** A built server and a built client agent, with TLS, ACLs, DNS, metrics and audit logs. */
 export class ProbedRegion {
-  readonly directory = mkdtempSync(join(tmpdir(), 'steppe-retention-'));
+  readonly cluster = new Cluster({ hasAcl: true });
   readonly #token = randomUUID();
   readonly server = new AgentApi(ownLoopbackHost(), ca.certificate, this.#token);
   readonly client = new AgentApi(ownLoopbackHost(), ca.certificate, this.#token);
   /** Carries all RPC between the two. */
   readonly link = new TcpProxy({ host: this.server.host, port: 4_647 });
   /** The server, and then the client. */
-  readonly agents: ProbedProgram[] = [];
-  readonly #cleanups: (() => unknown)[] = [];
+  readonly agents: ProbedProcess[] = [];
   readonly certificateFiles = { server: '', client: '' };
   nodeId = '';
 
@@ -33,6 +29,7 @@ export class ProbedRegion {
    */
   async start(shared = '', serverBlock = ''): Promise<void> {
     const { host, port } = await this.link.start({ host: this.server.host, port: 0 });
+    this.cluster.onStop(() => this.link.stop());
     // The scheduler runs in the main thread, so that the probe sees its objects.
     await this.#launch(
       'server',
@@ -50,7 +47,6 @@ export class ProbedRegion {
     await this.#launch(
       'client',
       `${shared}
-      advertise { rpc = "${this.client.host}" }
       dns { token = "${this.#token}" }
       plugin "raw_exec" { config { enabled = true } }
       client {
@@ -72,48 +68,27 @@ export class ProbedRegion {
 
   /** The agents and the client's task supervisor, which starts with the first task. */
   processes(): readonly ProbedProcess[] {
-    return [...this.agents, ...this.agents.slice(1).map((client) => client.supervisor())];
-  }
-
-  /** Registers a function that runs after the agents have ended. */
-  onStop(cleanup: () => unknown): void {
-    this.#cleanups.push(cleanup);
-  }
-
-  async stop(): Promise<void> {
-    for (const agent of this.agents) agent.kill('SIGKILL');
-    await Promise.all(this.agents.map(({ exit }) => exit));
-    killTasksIn(this.directory);
-    await this.link.stop();
-    for (const cleanup of this.#cleanups) await cleanup();
-    removeDirectory(this.directory);
+    return [...this.agents, ...this.agents.slice(1).map(findSupervisor)];
   }
 
   async #launch(role: 'server' | 'client', settings: string): Promise<void> {
     const { host } = this[role];
-    const stem = join(this.directory, role);
-    const file = await writeTlsFiles(this.directory, ca, { role, hosts: [], ageHours: 0 });
+    const stem = join(this.cluster.directory, role);
+    const file = await writeTlsFiles(this.cluster.directory, ca, { role, hosts: [], ageHours: 0 });
     this.certificateFiles[role] = file('cert');
-    writeFileSync(
-      `${stem}.hcl`,
-      `name = "${role}" data_dir = "${stem}" bind_addr = "${host}"
-      advertise { http = "${host}" serf = "${host}" }
+    const config = `
       tls {
         http = true rpc = true verify_server_hostname = true auto_renew = true
         ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
         ${role === 'server' ? `ca_key_file = "${file('ca-key')}"` : ''}
       }
-      acl { enabled = true }
       limits { https_handshake_timeout = "3m" rpc_handshake_timeout = "3m" }
       audit_log { enabled = true path = "${stem}-audit.log" }
       dns { enabled = true address = "${host}" serve_tasks = false }
       telemetry { prometheus_metrics = true publish_node_metrics = true publish_allocation_metrics = true }
-      ${settings}`,
-    );
-    const agent = new ProbedProgram(stem, steppePath, ['agent', `-config=${stem}.hcl`], {
-      environment: { CONSUL_HTTP_ADDR: undefined },
-    });
-    this.agents.push(agent);
-    await agent.waitFor('==> Steppe agent started!');
+      ${settings}`;
+    const probe = `${stem}.cjs`;
+    const { pid } = await this.cluster.add({ name: role, host, config, runner: installProbe(probe) }).start();
+    this.agents.push({ name: role, pid, probe });
   }
 }

@@ -1,15 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { killProcessesIn, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { BuiltNode, shell } from './built-node.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { runBatchTask, shell, startSingleNode } from '../kit/single-node.js';
 
-const [strict, loose] = [new BuiltNode(), new BuiltNode()];
-const at = (...names: readonly string[]): string => join(strict.directory, ...names);
+const cluster = new Cluster();
+const [strict, loose] = [cluster.add(), cluster.add()];
+const at = (...names: readonly string[]): string => join(cluster.directory, ...names);
 const ORIGIN = `${strict.host}:8000`;
 const canIsolate = process.getuid?.() === 0 && spawnSync('unshare', ['--mount', 'true']).status === 0;
 const contents: Record<string, Buffer> = {
@@ -36,8 +39,9 @@ beforeAll(async () => {
   execFileSync('sh', ['-ec', script], { cwd: at('repository') });
   contents['/three.tar.gz'] = readFileSync(at('three.tar.gz'));
   await once(files.listen(8_000, strict.host), 'listening');
-  const start = (node: BuiltNode, MARK: string, text: string) =>
-    node.start(
+  const start = (node: BuiltAgent, MARK: string, text: string) =>
+    startSingleNode(
+      node,
       `client {
          options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
          artifact { set_environment_variables = "PATH,MARK" ${text} }
@@ -56,11 +60,11 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   files.close().closeAllConnections();
-  await Promise.all([strict.remove(), loose.remove()]);
+  await cluster.stop('SIGTERM');
 });
 
-const download = (node: BuiltNode, GetterSource: string) =>
-  node.run('raw_exec', shell('true'), { Artifacts: [{ GetterSource, RelativeDest: 'local/got' }] });
+const download = (node: BuiltAgent, GetterSource: string) =>
+  runBatchTask(node, 'raw_exec', shell('true'), { Artifacts: [{ GetterSource, RelativeDest: 'local/got' }] });
 
 test.concurrent.each([
   ['http_max_size', 'large'],
@@ -93,8 +97,10 @@ describe('a repository', () => {
 });
 
 test('downloads that stall end at the timeouts for HTTP, Git and S3', async () => {
-  await loose.stop();
-  await loose.start(
+  await loose.stop('SIGTERM');
+  killProcessesIn(loose.dataDir);
+  await startSingleNode(
+    loose,
     `client {
        options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
        artifact { http_read_timeout = "100ms" git_timeout = "100ms" s3_timeout = "100ms" }

@@ -1,4 +1,5 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -7,17 +8,18 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { RunningAlloc } from '../api/running-job.js';
 import { shellTask } from '../api/running-job.js';
-import type { ConfiguredAgent } from './configured-agents.js';
-import { ConfiguredAgents, fixture, soon } from './configured-agents.js';
-import { HOUR_MS, ObservedClock } from './observed-clock.js';
+import { tlsFixture } from '../kit/agent-config.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
+import { HOUR_MS, ObservedClock } from '../kit/observed-clock.js';
 
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 const cleanups: (() => void)[] = [];
 afterEach(async () => {
-  await agents.stopAll();
+  await cluster.stop();
   for (const cleanup of cleanups.splice(0)) cleanup();
 });
-afterAll(() => agents.removeFiles());
 
 interface NodeShape {
   readonly Attributes: Readonly<Record<string, string>>;
@@ -25,13 +27,13 @@ interface NodeShape {
 }
 
 const nodeOf = ({ json }: ConfiguredAgent): Promise<NodeShape> =>
-  soon(async () => json<NodeShape>(`/v1/node/${(await json<{ ID: string }[]>('/v1/nodes'))[0]?.ID ?? 'none'}`));
+  eventually(async () => json<NodeShape>(`/v1/node/${(await json<{ ID: string }[]>('/v1/nodes'))[0]?.ID ?? 'none'}`));
 
 /** Registers a job with one task that is never restarted. @returns its allocation, in the status that is waited for */
 async function run({ json }: ConfiguredAgent, ID: string, task: object, status = 'running'): Promise<RunningAlloc> {
   const never = { RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false } };
   await json('/v1/jobs', { Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'g', ...never, Tasks: [task] }] } });
-  return soon(async () => {
+  return eventually(async () => {
     const [alloc] = await json<RunningAlloc[]>(`/v1/job/${ID}/allocations`);
     if (alloc?.ClientStatus !== status) throw new Error(`${ID}: ${JSON.stringify(alloc?.TaskStates)}`);
     return alloc;
@@ -46,8 +48,10 @@ const rendered = ({ dataDir }: ConfiguredAgent, { ID }: RunningAlloc): string =>
   readFileSync(join(dataDir, 'alloc', ID, 'main/local/out'), 'utf8');
 
 test('a worker offers the configured class, pool, metadata, resources, volumes and networks', async () => {
-  const server = await agents.server('');
-  await agents.worker(`client {
+  const server = await embedServer(cluster, '');
+  await embedWorker(
+    cluster,
+    `client {
     servers = ["${server.host}"]
     node_class = "big"
     node_pool = "blue"
@@ -61,10 +65,11 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
     max_dynamic_port = 21007
     nomad_service_discovery = false
     reserved { cpu = 71 memory = 72 disk = 73 reserved_ports = "22,80" }
-    host_volume "data" { path = "${agents.directory}" read_only = true }
+    host_volume "data" { path = "${cluster.directory}" read_only = true }
     host_network "range" { cidr = "127.0.0.1/32" reserved_ports = "74" }
     host_network "device" { interface = "lo" }
-  }`);
+  }`,
+  );
   const address = (Alias: string, rest = {}) => ({
     Addresses: expect.arrayContaining([expect.objectContaining({ Alias, Address: '127.0.0.1', ...rest })]),
   });
@@ -92,14 +97,14 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
       Disk: { DiskMB: 73 },
       Networks: { ReservedHostPorts: '22,80' },
     },
-    HostVolumes: { data: { Path: agents.directory, ReadOnly: true } },
+    HostVolumes: { data: { Path: cluster.directory, ReadOnly: true } },
   });
 });
 
 test('reservable_cores and reserved.cores limit the cores of a node', async () => {
-  const node = await nodeOf(await agents.both('client { reserved { cores = "0" } }'));
+  const node = await nodeOf(await embedSingleNode(cluster, 'client { reserved { cores = "0" } }'));
   expect(node).toMatchObject({ ReservedResources: { Cpu: { ReservedCpuCores: [0] } } });
-  const { Attributes } = await nodeOf(await agents.both('client { reservable_cores = "999" }'));
+  const { Attributes } = await nodeOf(await embedSingleNode(cluster, 'client { reservable_cores = "999" }'));
   expect(Number(Attributes['cpu.usablecompute'])).toBeLessThan(4_000);
 });
 
@@ -109,7 +114,7 @@ test.each([
 ])('the %s and the %s select drivers and fingerprinters', async (allow, deny) => {
   const options = `"driver.${allow}" = "raw_exec,node" "driver.${deny}" = "node"
     "fingerprint.${allow}" = "arch,cpu,memory,storage,kernel" "fingerprint.${deny}" = "kernel"`;
-  const server = await agents.server(`client { enabled = true options { ${options} } }`);
+  const server = await embedServer(cluster, `client { enabled = true options { ${options} } }`);
   const { Attributes, Drivers } = await nodeOf(server);
   expect(Object.keys(Drivers)).toEqual(['raw_exec']);
   expect(['cpu.arch', 'kernel.name', 'os.name'].filter((name) => name in Attributes)).toEqual(['cpu.arch']);
@@ -117,21 +122,22 @@ test.each([
 
 test("fingerprint.denylist takes Nomad's names", async () => {
   const options = '"driver.allowlist" = "raw_exec" "fingerprint.denylist" = "host,signal,cgroup,host_volume_plugins"';
-  const { Attributes } = await nodeOf(await agents.server(`client { enabled = true options { ${options} } }`));
+  const { Attributes } = await nodeOf(await embedServer(cluster, `client { enabled = true options { ${options} } }`));
   const watched = /^(kernel\.|os\.|plugins\.host_volume\.|unique\.hostname|cpu\.arch)/;
   expect(Object.keys(Attributes).filter((name) => watched.test(name))).toEqual(['cpu.arch']);
 });
 
 test('state_dir, alloc_dir and host_volumes_dir get the files of the node', async () => {
-  const at = (...names: readonly string[]): string => join(agents.directory, ...names);
-  const node = await agents.both(
+  const at = (...names: readonly string[]): string => join(cluster.directory, ...names);
+  const node = await embedSingleNode(
+    cluster,
     `client { state_dir = "${at('s')}" alloc_dir = "${at('a')}" host_volumes_dir = "${at('v')}" }`,
   );
   const { ID } = await run(node, 'web', shellTask('main', 'true'), 'complete');
   const { Volume } = await node.json<{ Volume: { ID: string } }>('/v1/volume/host/create', {
     Volume: { Name: 'v', PluginID: 'mkdir' },
   });
-  await soon(() =>
+  await eventually(() =>
     expect([at('s', 'secret-id'), at('a', ID, 'main'), at('v', Volume.ID)].map(existsSync)).toEqual([true, true, true]),
   );
 });
@@ -140,34 +146,36 @@ test.each([
   'gc_disk_usage_threshold = 0.000001 gc_inode_usage_threshold = 101',
   'gc_disk_usage_threshold = 101 gc_inode_usage_threshold = 0.000001',
 ])('with %s, an ended allocation is removed at the next gc_interval', async (limits) => {
-  const node = await agents.both(`client { gc_interval = "7h" ${limits} }`);
+  const node = await embedSingleNode(cluster, `client { gc_interval = "7h" ${limits} }`);
   const directory = join(node.dataDir, 'alloc', (await run(node, 'web', shellTask('main', 'true'), 'complete')).ID);
   expect(existsSync(directory)).toBe(true);
-  await soon(async () => {
+  await eventually(async () => {
     await node.clock.fireHours(7);
     expect(existsSync(directory)).toBe(false);
   });
 });
 
 test('above gc_max_allocs, the oldest ended allocation is removed', async () => {
-  const node = await agents.both('client { gc_max_allocs = 1 gc_interval = "7h" }');
+  const node = await embedSingleNode(cluster, 'client { gc_max_allocs = 1 gc_interval = "7h" }');
   const { ID } = await run(node, 'first', shellTask('main', 'true'), 'complete');
   await run(node, 'second', shellTask('main', 'true'), 'complete');
-  await soon(() => expect(existsSync(join(node.dataDir, 'alloc', ID))).toBe(false));
+  await eventually(() => expect(existsSync(join(node.dataDir, 'alloc', ID))).toBe(false));
 });
 
 test('max_kill_timeout caps the kill timeout of a task', async () => {
-  const node = await agents.both('client { max_kill_timeout = "7h" }');
+  const node = await embedSingleNode(cluster, 'client { max_kill_timeout = "7h" }');
   const task = shellTask('main', 'trap "" INT; touch local/ready; exec sleep 600', { KillTimeout: 70 * HOUR_MS * 1e6 });
   const { ID } = await run(node, 'web', task);
-  await soon(() => readFileSync(join(node.dataDir, 'alloc', ID, 'main/local/ready')));
+  await eventually(() => readFileSync(join(node.dataDir, 'alloc', ID, 'main/local/ready')));
   await node.json(`/v1/allocation/${ID}/stop`, {});
   await node.clock.fireHours(7);
-  await soon(async () => expect(await node.json(`/v1/allocation/${ID}`)).toMatchObject({ ClientStatus: 'complete' }));
+  await eventually(async () =>
+    expect(await node.json(`/v1/allocation/${ID}`)).toMatchObject({ ClientStatus: 'complete' }),
+  );
 });
 
 test('disable_remote_exec refuses commands and actions beside tasks', async () => {
-  const node = await agents.both('client { disable_remote_exec = true }');
+  const node = await embedSingleNode(cluster, 'client { disable_remote_exec = true }');
   const { ID } = await run(
     node,
     'web',
@@ -183,25 +191,30 @@ test('disable_remote_exec refuses commands and actions beside tasks', async () =
 
 test('user.blacklist and env.blacklist work like their newer names', async () => {
   const options = '"user.blacklist" = "nobody" "user.checked_drivers" = "raw_exec" "env.blacklist" = "A"';
-  const node = await agents.both(`client { options { ${options} } }`, { machine: { environment: { A: 'a', B: 'b' } } });
+  const node = await embedSingleNode(cluster, `client { options { ${options} } }`, {
+    machine: { environment: { A: 'a', B: 'b' } },
+  });
   const { TaskStates } = await run(node, 'denied', shellTask('main', 'true', { User: 'nobody' }), 'failed');
   expect(JSON.stringify(TaskStates)).toContain('is disallowed');
   await run(node, 'hidden', shellTask('main', '[ "$A$B" = b ]'), 'complete');
 });
 
 test('alloc_dir.mounts = "false" keeps secrets on disk', async () => {
-  const node = await agents.both('');
+  const node = await embedSingleNode(cluster, '');
   await run(node, 'web', shellTask('main', 'true'), 'complete');
   expect(node.log.join()).toMatch(/secrets of tasks are stored on disk.*alloc_dir\.mounts/);
 });
 
 test('drain_on_shutdown drains with its deadline and its choice about system jobs', async () => {
-  const server = await agents.server('');
+  const server = await embedServer(cluster, '');
   const drain = 'drain_on_shutdown { deadline = "7h" ignore_system_jobs = true }';
-  const worker = await agents.worker(`leave_on_terminate = true client { servers = ["${server.host}"] ${drain} }`);
+  const worker = await embedWorker(
+    cluster,
+    `leave_on_terminate = true client { servers = ["${server.host}"] ${drain} }`,
+  );
   const { ID } = await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done'));
   const drained = worker.agent.drain();
-  await soon(async () => {
+  await eventually(async () => {
     expect(await nodeOf(server)).toMatchObject({
       DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
     });
@@ -211,15 +224,15 @@ test('drain_on_shutdown drains with its deadline and its choice about system job
 });
 
 test.each(['function_denylist', 'function_blacklist'])('%s refuses a function of templates', async (key) => {
-  const node = await agents.both(`client { template { ${key} = ["toUpper"] } }`);
+  const node = await embedSingleNode(cluster, `client { template { ${key} = ["toUpper"] } }`);
   const { TaskStates } = await run(node, 'web', rendering('{{ "a" | toUpper }}'), 'failed');
   expect(JSON.stringify(TaskStates)).toMatch(/toUpper.*disabled/);
 });
 
 test('disable_file_sandbox lets templates read files of the node', async () => {
-  const path = join(agents.directory, 'outside');
+  const path = join(cluster.directory, 'outside');
   writeFileSync(path, 'of the node');
-  const node = await agents.both('client { template { disable_file_sandbox = true } }');
+  const node = await embedSingleNode(cluster, 'client { template { disable_file_sandbox = true } }');
   expect(rendered(node, await run(node, 'web', rendering(`{{ file "${path}" }}`)))).toBe('of the node');
 });
 
@@ -231,18 +244,18 @@ test.each([
   ['wait_bounds { min = "7h" }', hours(1, 2)],
   ['wait_bounds { max = "7h" }', hours(70, 80)],
 ])('with %s, a template with %j waits 7 hours after a change', async (text, rest) => {
-  const node = await agents.both(`client { template { ${text} } }`);
+  const node = await embedSingleNode(cluster, `client { template { ${text} } }`);
   const write = (k: string) => node.json('/v1/var/nomad/jobs', { Items: { k } });
-  await soon(() => write('old'));
+  await eventually(() => write('old'));
   const alloc = await run(node, 'web', rendering('{{ with nomadVar "nomad/jobs" }}{{ .k }}{{ end }}', rest));
   await write('new');
   await node.clock.fireHours(7);
-  await soon(() => expect(rendered(node, alloc)).toBe('new'));
+  await eventually(() => expect(rendered(node, alloc)).toBe('new'));
 });
 
 test('a template whose query fails retries as nomad_retry says', async () => {
   const retry = 'nomad_retry { attempts = 2 backoff = "7h" max_backoff = "10h" }';
-  const node = await agents.both(`client { template { ${retry} } }`);
+  const node = await embedSingleNode(cluster, `client { template { ${retry} } }`);
   const failed = run(node, 'web', rendering('{{ nomadVar "nomad/jobs@default.nowhere" }}'), 'failed');
   await node.clock.fireHours(7);
   await node.clock.fireHours(10);
@@ -252,7 +265,7 @@ test('a template whose query fails retries as nomad_retry says', async () => {
 /** Serves one key over TLS, to clients with a certificate. It never answers a blocking query. */
 async function fakeConsul(name = 'server-global', { isSilent = false } = {}) {
   const requests: IncomingMessage[] = [];
-  const [ca, cert, key] = ['ca', name, `${name}-key`].map((each) => readFileSync(fixture(each)));
+  const [ca, cert, key] = ['ca', name, `${name}-key`].map((each) => readFileSync(tlsFixture(each)));
   const server = createServer({ ca, cert, key, requestCert: true }, (request, response) => {
     const { url = '' } = requests[requests.push(request) - 1] ?? {};
     if (isSilent || url.includes('index=')) return;
@@ -261,7 +274,7 @@ async function fakeConsul(name = 'server-global', { isSilent = false } = {}) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   cleanups.push(() => server.close().closeAllConnections());
-  const files = `ca_file = "${fixture('ca')}" cert_file = "${fixture('client')}" key_file = "${fixture('client-key')}"`;
+  const files = `ca_file = "${tlsFixture('ca')}" cert_file = "${tlsFixture('client')}" key_file = "${tlsFixture('client-key')}"`;
   return {
     requests,
     block: `consul { address = "127.0.0.1:${(server.address() as AddressInfo).port}" ssl = true ${files} }`,
@@ -273,9 +286,12 @@ test.each(['block_query_wait', 'block_query_wait_time'])(
   async (key) => {
     const { block, requests } = await fakeConsul();
     const template = `template { use_client_consul_token = true ${key} = "77s" }`;
-    const node = await agents.both(`${block} consul { token = "t0ken" auth = "ann:pw" } client { ${template} }`);
+    const node = await embedSingleNode(
+      cluster,
+      `${block} consul { token = "t0ken" auth = "ann:pw" } client { ${template} }`,
+    );
     expect(rendered(node, await run(node, 'web', rendering('{{ key "k" }}')))).toBe('v');
-    await soon(() => {
+    await eventually(() => {
       const { headers } = requests.find(({ url }) => url?.includes('wait=77000ms')) ?? {};
       expect(headers).toMatchObject({ 'x-consul-token': 't0ken', authorization: `Basic ${btoa('ann:pw')}` });
     });
@@ -288,22 +304,22 @@ test.each([
   ['verify_ssl = false enabled = false', false],
 ])('with consul { %s }, a Consul with the wrong name is found: %s', async (text, isFound) => {
   const { block } = await fakeConsul('server-wrong-region');
-  const node = await agents.both(`${block} consul { ${text} }`);
-  await soon(async () => expect('consul.version' in (await nodeOf(node)).Attributes).toBe(isFound));
+  const node = await embedSingleNode(cluster, `${block} consul { ${text} }`);
+  await eventually(async () => expect('consul.version' in (await nodeOf(node)).Attributes).toBe(isFound));
 });
 
 test('only the consul block with the name default is used', async () => {
   const { block, requests } = await fakeConsul();
-  await nodeOf(await agents.both(block.replace('{', '{ name = "other"')));
+  await nodeOf(await embedSingleNode(cluster, block.replace('{', '{ name = "other"')));
   expect(requests).toEqual([]);
 });
 
 test('a request to Consul ends at its timeout', async () => {
   const { block, requests } = await fakeConsul('server-global', { isSilent: true });
   const clock = new ObservedClock();
-  const started = agents.both(`${block} consul { timeout = "7h" }`, { clock });
-  await soon(() => expect(requests).not.toEqual([]));
+  const started = embedSingleNode(cluster, `${block} consul { timeout = "7h" }`, { clock });
+  await eventually(() => expect(requests).not.toEqual([]));
   await clock.fireHours(7);
-  await soon(() => expect(requests[0]?.socket.closed).toBe(true));
+  await eventually(() => expect(requests[0]?.socket.closed).toBe(true));
   await started;
 });

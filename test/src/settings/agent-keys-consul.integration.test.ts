@@ -1,12 +1,14 @@
-import { afterAll, afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { nodeHost } from '@steppe/agent';
 import type { AgentConfig } from '@steppe/config';
 import { devAgentConfig, withSettings } from '@steppe/config';
 import { createServerAgent } from '@steppe/server';
-import { FakeConsul, ownLoopbackHost } from '@steppe/testing';
-import { ConfiguredAgents, fixture, soon } from './configured-agents.js';
+import { eventually, FakeConsul, ownLoopbackHost } from '@steppe/testing';
+import { tlsFixture } from '../kit/agent-config.js';
+import { Cluster } from '../kit/cluster.js';
+import { embedAgent, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
 
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 let consul: FakeConsul;
 let address: string;
 beforeEach(async () => {
@@ -14,24 +16,23 @@ beforeEach(async () => {
   address = await consul.listen();
 });
 afterEach(async () => {
-  await agents.stopAll();
+  await cluster.stop();
   consul.close();
 });
-afterAll(() => agents.removeFiles());
 
 const block = (text = ''): string => `consul { address = "${address}" ${text} }`;
 const requested = (part: string) => consul.requests.filter(({ path }) => path.includes(part));
 
 /** The latest registrations, ordered by role and port. */
 const registered = (count: number) =>
-  soon(() => {
+  eventually(() => {
     const bodies = new Map(requested('/register').map(({ body }) => [String(body?.['ID']), body]));
     expect(bodies.size).toBe(count);
     return [...bodies.keys()].toSorted().map((id) => bodies.get(id));
   });
 
 test('an agent with both roles registers the services and checks that Nomad does, until it stops', async () => {
-  const { agent, host } = await agents.both(block());
+  const { agent, host } = await embedSingleNode(cluster, block());
   const service = (Name: string, tag: string, Port: number, check: object) => ({
     ID: expect.stringMatching(Name === 'nomad' ? /^_nomad-server-/ : /^_nomad-client-/),
     Name,
@@ -54,7 +55,7 @@ test('an agent with both roles registers the services and checks that Nomad does
   ]);
   expect(requested('/catalog/')).toEqual([]);
   await agent.stop();
-  await soon(() => expect(consul.services.size).toBe(0));
+  await eventually(() => expect(consul.services.size).toBe(0));
 });
 
 test('the registration of an agent has the configured names, tags, addresses and thresholds', async () => {
@@ -63,7 +64,7 @@ test('the registration of an agent has the configured names, tags, addresses and
     client_http_check_name = "ch" server_http_check_name = "sh" server_rpc_check_name = "sr" server_serf_check_name = "ss"
     client_failures_before_warning = 1 client_failures_before_critical = 2
     server_failures_before_warning = 3 server_failures_before_critical = 4`;
-  await agents.both(`${block(settings)} advertise { http = "agent.example:80" }`);
+  await embedSingleNode(cluster, `${block(settings)} advertise { http = "agent.example:80" }`);
   const HTTP = expect.stringContaining('http://agent.example:80/');
   expect(await registered(4)).toMatchObject([
     {
@@ -89,11 +90,15 @@ test('a reload that turns on TLS changes the checks', async () => {
   await agent.start();
   try {
     await registered(3);
-    const files = { caFile: fixture('ca'), certFile: fixture('server-global'), keyFile: fixture('server-global-key') };
+    const files = {
+      caFile: tlsFixture('ca'),
+      certFile: tlsFixture('server-global'),
+      keyFile: tlsFixture('server-global-key'),
+    };
     config = withSettings(config, { tls: { http: true, ...files } });
     await agent.reload();
     const check = { HTTP: expect.stringMatching(/^https:/), TLSSkipVerify: true };
-    await soon(async () => expect((await registered(3))[0]).toMatchObject({ Checks: [check] }));
+    await eventually(async () => expect((await registered(3))[0]).toMatchObject({ Checks: [check] }));
   } finally {
     await agent.stop();
   }
@@ -105,10 +110,10 @@ test.each([true, false])(
     const text = block(
       `auto_advertise = ${isOn} server_auto_join = ${isOn} client_auto_join = ${isOn} server_service_name = "s"`,
     );
-    await agents.start(['server { enabled = true state { engine = "memory" } }', text]);
-    const { log } = await agents.worker(text);
-    await soon(() => expect(log.join()).toContain('node registration failed'));
-    await soon(() => {
+    await embedAgent(cluster, ['server { enabled = true state { engine = "memory" } }', text]);
+    const { log } = await embedWorker(cluster, text);
+    await eventually(() => expect(log.join()).toContain('node registration failed'));
+    await eventually(() => {
       const parts = ['/register', '/s?near=_agent&tag=serf', '/s?near=_agent&tag=rpc'];
       expect(parts.map((part) => requested(part).length > 0)).toEqual([isOn, isOn, isOn]);
     });

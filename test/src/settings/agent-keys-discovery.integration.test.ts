@@ -1,14 +1,14 @@
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
-import { ownLoopbackHost } from '@steppe/testing';
+import { eventually, killProcessesIn, ownLoopbackHost } from '@steppe/testing';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { shellTask } from '../api/running-job.js';
-import { killTasksIn } from '../e2e/kill-tasks.js';
-import type { ConfiguredAgent } from './configured-agents.js';
-import { ConfiguredAgents, soon } from './configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
 
 interface Instance {
   readonly AllocID: string;
@@ -16,9 +16,8 @@ interface Instance {
   readonly Health?: string;
 }
 
-const agents = new ConfiguredAgents();
-afterEach(() => agents.stopAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const INSECURE = 'insecure = true';
 const clientOf = ({ host }: ConfiguredAgent): string => `${INSECURE} client { servers = ["${host}:4647"] }`;
@@ -63,14 +62,14 @@ const lookUp = (resolver: Resolver, name: string): Promise<unknown> =>
   resolver.resolve4(name).catch((error: unknown) => (error as NodeJS.ErrnoException).code);
 
 test('only_healthy hides instances that are starting or failing from requests that do not ask', async () => {
-  const server = await agents.server(INSECURE);
+  const server = await embedServer(cluster, INSECURE);
   const host = ownLoopbackHost();
   const settings = `${clientOf(server)} service_discovery { only_healthy = true } dns { enabled = true address = "${host}" }`;
-  const worker = await agents.worker(settings, { host });
+  const worker = await embedWorker(cluster, settings, { host });
   const health = async (agent: ConfiguredAgent, query = '') =>
     (await agent.json<Instance[]>(`/v1/service/web?${query}`)).map(({ Health }) => Health ?? 'no field').toSorted();
   await server.json('/v1/jobs', WEB);
-  await soon(async () => expect(await health(server, 'healthy=false')).toEqual(['pending', 'pending']));
+  await eventually(async () => expect(await health(server, 'healthy=false')).toEqual(['pending', 'pending']));
   expect([await health(worker), await worker.json('/v1/services')]).toEqual([[], []]);
   expect(await health(server)).toEqual(['no field', 'no field']);
 
@@ -79,13 +78,13 @@ test('only_healthy hides instances that are starting or failing from requests th
   statuses.set('/0', 200).set('/1', 500);
   target.closeAllConnections();
   expect((await woken).status).toBe(200);
-  await soon(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'passing']));
+  await eventually(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'passing']));
   expect([await health(worker), await health(server, 'healthy=true')]).toEqual([['passing'], ['passing']]);
   for (const key of 'abcdef') expect(await health(worker, `choose=1|${key}`)).toEqual(['passing']);
   expect(await worker.json('/v1/services')).toMatchObject([{ Services: [{ ServiceName: 'web', Tags: ['i0'] }] }]);
   expect((await worker.ask('/v1/service/web?healthy=maybe')).status).toBe(400);
   const dns = resolverAt(host);
-  await soon(async () => expect(await lookUp(dns, 'i0.web.service.consul')).toEqual(['127.0.0.1']));
+  await eventually(async () => expect(await lookUp(dns, 'i0.web.service.consul')).toEqual(['127.0.0.1']));
   expect(await lookUp(dns, 'i1.web.service.consul')).toBe('ENOTFOUND');
 
   const Templates = [
@@ -96,7 +95,7 @@ test('only_healthy hides instances that are starting or failing from requests th
     },
   ];
   await server.json('/v1/jobs', jobWith('reader', { Tasks: [shellTask('main', 'exec sleep 600', { Templates })] }));
-  await soon(async () => {
+  await eventually(async () => {
     const [reader] = await server.json<{ ID: string }[]>('/v1/job/reader/allocations');
     expect((await worker.ask(`/v1/client/fs/cat/${reader?.ID}?path=main/local/web`)).text).toBe('1 of 2');
   });
@@ -105,44 +104,44 @@ test('only_healthy hides instances that are starting or failing from requests th
   statuses.delete('/0');
   const [healthy] = await worker.json<Instance[]>('/v1/service/web');
   await worker.json(`/v1/client/allocation/${healthy?.AllocID}/restart`, {});
-  await soon(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'pending']));
-  await soon(async () => expect(await lookUp(dns, 'web.service.consul')).toBe('ENOTFOUND'));
+  await eventually(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'pending']));
+  await eventually(async () => expect(await lookUp(dns, 'web.service.consul')).toBe('ENOTFOUND'));
 });
 
 test('instances stay healthy through a restart of their agent, before their checks have run again', async () => {
-  const server = await agents.server(INSECURE);
-  const { agent, host } = await agents.worker(clientOf(server));
+  const server = await embedServer(cluster, INSECURE);
+  const { agent, host } = await embedWorker(cluster, clientOf(server));
   const health = async () =>
     (await server.json<Instance[]>('/v1/service/web?healthy=false')).map(({ Health }) => Health);
   statuses.set('/0', 200).set('/1', 200);
   await server.json('/v1/jobs', WEB);
-  await soon(async () => expect(await health()).toEqual(['passing', 'passing']));
+  await eventually(async () => expect(await health()).toEqual(['passing', 'passing']));
   statuses.clear();
   await agent.stop();
-  await agents.worker(clientOf(server), { host });
+  await embedWorker(cluster, clientOf(server), { host });
   // The node reports this service after it has got the servers' version of its other allocations.
   await server.json('/v1/jobs', jobWith('later', { Services: [{ Name: 'later', Provider: 'nomad' }] }));
-  await soon(async () => expect(await server.json('/v1/service/later')).toHaveLength(1));
+  await eventually(async () => expect(await server.json('/v1/service/later')).toHaveLength(1));
   expect(await health()).toEqual(['passing', 'passing']);
 });
 
 test('the service of a task that has died while its agent was down is removed before the task restarts', async () => {
-  const server = await agents.server(INSECURE);
-  const { agent, host, dataDir } = await agents.worker(clientOf(server));
+  const server = await embedServer(cluster, INSECURE);
+  const { agent, host, dataDir } = await embedWorker(cluster, clientOf(server));
   const task = shellTask('main', 'exec sleep 600', { Services: [{ Name: 'lost', Provider: 'nomad' }] });
   const RestartPolicy = { Attempts: 1, Delay: 600e9, Interval: 1_800e9, Mode: 'delay' };
   await server.json('/v1/jobs', jobWith('lost', { Tasks: [task], RestartPolicy }));
-  await soon(async () => expect(await server.json('/v1/service/lost')).toHaveLength(1));
+  await eventually(async () => expect(await server.json('/v1/service/lost')).toHaveLength(1));
   await agent.stop();
-  killTasksIn(dataDir);
-  await agents.worker(clientOf(server), { host });
-  await soon(async () => expect(await server.json('/v1/service/lost')).toEqual([]));
+  killProcessesIn(dataDir);
+  await embedWorker(cluster, clientOf(server), { host });
+  await eventually(async () => expect(await server.json('/v1/service/lost')).toEqual([]));
 });
 
 test('dns answers for its domains and namespaces, on a client agent only with a token', async () => {
   const [serverHost, host] = [ownLoopbackHost(), ownLoopbackHost()];
   const acl = 'acl { enabled = true }';
-  const server = await agents.both(`${INSECURE} ${acl} dns { enabled = true address = "${serverHost}" }`, {
+  const server = await embedSingleNode(cluster, `${INSECURE} ${acl} dns { enabled = true address = "${serverHost}" }`, {
     host: serverHost,
   });
   const { SecretID: root } = await server.json<{ SecretID: string }>('/v1/acl/bootstrap', {});
@@ -153,9 +152,9 @@ test('dns answers for its domains and namespaces, on a client agent only with a 
     root,
   );
   await server.json('/v1/jobs', jobWith('mq', { Services: [{ Name: 'mq', Address: '192.0.2.2' }] }, 'team'), root);
-  await soon(async () => expect(await server.json('/v1/services?namespace=*', undefined, root)).toHaveLength(2));
+  await eventually(async () => expect(await server.json('/v1/services?namespace=*', undefined, root)).toHaveLength(2));
   const onServer = resolverAt(serverHost);
-  await soon(async () => expect(await lookUp(onServer, 'db.service.nomad')).toEqual(['192.0.2.1']));
+  await eventually(async () => expect(await lookUp(onServer, 'db.service.nomad')).toEqual(['192.0.2.1']));
   expect(await onServer.resolveSrv('_db._tcp.service.consul')).toMatchObject([
     { port: 5_432, name: 'c0000201.addr.dc1.consul' },
   ]);
@@ -171,12 +170,14 @@ test('dns answers for its domains and namespaces, on a client agent only with a 
     return loadAgentConfig({ flags, environment: {} }, { files, interfaces: () => [], cpuCount: 2 }).config;
   };
   const block = `dns { enabled = true address = "${host}" port = 8653 domains = ["corp"] namespaces = ["team"] ttl = "7s" }`;
-  const worker: ConfiguredAgent = await agents.worker(`${clientOf(server)} ${acl} ${block}`, {
+  const worker: ConfiguredAgent = await embedWorker(cluster, `${clientOf(server)} ${acl} ${block}`, {
     host,
     machine: { readConfig },
   });
   const onWorker = resolverAt(host, 8_653);
-  await soon(() => expect(worker.log.join('')).toContain('set dns.token to a token with read-job in the namespace'));
+  await eventually(() =>
+    expect(worker.log.join('')).toContain('set dns.token to a token with read-job in the namespace'),
+  );
   expect(await lookUp(onWorker, 'mq.service.corp')).toBe('ESERVFAIL');
 
   await server.json(
@@ -190,13 +191,13 @@ test('dns answers for its domains and namespaces, on a client agent only with a 
     root,
   ));
   await worker.agent.reload();
-  await soon(async () =>
+  await eventually(async () =>
     expect(await onWorker.resolve4('mq.service.corp', { ttl: true })).toEqual([{ address: '192.0.2.2', ttl: 7 }]),
   );
   expect(await lookUp(onWorker, 'db.service.default.ns.corp')).toBe('ENOTFOUND');
   expect(await lookUp(onWorker, 'mq.service.consul')).toBe('EREFUSED');
 
   await server.agent.stop();
-  await soon(() => expect(worker.log.join('')).toContain('DNS cannot read services, and answers from its cache'));
+  await eventually(() => expect(worker.log.join('')).toContain('DNS cannot read services, and answers from its cache'));
   expect(await lookUp(resolverAt(host, 8_653), 'mq.service.corp')).toEqual(['192.0.2.2']);
 });

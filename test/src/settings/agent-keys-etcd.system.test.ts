@@ -8,12 +8,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { jobOf } from '../api/scheduling-agent.js';
-import { ClusterAgents, getJson } from '../e2e/cluster-agents.js';
-import { ConfiguredAgents, fixture, soon } from './configured-agents.js';
+import { tlsFixture } from '../kit/agent-config.js';
+import { Cluster } from '../kit/cluster.js';
+import { embedServer } from '../kit/configured-agent.js';
+import { getJson } from '../kit/requests.js';
 
-const agents = new ConfiguredAgents();
-afterEach(() => agents.stopAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 
@@ -26,7 +27,7 @@ describeWithEtcd('an external etcd', () => {
   const call = async <T>(path: string, body: object): Promise<T> =>
     (await fetch(`http://${address}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) })).json() as T;
   const start = (text: string, at = address) =>
-    agents.server(`server { state { engine = "etcd" etcd { addresses = ["${at}"] ${text} } } }`);
+    embedServer(cluster, `server { state { engine = "etcd" etcd { addresses = ["${at}"] ${text} } } }`);
 
   test('gets the keys below prefix, with a lease of lease_ttl', async () => {
     await start('prefix = "/own" lease_ttl = "77s"');
@@ -38,7 +39,7 @@ describeWithEtcd('an external etcd', () => {
 
   test('is reported as full by its quota', async () => {
     const { ask, clock } = await start('prefix = "/quota" quota = "1kB" compact_after = "0s"');
-    await soon(async () => {
+    await eventually(async () => {
       await clock.fire(10_000);
       expect((await ask('/v1/agent/health')).text).toContain('etcd is nearly full');
     });
@@ -49,7 +50,7 @@ describeWithEtcd('an external etcd', () => {
     await json('/v1/jobs', { Job: jobOf('web') });
     const { header } = await call<{ header: { revision: string } }>('kv/range', { key: btoa('a') });
     let rounds = 0;
-    await soon(async () => {
+    await eventually(async () => {
       // Less than the default of a minute.
       if ((rounds += 1) === 4) clock.shift(10_000);
       await json('/v1/jobs', { Job: jobOf(`web-${rounds}`) });
@@ -61,14 +62,14 @@ describeWithEtcd('an external etcd', () => {
   });
 
   test('is reached with the configured certificates', async () => {
-    const [ca, cert, key] = ['ca', 'server-global', 'server-global-key'].map((name) => readFileSync(fixture(name)));
+    const [ca, cert, key] = ['ca', 'server-global', 'server-global-key'].map((name) => readFileSync(tlsFixture(name)));
     const front = createServer({ ca, cert, key, requestCert: true, ALPNProtocols: ['h2'] }, (near) => {
       const far = connect(2_379, address.replace(/:.*/, ''));
       near.on('error', () => far.destroy()).pipe(far);
       far.on('error', () => near.destroy()).pipe(near);
     }).unref();
     await once(front.listen(0, '127.0.0.1'), 'listening');
-    const tls = `ca_file = "${fixture('ca')}" cert_file = "${fixture('client')}" key_file = "${fixture('client-key')}"`;
+    const tls = `ca_file = "${tlsFixture('ca')}" cert_file = "${tlsFixture('client')}" key_file = "${tlsFixture('client-key')}"`;
     const { json } = await start(`prefix = "/tls" ${tls}`, `127.0.0.1:${(front.address() as AddressInfo).port}`);
     expect(await json('/v1/jobs', { Job: jobOf('web') })).toHaveProperty('EvalID');
     front.close();
@@ -86,28 +87,26 @@ describeWithEtcd('an external etcd', () => {
 });
 
 describeWithEtcd('a member of etcd that the server runs', () => {
-  const built = new ClusterAgents();
-  afterAll(async () => {
-    await built.killAll();
-    built.removeFiles();
-  });
-
   test('is the configured program, with its port, its timers and a forced version', async () => {
-    const [host, program, started] = [ownLoopbackHost(), join(built.folder, 'etcd'), join(built.folder, 'arguments')];
+    const [host, program, started] = [
+      ownLoopbackHost(),
+      join(cluster.directory, 'etcd'),
+      join(cluster.directory, 'arguments'),
+    ];
     const script = `#!/bin/sh
       [ "$1" = --version ] && { echo "etcd Version: 3.99.0"; exit; }
       echo "$@" >${started}; exec ${programOnPath('etcd')} "$@"`;
     writeFileSync(program, script, { mode: 0o755 });
     const lead = async (etcd: string): Promise<void> => {
       const server = `bootstrap_expect = 1 raft_multiplier = 2 state { engine = "etcd" etcd { peer_port = 5649 ${etcd} } }`;
-      const { url } = await built.server({ name: 'own', host, seeds: [], region: 'one', server });
+      const { url } = await cluster.addServer({ name: 'own', host, server }).start();
       await eventually(() => getJson(`${url}/v1/jobs`));
     };
     await lead('');
-    await built.killAll();
+    await cluster.stop();
     // Without force_version, the step to an unknown version is refused.
     await lead(`program = "${program}" force_version = "3.99.0"`);
-    await soon(() => expect(readFileSync(started, 'utf8')).toMatch(/heartbeat-interval[ =]200\b/));
+    await eventually(() => expect(readFileSync(started, 'utf8')).toMatch(/heartbeat-interval[ =]200\b/));
     const peer = connect(5_649, host);
     await once(peer, 'connect');
     peer.destroy();

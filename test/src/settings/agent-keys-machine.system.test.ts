@@ -1,11 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { eventually, Program, removeDirectory, skipUnless } from '@steppe/testing';
+import { eventually, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { steppePath } from '../e2e/built-agent.js';
-import { shell } from './built-node.js';
+import { Cluster } from '../kit/cluster.js';
+import { shell } from '../kit/single-node.js';
 
 const ADDRESS = '192.0.2.1';
 /** A machine whose connections to its own address come from another one. Everything on it ends with the agent. */
@@ -15,25 +12,17 @@ const MACHINE = `mount -t tmpfs tmpfs /run && ip link set lo up && ip link add e
 const UNSHARE = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c'];
 const hasMachine = process.getuid?.() === 0 && spawnSync('unshare', [...UNSHARE, MACHINE]).status === 0;
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-machine-'));
-let agent: Program | undefined;
-afterAll(async () => {
-  agent?.kill('SIGKILL');
-  await agent?.exit;
-  removeDirectory(directory);
-});
+const cluster = new Cluster();
+afterAll(() => cluster.stop());
 
 const testWithNamespaces = skipUnless(test, hasMachine, 'needs root and namespaces');
 
 testWithNamespaces(
   'agents of other machines need no key with insecure, and groups get the configured bridge',
   async () => {
-    const file = join(directory, 'agent.hcl');
-    writeFileSync(
-      file,
-      `data_dir = "${directory}/data"
+    const config = `
+     bind_addr = "0.0.0.0"
      insecure = true
-     advertise { http = "${ADDRESS}" rpc = "${ADDRESS}" serf = "${ADDRESS}" }
      server { enabled = true bootstrap_expect = 1 scheduler_threads = false }
      client {
        enabled = true
@@ -43,13 +32,11 @@ testWithNamespaces(
        bridge_network_subnet = "10.77.0.0/24"
        bind_wildcard_default_host_network = false
        options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
-     }`,
-    );
+     }`;
     const runner = ['unshare', ...UNSHARE, `${MACHINE} && exec "$@"`, 'sh', process.execPath] as const;
-    agent = new Program(steppePath, ['agent', `-config=${file}`], { runner });
-    await agent.waitFor('==> Steppe agent started!');
+    const agent = await cluster.add({ host: ADDRESS, config, runner }).start();
     const inside = (...command: readonly string[]): string =>
-      spawnSync('nsenter', [`--net=/proc/${agent?.pid}/ns/net`, ...command], { encoding: 'utf8' }).stdout;
+      spawnSync('nsenter', [`--net=/proc/${agent.pid}/ns/net`, ...command], { encoding: 'utf8' }).stdout;
     const Tasks = [{ Name: 'main', Driver: 'raw_exec', Config: shell('true') }];
     const Networks = [{ Mode: 'bridge', ReservedPorts: [{ Label: 'http', Value: 5_000, To: 8_080 }] }];
     const Job = { ID: 'web', TaskGroups: [{ Name: 'g', Networks, Tasks }] };

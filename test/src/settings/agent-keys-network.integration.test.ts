@@ -1,5 +1,5 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
-import { ownLoopbackHost, TcpProxy } from '@steppe/testing';
+import { afterEach, expect, test } from '@jest/globals';
+import { eventually, ownLoopbackHost, TcpProxy } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -8,17 +8,18 @@ import type { Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import type { ConfiguredAgent } from './configured-agents.js';
-import { ConfiguredAgents, fixture, SERVER_ROLE, soon } from './configured-agents.js';
-import { HOUR_MS } from './observed-clock.js';
+import { tlsFixture } from '../kit/agent-config.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedAgent, embedServer, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
+import { HOUR_MS } from '../kit/observed-clock.js';
 
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 const sockets: Socket[] = [];
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
-  await agents.stopAll();
+  await cluster.stop();
 });
-afterAll(() => agents.removeFiles());
 
 async function open(host: string, port: number): Promise<Socket> {
   const socket = connect(port, host).resume();
@@ -28,13 +29,13 @@ async function open(host: string, port: number): Promise<Socket> {
 }
 
 const files = (name: string): string =>
-  `ca_file = "${fixture('ca')}" cert_file = "${fixture(name)}" key_file = "${fixture(`${name}-key`)}"`;
+  `ca_file = "${tlsFixture('ca')}" cert_file = "${tlsFixture(name)}" key_file = "${tlsFixture(`${name}-key`)}"`;
 const isReady = ({ json }: ConfiguredAgent) =>
-  soon(async () => expect(await json('/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
+  eventually(async () => expect(await json('/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
 
 test('an agent listens on its addresses and ports, and announces its names and what it advertises', async () => {
   const [http = '', rpc = '', serf = '', other = ''] = Array.from({ length: 4 }, ownLoopbackHost);
-  await agents.start([
+  await embedAgent(cluster, [
     SERVER_ROLE,
     `name = "one" region = "north" datacenter = "dc7"
      addresses { http = "${http}" rpc = "${rpc}" serf = "${serf}" }
@@ -47,21 +48,21 @@ test('an agent listens on its addresses and ports, and announces its names and w
   expect(await get('agent/members')).toMatchObject({
     Members: [{ Name: 'one.north', Addr: other, Tags: { dc: 'dc7', rpc_addr: rpc } }],
   });
-  await soon(async () =>
+  await eventually(async () =>
     expect(await get('nodes')).toMatchObject([{ Name: 'one', Datacenter: 'dc7', Address: other }]),
   );
 });
 
 test('a worker finds its servers through server_join', async () => {
-  const server = await agents.server('');
-  await agents.worker(`client { server_join { retry_join = ["${server.host}"] } }`);
+  const server = await embedServer(cluster, '');
+  await embedWorker(cluster, `client { server_join { retry_join = ["${server.host}"] } }`);
   await isReady(server);
 });
 
 /** The version and cipher of a request that gets an answer. */
 const httpsTo = (host: string, options: RequestOptions): Promise<string> =>
   new Promise((resolve, reject) => {
-    const trust = { ca: readFileSync(fixture('ca')), servername: 'server.global.nomad', agent: false };
+    const trust = { ca: readFileSync(tlsFixture('ca')), servername: 'server.global.nomad', agent: false };
     request({ host, port: 4_646, path: '/v1/agent/health', ...trust, ...options }, (response) => {
       const socket = response.socket as TLSSocket;
       resolve(`${socket.getProtocol()} ${socket.getCipher().standardName}`);
@@ -73,11 +74,12 @@ const httpsTo = (host: string, options: RequestOptions): Promise<string> =>
 
 test('tls.http serves HTTPS with the configured files, client check, version and ciphers', async () => {
   const cipher = 'TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256';
-  const start = (text: string) => agents.start([SERVER_ROLE, `tls { http = true ${files('server-global')} ${text} }`]);
+  const start = (text: string) =>
+    embedAgent(cluster, [SERVER_ROLE, `tls { http = true ${files('server-global')} ${text} }`]);
   const { host } = await start(`verify_https_client = true tls_cipher_suites = "${cipher}"`);
   const own = {
-    cert: readFileSync(fixture('client')),
-    key: readFileSync(fixture('client-key')),
+    cert: readFileSync(tlsFixture('client')),
+    key: readFileSync(tlsFixture('client-key')),
     maxVersion: 'TLSv1.2',
   } as const;
   await expect(httpsTo(host, own)).resolves.toBe(`TLSv1.2 ${cipher}`);
@@ -90,16 +92,18 @@ test('tls.http serves HTTPS with the configured files, client check, version and
 test.each([true, false])(
   'with tls.rpc, verify_server_hostname = %s decides about a client without a name',
   async (isChecked) => {
-    const trusted = join(agents.directory, 'both.pem');
-    writeFileSync(trusted, ['ca', 'stranger'].map((name) => readFileSync(fixture(name), 'utf8')).join(''));
-    const server = await agents.server(
+    const trusted = join(cluster.directory, 'both.pem');
+    writeFileSync(trusted, ['ca', 'stranger'].map((name) => readFileSync(tlsFixture(name), 'utf8')).join(''));
+    const server = await embedServer(
+      cluster,
       `tls { rpc = true verify_server_hostname = ${isChecked} ${files('server-global')} ca_file = "${trusted}" }`,
     );
-    const { log } = await agents.worker(
+    const { log } = await embedWorker(
+      cluster,
       `client { servers = ["${server.host}"] } tls { rpc = true ${files('stranger')} }`,
     );
     if (isChecked)
-      await soon(() => expect([...log, ...server.log].join()).toContain('the certificate is not for a client'));
+      await eventually(() => expect([...log, ...server.log].join()).toContain('the certificate is not for a client'));
     else await isReady(server);
   },
 );
@@ -108,35 +112,35 @@ test.each([
   ['https_handshake_timeout', 4_646],
   ['rpc_handshake_timeout', 4_647],
 ])('%s ends a silent connection', async (key, port) => {
-  const { clock, host } = await agents.start([
+  const { clock, host } = await embedAgent(cluster, [
     SERVER_ROLE,
     `limits { ${key} = "7h" } tls { http = true ${files('server-global')} }`,
   ]);
   const socket = await open(host, port);
   await clock.fireHours(7);
-  await soon(() => expect(socket.closed).toBe(true));
+  await eventually(() => expect(socket.closed).toBe(true));
 });
 
 test.each([
   ['http_max_conns_per_client', 4_646],
   ['rpc_max_conns_per_client', 4_647],
 ])('%s closes the connections above it', async (key, port) => {
-  const { host } = await agents.start([
+  const { host } = await embedAgent(cluster, [
     SERVER_ROLE,
     `limits { ${key} = 30 rpc_handshake_timeout = "1h" https_handshake_timeout = "1h" }`,
   ]);
   for (let i = 0; i < 32; i += 1) await open(host, port);
-  await soon(() => expect(sockets.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(2));
+  await eventually(() => expect(sockets.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(2));
 });
 
 test('dial_timeout ends a connection to a server that says nothing', async () => {
   const host = ownLoopbackHost();
   const silent = createServer((socket) => void sockets.push(socket.resume().on('error', () => undefined))).unref();
   await once(silent.listen(4_647, host), 'listening');
-  const { clock } = await agents.worker(`client { servers = ["${host}"] } rpc { dial_timeout = "7h" }`);
-  await soon(() => expect(sockets).not.toEqual([]));
+  const { clock } = await embedWorker(cluster, `client { servers = ["${host}"] } rpc { dial_timeout = "7h" }`);
+  await eventually(() => expect(sockets).not.toEqual([]));
   await clock.fireHours(7);
-  await soon(() => expect(sockets[0]?.closed).toBe(true));
+  await eventually(() => expect(sockets[0]?.closed).toBe(true));
   silent.close();
 });
 
@@ -146,17 +150,17 @@ test('a server pings every keep_alive_interval, and drops a node after connectio
   await proxy.start({ host: front, port: 4_647 });
   try {
     const rpc = 'rpc { keep_alive_interval = "7h" connection_write_timeout = "70h" }';
-    const server = await agents.server(`advertise { rpc = "${front}" } ${rpc}`, { host });
-    await agents.worker(`client { servers = ["${front}"] }`);
+    const server = await embedServer(cluster, `advertise { rpc = "${front}" } ${rpc}`, { host });
+    await embedWorker(cluster, `client { servers = ["${front}"] }`);
     await isReady(server);
     const [{ ID } = { ID: '' }] = await server.json<{ ID: string }[]>('/v1/nodes');
     const stats = `/v1/client/stats?node_id=${ID}`;
-    await soon(() => server.json(stats));
+    await eventually(() => server.json(stats));
     proxy.setFault('held');
     server.clock.shift(7 * HOUR_MS);
     await server.clock.fireHours(7);
     await server.clock.fireHours(70);
-    await soon(async () => expect((await server.ask(stats)).text).toMatch(/No path to node/));
+    await eventually(async () => expect((await server.ask(stats)).text).toMatch(/No path to node/));
   } finally {
     await proxy.stop();
   }
@@ -164,32 +168,34 @@ test('a server pings every keep_alive_interval, and drops a node after connectio
 
 test('start_join beside server_join must succeed', async () => {
   const nobody = ownLoopbackHost();
-  await expect(agents.server(`server { start_join = ["${nobody}"] }`)).rejects.toThrow(`failed to join ${nobody}`);
+  await expect(embedServer(cluster, `server { start_join = ["${nobody}"] }`)).rejects.toThrow(
+    `failed to join ${nobody}`,
+  );
 });
 
 test.each([
   'retry_join = ["HOST"] retry_max = 3 retry_interval = "9ms"',
   'server_join { retry_join = ["HOST"] retry_max = 3 retry_interval = "9ms" }',
 ])('a server with %s retries at once, and then gives up', async (text) => {
-  const { log } = await agents.start([SERVER_ROLE, `server { ${text.replace('HOST', ownLoopbackHost())} }`]);
-  await soon(() => expect(log.join()).toContain('max join retry exhausted, exiting: attempts=3'));
+  const { log } = await embedAgent(cluster, [SERVER_ROLE, `server { ${text.replace('HOST', ownLoopbackHost())} }`]);
+  await eventually(() => expect(log.join()).toContain('max join retry exhausted, exiting: attempts=3'));
   expect(log.join().match(/retry_ms=\d\b/g)).toHaveLength(2);
 });
 
 test('gossip_profile sets how often members gossip', async () => {
   const [lan, wan] = await Promise.all(
-    ['lan', 'wan'].map((name) => agents.server(`server { gossip_profile = "${name}" }`)),
+    ['lan', 'wan'].map((name) => embedServer(cluster, `server { gossip_profile = "${name}" }`)),
   );
-  await soon(() => expect([lan?.clock.has(200), wan?.clock.has(200)]).toEqual([true, false]));
+  await eventually(() => expect([lan?.clock.has(200), wan?.clock.has(200)]).toEqual([true, false]));
 });
 
 test('a server with rejoin_after_leave finds its pool again without addresses', async () => {
-  const stays = await agents.server('region = "a" server { gossip_profile = "local" }');
+  const stays = await embedServer(cluster, 'region = "a" server { gossip_profile = "local" }');
   const text = 'region = "b" server { gossip_profile = "local" rejoin_after_leave = true }';
-  const leaves = await agents.server(`${text} server { start_join = ["${stays.host}"] }`);
+  const leaves = await embedServer(cluster, `${text} server { start_join = ["${stays.host}"] }`);
   await leaves.agent.leave({ signal: AbortSignal.timeout(120_000) });
-  const back = await agents.server(text, { host: leaves.host });
-  await soon(async () => expect(await back.json('/v1/regions')).toEqual(['a', 'b']));
+  const back = await embedServer(cluster, text, { host: leaves.host });
+  await eventually(async () => expect(await back.json('/v1/regions')).toEqual(['a', 'b']));
 });
 
 test.each([
@@ -197,7 +203,7 @@ test.each([
   ['role_ttl', '/v1/acl/role/ROLE', { ID: 'ROLE', Name: 'r', Policies: [{ Name: 'nothing' }] }],
   ['policy_ttl', '/v1/acl/policy/read', { Name: 'read', Rules: 'agent { policy = "deny" }' }],
 ])('a worker keeps its answer for %s', async (key, path, change) => {
-  const server = await agents.server('acl { enabled = true }');
+  const server = await embedServer(cluster, 'acl { enabled = true }');
   const { SecretID: root } = await server.json<{ SecretID: string }>('/v1/acl/bootstrap', {});
   await server.json('/v1/acl/policy/read', { Name: 'read', Rules: 'agent { policy = "read" }' }, root);
   await server.json('/v1/acl/policy/nothing', { Name: 'nothing', Rules: 'agent { policy = "deny" }' }, root);
@@ -208,13 +214,13 @@ test.each([
     root,
   );
   const ttls = `token_ttl = "9h" role_ttl = "9h" policy_ttl = "9h" ${key} = "1h"`;
-  const worker = await agents.worker(`client { servers = ["${server.host}"] } acl { enabled = true ${ttls} }`);
+  const worker = await embedWorker(cluster, `client { servers = ["${server.host}"] } acl { enabled = true ${ttls} }`);
   const status = async () => (await worker.ask('/v1/agent/self', undefined, token.SecretID)).status;
-  await soon(async () => expect(await status()).toBe(200));
+  await eventually(async () => expect(await status()).toBe(200));
   const filled = (text: string): string => text.replace('ACCESSOR', token.AccessorID).replace('ROLE', ID);
   await server.json(filled(path), JSON.parse(filled(JSON.stringify(change))) as object, root);
   worker.clock.shift(HOUR_MS / 2);
   expect(await status()).toBe(200);
   worker.clock.shift(HOUR_MS);
-  await soon(async () => expect(await status()).toBe(403));
+  await eventually(async () => expect(await status()).toBe(403));
 });

@@ -1,16 +1,16 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { afterEach, expect, test } from '@jest/globals';
+import { eventually, skipUnless } from '@steppe/testing';
 import { networkInterfaces } from 'node:os';
 import { shellTask } from '../api/running-job.js';
-import type { ConfiguredAgent } from './configured-agents.js';
-import { ConfiguredAgents, soon } from './configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
 
-const agents = new ConfiguredAgents();
-afterEach(() => agents.stopAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const readyNode = ({ json }: ConfiguredAgent): Promise<string> =>
-  soon(async () => {
+  eventually(async () => {
     const [node] = await json<{ ID: string; Status: string }[]>('/v1/nodes');
     if (node?.Status !== 'ready') throw new Error('the node is not ready');
     return node.ID;
@@ -20,33 +20,33 @@ const submit = ({ json }: ConfiguredAgent, ID: string, rest: object = {}): Promi
   json('/v1/jobs', { Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [shellTask('main', 'exec sleep 600')] }], ...rest } });
 
 const running = ({ json }: ConfiguredAgent, id: string): Promise<void> =>
-  soon(async () => expect(await json(`/v1/job/${id}/allocations`)).toMatchObject([{ ClientStatus: 'running' }]));
+  eventually(async () => expect(await json(`/v1/job/${id}/allocations`)).toMatchObject([{ ClientStatus: 'running' }]));
 
 const blocked = ({ json }: ConfiguredAgent, id: string, metric: object): Promise<void> =>
-  soon(async () => {
+  eventually(async () => {
     expect(await json(`/v1/job/${id}/evaluations`)).toContainEqual(
       expect.objectContaining({ FailedTGAllocs: { g: expect.objectContaining(metric) } }),
     );
   });
 
 test('default_ineligible keeps work from a new node, but not after it was enabled', async () => {
-  const server = await agents.server('');
+  const server = await embedServer(cluster, '');
   const text = `client { servers = ["${server.host}"] default_ineligible = true }`;
-  const worker = await agents.worker(text);
+  const worker = await embedWorker(cluster, text);
   const path = `/v1/node/${await readyNode(server)}`;
   await submit(server, 'web');
   await blocked(server, 'web', { NodesEvaluated: 0 });
   await server.json(`${path}/eligibility`, { Eligibility: 'eligible' });
   await running(server, 'web');
   await worker.agent.stop();
-  await agents.worker(`${text} client { node_class = "again" }`, { host: worker.host });
-  await soon(async () =>
+  await embedWorker(cluster, `${text} client { node_class = "again" }`, { host: worker.host });
+  await eventually(async () =>
     expect(await server.json(path)).toMatchObject({ NodeClass: 'again', SchedulingEligibility: 'eligible' }),
   );
 });
 
 test('node_max_allocs blocks further allocations until one ends or is evicted', async () => {
-  const node = await agents.both('client { node_max_allocs = 1 }');
+  const node = await embedSingleNode(cluster, 'client { node_max_allocs = 1 }');
   expect(await node.json(`/v1/node/${await readyNode(node)}`)).toMatchObject({ NodeMaxAllocs: 1 });
   await submit(node, 'first');
   await running(node, 'first');
@@ -67,7 +67,7 @@ testWithIpv6.each([
   ['ipv4', '127.0.0.1'],
   ['ipv6', '::1'],
 ])('with preferred_address_family = %s, ports get the address %s', async (family, HostIP) => {
-  const node = await agents.both(`client { preferred_address_family = "${family}" }`);
+  const node = await embedSingleNode(cluster, `client { preferred_address_family = "${family}" }`);
   const Networks = [{ DynamicPorts: [{ Label: 'http' }] }];
   await submit(node, 'web', { TaskGroups: [{ Name: 'g', Networks, Tasks: [shellTask('main', 'exec sleep 600')] }] });
   await running(node, 'web');
@@ -80,14 +80,14 @@ test.each([
   [true, 0],
   [false, 1],
 ])('with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes', async (isOn, count) => {
-  const server = await agents.server('server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
-  const worker = await agents.worker(`client { servers = ["${server.host}"] gc_volumes_on_node_gc = ${isOn} }`);
+  const server = await embedServer(cluster, 'server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
+  const worker = await embedWorker(cluster, `client { servers = ["${server.host}"] gc_volumes_on_node_gc = ${isOn} }`);
   const path = `/v1/node/${await readyNode(server)}`;
   await server.json('/v1/volume/host/create', { Volume: { Name: 'v', PluginID: 'mkdir' } });
-  await soon(async () => expect(await server.json('/v1/volumes?type=host')).toMatchObject([{ State: 'ready' }]));
+  await eventually(async () => expect(await server.json('/v1/volumes?type=host')).toMatchObject([{ State: 'ready' }]));
   await worker.agent.stop();
   await server.clock.fireHours(101);
-  await soon(async () => {
+  await eventually(async () => {
     await server.json('/v1/system/gc', {});
     expect((await server.ask(path)).status).toBe(404);
   });
@@ -101,13 +101,16 @@ test.each([
   [WITH_META, { team_name: 'job', tier: 'task' }],
   [`${WITH_META} allowed_metadata_keys_in_metrics = ["team-name"]`, { team_name: 'job' }],
 ])('with telemetry { %s }, the metrics of a task get the labels %j', async (text, labels) => {
-  const node = await agents.both(`telemetry { publish_allocation_metrics = true disable_hostname = true ${text} }`);
+  const node = await embedSingleNode(
+    cluster,
+    `telemetry { publish_allocation_metrics = true disable_hostname = true ${text} }`,
+  );
   await submit(node, 'web', {
     Meta: { 'team-name': 'job', tier: 'job', job: 'forged', __name__: 'forged' },
     TaskGroups: [{ Name: 'g', Tasks: [shellTask('main', 'exec sleep 600', { Meta: { tier: 'task' } })] }],
   });
   const own = { alloc_id: expect.any(String), job: 'web', namespace: 'default', task: 'main', task_group: 'g' };
-  await soon(async () => {
+  await eventually(async () => {
     const { Gauges } = await node.json<{ Gauges: { Name: string; Labels: object }[] }>('/v1/metrics');
     const gauge = Gauges.find(({ Name }) => Name === 'nomad.client.allocs.memory.allocated');
     expect(gauge?.Labels).toEqual({ ...own, ...labels });

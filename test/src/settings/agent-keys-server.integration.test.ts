@@ -1,23 +1,24 @@
-import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE, EVALUATION_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { eventually } from '@steppe/testing';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jobOf, nodeOf, uuidOf } from '../api/scheduling-agent.js';
-import type { ConfiguredAgent } from './configured-agents.js';
-import { ConfiguredAgents, SERVER_ROLE, soon } from './configured-agents.js';
-import { ObservedClock } from './observed-clock.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedAgent, embedServer, embedSingleNode, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
+import { ObservedClock } from '../kit/observed-clock.js';
 
-const agents = new ConfiguredAgents();
-afterEach(() => agents.stopAll());
-afterAll(() => agents.removeFiles());
+const cluster = new Cluster();
+afterEach(() => cluster.stop());
 
 const COLLECTION_MS = 5 * 60_000;
 const LMDB = 'state { engine = "lmdb" }';
 
 const evaluation =
   (type: string) =>
-  async ({ state, clock }: ConfiguredAgent) => {
+  async ({ stateStore, clock }: ConfiguredAgent) => {
     const row = {
       ...EVALUATION_WIRE.empty,
       id: uuidOf(1),
@@ -28,7 +29,7 @@ const evaluation =
       priority: 50,
       triggeredBy: 'job-register',
     };
-    await state().transact((tx) => tx.put(EVALUATIONS, { ...row, modifyTimeMs: Math.floor(clock.now()) }));
+    await stateStore().transact((tx) => tx.put(EVALUATIONS, { ...row, modifyTimeMs: Math.floor(clock.now()) }));
     return `/v1/evaluation/${row.id}`;
   };
 
@@ -49,13 +50,13 @@ const GARBAGE: Readonly<Record<string, (server: ConfiguredAgent) => Promise<stri
     await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
     return '/v1/job/stopped';
   },
-  node_gc_threshold: async ({ state, clock }) => {
+  node_gc_threshold: async ({ stateStore, clock }) => {
     const statusUpdatedAt = Math.floor(clock.now() / 1_000);
-    await state().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { status: 'down', statusUpdatedAt })));
+    await stateStore().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { status: 'down', statusUpdatedAt })));
     return `/v1/node/${uuidOf(1)}`;
   },
-  deployment_gc_threshold: async ({ state, clock }) => {
-    await state().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'successful', clock.now())));
+  deployment_gc_threshold: async ({ stateStore, clock }) => {
+    await stateStore().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'successful', clock.now())));
     return `/v1/deployment/${uuidOf(1)}`;
   },
 };
@@ -63,10 +64,10 @@ const GARBAGE: Readonly<Record<string, (server: ConfiguredAgent) => Promise<stri
 test.each(Object.entries(GARBAGE))(
   'a short %s collects what the default would keep for an hour or more',
   async (key, create) => {
-    const server = await agents.server(`server { ${key} = "1ms" }`);
+    const server = await embedServer(cluster, `server { ${key} = "1ms" }`);
     const path = await create(server);
     expect((await server.ask(path)).status).toBe(200);
-    await soon(async () => {
+    await eventually(async () => {
       await server.clock.fire(COLLECTION_MS);
       expect((await server.ask(path)).status).toBe(404);
     });
@@ -74,9 +75,9 @@ test.each(Object.entries(GARBAGE))(
 );
 
 test('dead jobs are collected every job_gc_interval', async () => {
-  const { ask, clock, json } = await agents.server('server { job_gc_interval = "7h" job_gc_threshold = "1ms" }');
+  const { ask, clock, json } = await embedServer(cluster, 'server { job_gc_interval = "7h" job_gc_threshold = "1ms" }');
   await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
-  await soon(async () => {
+  await eventually(async () => {
     await clock.fireHours(7);
     expect((await ask('/v1/job/stopped')).status).toBe(404);
   });
@@ -86,9 +87,10 @@ test.each([
   [100, false],
   [3_000, true],
 ])('with event_buffer_size = %i, the event before 2100 writes is replayed: %s', async (size, isKept) => {
-  const { host, json, state } = await agents.server(`server { event_buffer_size = ${size} }`);
+  const { host, json, stateStore } = await embedServer(cluster, `server { event_buffer_size = ${size} }`);
   await json('/v1/jobs', { Job: jobOf('early', { Stop: true }) });
-  for (let i = 0; i < 2_100; i += 1) await state().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'failed', i)));
+  for (let i = 0; i < 2_100; i += 1)
+    await stateStore().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'failed', i)));
   await json('/v1/jobs', { Job: jobOf('late', { Stop: true }) });
   const { body } = await fetch(`http://${host}:4646/v1/event/stream?topic=Job&index=1`);
   let text = '';
@@ -100,8 +102,11 @@ test.each([
 });
 
 test('tokens expire within the configured limits, and are collected after acl_token_gc_threshold', async () => {
-  const { ask, clock, json } = await agents.server(`server { acl_token_gc_threshold = "1ms" }
-    acl { enabled = true token_min_expiration_ttl = "2ms" token_max_expiration_ttl = "1h" }`);
+  const { ask, clock, json } = await embedServer(
+    cluster,
+    `server { acl_token_gc_threshold = "1ms" }
+    acl { enabled = true token_min_expiration_ttl = "2ms" token_max_expiration_ttl = "1h" }`,
+  );
   const { SecretID: root } = await json<{ SecretID: string }>('/v1/acl/bootstrap', {});
   const create = (ExpirationTTL: string) =>
     ask('/v1/acl/token', { Name: 'brief', Type: 'management', ExpirationTTL }, root);
@@ -110,36 +115,40 @@ test('tokens expire within the configured limits, and are collected after acl_to
   ]);
   expect((await create('30s')).status).toBe(200);
   clock.shift(2 * 60_000);
-  await soon(async () => {
+  await eventually(async () => {
     await clock.fire(COLLECTION_MS);
     expect(await json('/v1/acl/tokens', undefined, root)).toHaveLength(1);
   });
 });
 
 test('root keys are rotated and deleted at their thresholds, every root_key_gc_interval', async () => {
-  const { clock, json } = await agents.server(
+  const { clock, json } = await embedServer(
+    cluster,
     'server { root_key_gc_interval = "7h" root_key_rotation_threshold = "1ms" root_key_gc_threshold = "1ms" }',
   );
   const ids = async () => (await json<{ KeyID: string }[]>('/v1/operator/keyring/keys')).map(({ KeyID }) => KeyID);
-  const [first] = await soon(async () => {
+  const [first] = await eventually(async () => {
     const found = await ids();
     expect(found).not.toEqual([]);
     return found;
   });
-  await soon(async () => {
+  await eventually(async () => {
     await clock.fireHours(7);
     expect(await ids()).not.toContain(first);
   });
 });
 
 test('jobs get and obey the configured priorities, count, size of the source and number of versions', async () => {
-  const { ask, json } = await agents.server(`server {
+  const { ask, json } = await embedServer(
+    cluster,
+    `server {
     job_default_priority = 7
     job_max_priority = 200
     job_max_count = 3
     job_max_source_size = "10B"
     job_tracked_versions = 2
-  }`);
+  }`,
+  );
   const Submission = { Source: 'more than ten bytes', Format: 'hcl2' };
   expect(await json('/v1/jobs', { Job: jobOf('web', { Priority: 0 }), Submission })).toMatchObject({
     Warnings: expect.stringMatching(/exceeds/),
@@ -169,7 +178,8 @@ const LATE_GROUP = {
 
 test('deploy_query_rate_limit spaces the looks at deployments', async () => {
   const gapMs = 800;
-  const { clock, json, state } = await agents.server(
+  const { clock, json, stateStore } = await embedServer(
+    cluster,
     `server { deploy_query_rate_limit = ${1_000 / gapMs} enabled_schedulers = ["batch"] }`,
     {
       clock: new ObservedClock([gapMs]),
@@ -190,14 +200,16 @@ test('deploy_query_rate_limit spaces the looks at deployments', async () => {
       };
     }),
   );
-  await state().transact((tx) => overdue.map((deployment) => tx.put(DEPLOYMENTS, deployment)));
-  await soon(async () => expect(await statuses()).toEqual(['failed', 'running']));
+  await stateStore().transact((tx) => overdue.map((deployment) => tx.put(DEPLOYMENTS, deployment)));
+  await eventually(async () => expect(await statuses()).toEqual(['failed', 'running']));
   await clock.fire(gapMs);
-  await soon(async () => expect(await statuses()).toEqual(['failed', 'failed']));
+  await eventually(async () => expect(await statuses()).toEqual(['failed', 'failed']));
 });
 
 test('a new region starts with default_scheduler_config and autopilot', async () => {
-  const { json } = await agents.server(`
+  const { json } = await embedServer(
+    cluster,
+    `
     server {
       default_scheduler_config {
         scheduler_algorithm = "spread"
@@ -219,7 +231,8 @@ test('a new region starts with default_scheduler_config and autopilot', async ()
       last_contact_threshold = "8s"
       max_trailing_logs = 9
       min_quorum = 5
-    }`);
+    }`,
+  );
   expect(await json('/v1/operator/scheduler/configuration')).toMatchObject({
     SchedulerConfig: {
       SchedulerAlgorithm: 'spread',
@@ -235,7 +248,7 @@ test('a new region starts with default_scheduler_config and autopilot', async ()
       },
     },
   });
-  await soon(async () => {
+  await eventually(async () => {
     expect(await json('/v1/operator/autopilot/configuration')).toMatchObject({
       CleanupDeadServers: false,
       ServerStabilizationTime: '7s',
@@ -250,9 +263,11 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
   const spawnSchedulerThread = jest.fn((): never => {
     throw new Error('no threads here');
   });
-  const { json } = await agents.server(`server { scheduler_threads = ${isOn} }`, { machine: { spawnSchedulerThread } });
+  const { json } = await embedServer(cluster, `server { scheduler_threads = ${isOn} }`, {
+    machine: { spawnSchedulerThread },
+  });
   const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: jobOf('web') });
-  await soon(async () => {
+  await eventually(async () => {
     const { Status } = await json<{ Status: string }>(`/v1/evaluation/${EvalID}`);
     expect(Status === 'complete' || spawnSchedulerThread.mock.calls.length > 0).toBe(true);
   });
@@ -260,9 +275,9 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
 });
 
 test('only the enabled_schedulers work', async () => {
-  const { json } = await agents.server('server { enabled_schedulers = ["batch"] }');
+  const { json } = await embedServer(cluster, 'server { enabled_schedulers = ["batch"] }');
   for (const Type of ['service', 'batch']) await json('/v1/jobs', { Job: jobOf(Type, { Type }) });
-  await soon(async () =>
+  await eventually(async () =>
     expect(await json('/v1/job/batch/evaluations')).toContainEqual(expect.objectContaining({ Status: 'complete' })),
   );
   expect(await json('/v1/job/service/evaluations')).toMatchObject([{ Status: 'pending' }]);
@@ -275,55 +290,56 @@ async function heartbeatTtlOf({ json }: ConfiguredAgent): Promise<string> {
 }
 
 test('a node is down after min_heartbeat_ttl and heartbeat_grace', async () => {
-  const server = await agents.server('server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
-  const worker = await agents.worker(`client { servers = ["${server.host}"] }`);
-  await soon(async () => expect(await heartbeatTtlOf(worker)).toMatch(/^1h/));
+  const server = await embedServer(cluster, 'server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
+  const worker = await embedWorker(cluster, `client { servers = ["${server.host}"] }`);
+  await eventually(async () => expect(await heartbeatTtlOf(worker)).toMatch(/^1h/));
   await worker.agent.stop();
   await server.clock.fireHours(101);
-  await soon(async () => expect(await statusOfNode(server)).toBe('down'));
+  await eventually(async () => expect(await statusOfNode(server)).toBe('down'));
 });
 
 test('max_heartbeats_per_second lengthens the time between heartbeats', async () => {
-  const server = await agents.both('server { min_heartbeat_ttl = "10ms" max_heartbeats_per_second = 1 }');
-  await soon(async () => expect(await heartbeatTtlOf(server)).toMatch(/^[12](\.\d+)?s$/));
+  const server = await embedSingleNode(cluster, 'server { min_heartbeat_ttl = "10ms" max_heartbeats_per_second = 1 }');
+  await eventually(async () => expect(await heartbeatTtlOf(server)).toMatch(/^[12](\.\d+)?s$/));
 });
 
 test('a new leader gives nodes failover_heartbeat_ttl, and finds its state in server.data_dir', async () => {
-  const directory = join(agents.directory, 'own');
+  const directory = join(cluster.directory, 'own');
   const text = `server { failover_heartbeat_ttl = "7h" data_dir = "${directory}" ${LMDB} }`;
-  const first = await agents.server(text);
-  await first.state().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1))));
+  const first = await embedServer(cluster, text);
+  await first.stateStore().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1))));
   await first.agent.stop();
-  const second = await agents.server(text);
+  const second = await embedServer(cluster, text);
   expect([await statusOfNode(second), existsSync(join(second.dataDir, 'server'))]).toEqual(['ready', false]);
   await second.clock.fireHours(7);
-  await soon(async () => expect(await statusOfNode(second)).toBe('down'));
+  await eventually(async () => expect(await statusOfNode(second)).toBe('down'));
 });
 
 test('variables can only be read with the secret_file that they were written with', async () => {
-  const secret = join(agents.directory, 'secret');
+  const secret = join(cluster.directory, 'secret');
   const text = `server { ${LMDB} state { secret_file = "${secret}" } }`;
   writeFileSync(secret, 'a'.repeat(32));
-  const first = await agents.server(text);
-  await soon(() => first.json('/v1/var/a', { Items: { k: 'v' } }));
+  const first = await embedServer(cluster, text);
+  await eventually(() => first.json('/v1/var/a', { Items: { k: 'v' } }));
   await first.agent.stop();
   writeFileSync(secret, 'b'.repeat(32));
-  const read = agents.start([SERVER_ROLE, text], undefined, { host: first.host }).then(({ json }) => json('/v1/var/a'));
+  const read = embedAgent(cluster, [SERVER_ROLE, text], { host: first.host }).then(({ json }) => json('/v1/var/a'));
   await expect(read).rejects.toThrow(/secret/);
 });
 
 test('backups are saved at their interval, and only so many are kept', async () => {
-  const { agent, clock, dataDir, json } = await agents.server(
+  const { agent, clock, dataDir, json } = await embedServer(
+    cluster,
     `server { ${LMDB} state { backups { interval = "7h" keep = 1 } } }`,
   );
   const saved = () => readdirSync(join(dataDir, 'server', 'backups')).filter((name) => name.endsWith('.snap'));
   // The first is saved after a minute.
   await clock.fire(60_000);
-  await soon(() => expect(saved()).toHaveLength(1));
+  await eventually(() => expect(saved()).toHaveLength(1));
   const [first] = saved();
   await json('/v1/jobs', { Job: jobOf('web') });
   await clock.fireHours(7);
-  await soon(() => expect(saved()).not.toContain(first));
+  await eventually(() => expect(saved()).not.toContain(first));
   await agent.stop();
   expect(saved()).toHaveLength(1);
 });

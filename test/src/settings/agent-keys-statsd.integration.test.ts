@@ -1,21 +1,23 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { ownLoopbackHost } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { jobOf } from '../api/scheduling-agent.js';
-import { ConfiguredAgents, soon } from './configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import { embedServer } from '../kit/configured-agent.js';
 
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 const listeners: { close(): void }[] = [];
 afterAll(async () => {
-  await agents.stopAll();
+  await cluster.stop();
   for (const listener of listeners) listener.close();
-  agents.removeFiles();
 });
 
 test('pushes metrics to StatsD, Statsite and DogStatsD, also after they were down', async () => {
   const host = ownLoopbackHost();
-  const { json, log } = await agents.server(`name = "own"
+  const { json, log } = await embedServer(
+    cluster,
+    `name = "own"
     telemetry {
       collection_interval = "100ms"
       use_node_name = true
@@ -23,9 +25,10 @@ test('pushes metrics to StatsD, Statsite and DogStatsD, also after they were dow
       datadog_address = "${host}:8126"
       statsite_address = "${host}:8127"
       datadog_tags = ["env:prod"]
-    }`);
+    }`,
+  );
   const warnings = () => log.filter((line) => line.includes('failed to push metrics'));
-  await soon(() => expect(warnings()).toHaveLength(3));
+  await eventually(() => expect(warnings()).toHaveLength(3));
 
   const received = { statsd: '', datadog: '', statsite: '' };
   const udp = (name: 'statsd' | 'datadog', port: number) =>
@@ -34,7 +37,7 @@ test('pushes metrics to StatsD, Statsite and DogStatsD, also after they were dow
     socket.on('data', (data) => (received.statsite += data.toString())).on('error', () => undefined),
   );
   listeners.push(udp('statsd', 8125), udp('datadog', 8126), tcp.listen(8127, host));
-  await soon(async () => {
+  await eventually(async () => {
     await json('/v1/jobs', { Job: jobOf('web') });
     for (const text of [received.statsd, received.statsite]) {
       expect(text).toMatch(/^nomad\.nomad\.job_summary\.queued\.web\.\w+\.default\.own:\d+\|g$/m);

@@ -1,10 +1,9 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
-import { ownLoopbackHost, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { finished, steppe, steppeWorker } from '../e2e/built-agent.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import type { App } from '../kit/programs.js';
+import { finished, steppe } from '../kit/programs.js';
 import { AGENT_KEYS } from './agent-keys.js';
 import type { SchemaKey } from './agent-schema.js';
 import { AGENT_SCHEMA_KEYS, PLUGIN_SCHEMA_KEYS } from './agent-schema.js';
@@ -46,44 +45,38 @@ test('exactly the unsupported keys produce a warning, each one alone and even wi
 });
 
 describe('a file with all unsupported keys', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-keys-'));
-  afterAll(() => removeDirectory(directory));
+  const cluster = new Cluster();
+  afterAll(() => cluster.stop());
   const unsupported = ALL.filter(isUnsupported);
   const unreported = (text: string) => unsupported.filter((key) => !isReported(key, text)).map(({ key }) => key);
 
-  function write(role: string, { isComplete = true } = {}): string {
-    const host = ownLoopbackHost();
-    const file = join(directory, `${role}.hcl`);
-    const own = `data_dir = "${join(directory, role)}" bind_addr = "${host}" ${role} { enabled = true }
-      advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
+  const allKeys = unsupported.map(({ text }) => text).join('\n');
+
+  function addAgent(app: App): BuiltAgent {
+    const config = `${app === 'server' ? 'server' : 'client'} { enabled = true }
       consul { enabled = false }
       client { options { "driver.allowlist" = "raw_exec" } }`;
-    writeFileSync(file, [own, ...(isComplete ? unsupported.map(({ text }) => text) : [])].join('\n'));
-    return file;
+    return cluster.add({ app, config });
   }
 
   test('is valid, with a warning for each', async () => {
-    const { code, text } = await finished(steppe('config', 'validate', write('server')));
+    const { code, text } = await finished(steppe('config', 'validate', addAgent('server').writeConfig(allKeys)));
     expect([code, unreported(text)]).toEqual([0, []]);
   });
 
   test('starts a worker, which warns about each', async () => {
-    const worker = steppeWorker(`-config=${write('client')}`);
-    await worker.waitFor('==> Steppe agent started!');
-    worker.kill('SIGTERM');
-    await worker.exit;
-    expect(unreported(worker.output)).toEqual([]);
+    const worker = await addAgent('worker').start({ config: allKeys });
+    await worker.stop('SIGTERM');
+    expect(unreported(worker.program.output)).toEqual([]);
   });
 
   test('is warned about when a server reloads it', async () => {
-    const server = steppe('agent', `-config=${write('server', { isComplete: false })}`);
-    await server.waitFor('==> Steppe agent started!');
-    write('server');
-    server.kill('SIGHUP');
-    await server.waitFor('unless an extension reads them');
-    await server.waitFor('no effect in Steppe');
-    server.kill('SIGTERM');
-    await server.exit;
-    expect(unreported(server.output)).toEqual([]);
+    const server = await addAgent('server').start();
+    server.writeConfig(allKeys);
+    server.program.kill('SIGHUP');
+    await server.program.waitFor('unless an extension reads them');
+    await server.program.waitFor('no effect in Steppe');
+    await server.stop('SIGTERM');
+    expect(unreported(server.program.output)).toEqual([]);
   });
 });

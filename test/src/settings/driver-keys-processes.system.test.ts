@@ -5,19 +5,22 @@ import { once } from 'node:events';
 import { readlinkSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { BuiltNode, shell } from './built-node.js';
+import { Cluster } from '../kit/cluster.js';
+import { runBatchTask, shell, startSingleNode } from '../kit/single-node.js';
 import { DRIVER_KEYS } from './driver-keys.js';
 
 const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
 const TOOL = '#!/bin/sh\necho ran\n';
-const node = new BuiltNode();
+const cluster = new Cluster();
+const node = cluster.add();
 const files = createServer((_, response) => response.end(TOOL));
 
 beforeAll(async () => {
   await once(files.listen(8_000, node.host), 'listening');
   const denied = 'denied_host_uids = "1" denied_host_gids = "2"';
-  await node.start(
+  await startSingleNode(
+    node,
     `client { options { "driver.allowlist" = "raw_exec,exec,node" "alloc_dir.mounts" = "false" } }
      plugin "raw_exec" { config { enabled = true denied_envvars = ["OF_NODE"] ${denied} } }
      plugin "exec" { config { allow_caps = ["chown", "net_admin"] allowed_modes { pid = ["host"] ipc = ["host"] } ${denied} } }`,
@@ -25,7 +28,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   files.close();
-  await node.remove();
+  await cluster.stop('SIGTERM');
 });
 
 const ARTIFACT = { Artifacts: [{ GetterSource: `http://${node.host}:8000/tool` }] };
@@ -40,20 +43,23 @@ describe.each(canIsolate ? ['raw_exec', 'exec'] : ['raw_exec'])('the command of 
     ['${NOMAD_SECRETS_DIR}/tool', template('secrets/tool')],
     ['${NOMAD_ALLOC_DIR}/tool', template('../alloc/tool')],
   ])('%s gets the execute bit', async (command, rest) => {
-    expect(await node.run(driver, { command }, rest)).toMatchObject({ status: 'complete', output: 'ran' });
+    expect(await runBatchTask(node, driver, { command }, rest)).toMatchObject({ status: 'complete', output: 'ran' });
   });
 });
 
 test.concurrent('a command outside of the allocation keeps its mode', async () => {
-  const command = join(node.directory, 'tool');
+  const command = join(cluster.directory, 'tool');
   writeFileSync(command, TOOL, { mode: 0o644 });
-  expect([(await node.run('raw_exec', { command })).status, statSync(command).mode & 0o111]).toEqual(['failed', 0]);
+  expect([(await runBatchTask(node, 'raw_exec', { command })).status, statSync(command).mode & 0o111]).toEqual([
+    'failed',
+    0,
+  ]);
 });
 
 test.concurrent('raw_exec runs its command in work_dir, without denied variables and with oom_score_adj', async () => {
   const script = 'pwd; echo "[$OF_NODE$OF_TASK$KEPT]"; until grep -x 77 /proc/$$/oom_score_adj; do sleep 0.1; done';
   const config = shell(script, { work_dir: '/usr', denied_envvars: ['OF_TASK'], oom_score_adj: 77 });
-  const { output } = await node.run('raw_exec', config, { Env: { OF_NODE: 'a', OF_TASK: 'b', KEPT: 'c' } });
+  const { output } = await runBatchTask(node, 'raw_exec', config, { Env: { OF_NODE: 'a', OF_TASK: 'b', KEPT: 'c' } });
   expect(output).toBe('/usr\n[c]\n77');
 });
 
@@ -62,7 +68,8 @@ test.concurrent('raw_exec names its unsupported settings in an event', async () 
     key.startsWith('raw_exec.task.'),
   );
   const names = keys.map((key) => key.replace('raw_exec.task.', ''));
-  const { events, status } = await node.run(
+  const { events, status } = await runBatchTask(
+    node,
     'raw_exec',
     shell('true', Object.fromEntries(names.map((name) => [name, 'a']))),
   );
@@ -74,7 +81,8 @@ test.concurrent.each([
   ['thread', 'false'],
 ])('node runs its module with its args in a %s', async (isolation, isMain) => {
   const source = `import { isMainThread } from 'node:worker_threads'; export default ({ args }) => console.log(args[0], isMainThread);`;
-  const { output } = await node.run(
+  const { output } = await runBatchTask(
+    node,
     'node',
     { module: 'local/a.mjs', args: ['last'], isolation },
     template('local/a.mjs', source),
@@ -84,7 +92,8 @@ test.concurrent.each([
 
 test.concurrent('node ends a module that blocks for longer than its heartbeat', async () => {
   const source = 'export default () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); };';
-  const { events } = await node.run(
+  const { events } = await runBatchTask(
+    node,
     'node',
     { module: 'local/a.mjs', heartbeat: '700ms' },
     template('local/a.mjs', source),
@@ -105,7 +114,9 @@ describeWithNamespaces('with root and namespaces', () => {
     ['exec', 'daemon', 'uid 1'],
     ['exec', 'bin', 'gid 2'],
   ])('%s refuses the user %s for its denied %s', async (driver, User, id) => {
-    expect((await node.run(driver, shell('true'), { User })).events).toContain(`running as ${id} is disallowed`);
+    expect((await runBatchTask(node, driver, shell('true'), { User })).events).toContain(
+      `running as ${id} is disallowed`,
+    );
   });
 
   test.concurrent('exec runs its command in work_dir, with the capabilities that task and node choose', async () => {
@@ -114,25 +125,30 @@ describeWithNamespaces('with root and namespaces', () => {
       cap_add: ['net_admin'],
       cap_drop: ['chown'],
     });
-    expect((await node.run('exec', config)).output).toBe('/local\nCapEff:\t0000000000001000');
+    expect((await runBatchTask(node, 'exec', config)).output).toBe('/local\nCapEff:\t0000000000001000');
   });
 
   test.concurrent.each(['pid', 'ipc'])(
     'exec shares the %s namespace with a task that asks, if allowed_modes lets it',
     async (kind) => {
-      expect(shared((await node.run('exec', shell(NAMESPACES, { [`${kind}_mode`]: 'host' }))).output)).toEqual([kind]);
+      expect(
+        shared((await runBatchTask(node, 'exec', shell(NAMESPACES, { [`${kind}_mode`]: 'host' }))).output),
+      ).toEqual([kind]);
     },
   );
 
   test.concurrent('exec has the default modes of the node, and the older option enables raw_exec', async () => {
-    const other = new BuiltNode();
+    const other = cluster.add();
     try {
-      await other.start(`plugin "exec" { config { default_pid_mode = "host" default_ipc_mode = "host" } }
-        client { options { "driver.denylist" = "docker,podman" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" } }`);
-      expect(shared((await other.run('exec', shell(NAMESPACES))).output)).toEqual(['pid', 'ipc']);
-      expect((await other.run('raw_exec', shell('true'))).status).toBe('complete');
+      await startSingleNode(
+        other,
+        `plugin "exec" { config { default_pid_mode = "host" default_ipc_mode = "host" } }
+        client { options { "driver.denylist" = "docker,podman" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" } }`,
+      );
+      expect(shared((await runBatchTask(other, 'exec', shell(NAMESPACES))).output)).toEqual(['pid', 'ipc']);
+      expect((await runBatchTask(other, 'raw_exec', shell('true'))).status).toBe('complete');
     } finally {
-      await other.remove();
+      await other.stop('SIGTERM');
     }
   });
 });

@@ -1,5 +1,5 @@
 import { eventually } from '@steppe/testing';
-import { getJson, request } from '../e2e/cluster-agents.js';
+import { getJson, request } from '../kit/requests.js';
 
 interface TaskState {
   readonly State: string;

@@ -6,17 +6,17 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { ClusterAgents } from '../e2e/cluster-agents.js';
+import { Cluster } from '../kit/cluster.js';
 import type { Alloc, JobParts } from './job-api.js';
 import { block, JobApi, taskBlock } from './job-api.js';
 
 const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const host = ownLoopbackHost();
 const api = new JobApi(() => `http://${host}:4646`);
-const volume = join(agents.folder, 'volume');
+const volume = join(cluster.directory, 'volume');
 
 const fixture = (name: string): Buffer =>
   readFileSync(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
@@ -26,13 +26,13 @@ const files = createServer({ cert: fixture('stranger'), key: fixture('stranger-k
 );
 
 beforeAll(async () => {
-  chmodSync(agents.folder, 0o755);
+  chmodSync(cluster.directory, 0o755);
   mkdirSync(volume);
   chmodSync(volume, 0o777);
   writeFileSync(join(volume, 'file'), 'of the node\n');
   if (canIsolate) spawnSync('mount', ['--bind', '--make-shared', volume, volume]);
   await once(files.listen(0, host), 'listening');
-  const rest = `
+  const config = `
     client {
       enabled = true
       network_interface = "lo"
@@ -43,7 +43,7 @@ beforeAll(async () => {
       host_volume "shared" { path = "${volume}" }
     }
     plugin "raw_exec" { config { enabled = true } }`;
-  await agents.server({ name: 'one', host, seeds: [], region: 'one', server: 'bootstrap_expect = 1', rest });
+  await cluster.addServer({ name: 'one', host, config }).start();
   await eventually(async () => expect(await api.get('nodes')).toMatchObject([{ Status: 'ready' }]));
   await api.put('namespace/team', { Name: 'team' });
   await api.put('operator/scheduler/configuration', { MemoryOversubscriptionEnabled: true });
@@ -56,9 +56,8 @@ afterAll(async () => {
     expect(allocs.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
   });
   await api.put('client/gc');
-  await agents.killAll();
+  await cluster.stop();
   if (canIsolate) spawnSync('umount', [volume]);
-  agents.removeFiles();
 });
 
 const BATCH = 'type = "batch"';

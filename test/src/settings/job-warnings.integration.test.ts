@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
-import { finished, steppe } from '../e2e/built-agent.js';
+import { finished, steppe } from '../kit/programs.js';
 import type { Evaluation, JobParts } from './job-api.js';
 import { block, JobApi, jobFile } from './job-api.js';
 import type { KeyLimit } from './job-key-limits.js';

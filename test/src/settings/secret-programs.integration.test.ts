@@ -1,26 +1,28 @@
 import { afterAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ConfiguredAgents, soon } from './configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import { embedSingleNode } from '../kit/configured-agent.js';
 
-const agents = new ConfiguredAgents();
-afterAll(async () => {
-  await agents.stopAll();
-  agents.removeFiles();
-});
+const cluster = new Cluster();
+afterAll(() => cluster.stop());
 
 const PROGRAM = `#!/bin/sh
 if [ "$1" = fingerprint ]; then echo '{"type": "secrets", "version": "0.1.0"}'
 else echo "{\\"result\\": {\\"key\\": \\"$2-of-$NOMAD_JOB_ID-in-$REGION\\"}}"; fi`;
 
 test('programs in common_plugin_dir provide secrets, and a reload finds changes', async () => {
-  const directory = join(agents.directory, 'plugins/secrets');
+  const directory = join(cluster.directory, 'plugins/secrets');
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'first'), PROGRAM, { mode: 0o755 });
-  const { json, ask } = await agents.both(`plugin "raw_exec" { config { enabled = true } }
-    client { common_plugin_dir = "${join(directory, '..')}" }`);
+  const { json, ask } = await embedSingleNode(
+    cluster,
+    `plugin "raw_exec" { config { enabled = true } }
+    client { common_plugin_dir = "${join(directory, '..')}" }`,
+  );
   const offers = (...names: readonly string[]): Promise<void> =>
-    soon(async () => {
+    eventually(async () => {
       const [node] = await json<{ ID: string }[]>('/v1/nodes');
       const { Attributes } = await json<{ Attributes: object }>(`/v1/node/${node?.ID}`);
       const found = Object.keys(Attributes).flatMap((key) => /^plugins\.secrets\.(\w+)\./.exec(key)?.[1] ?? []);
@@ -33,7 +35,7 @@ test('programs in common_plugin_dir provide secrets, and a reload finds changes'
   expect(await ask('/v1/agent/reload', {})).toMatchObject({ status: 200 });
   await offers('nomad', 'second', 'vault');
 
-  const output = join(agents.directory, 'output');
+  const output = join(cluster.directory, 'output');
   const task = {
     Name: 'main',
     Driver: 'raw_exec',
@@ -43,5 +45,5 @@ test('programs in common_plugin_dir provide secrets, and a reload finds changes'
     Templates: [{ DestPath: 'local/file', EmbeddedTmpl: '{{ (secretFrom "second" "api" "REGION=us").key }}' }],
   };
   await json('/v1/jobs', { Job: { ID: 'web', Type: 'batch', TaskGroups: [{ Name: 'g', Tasks: [task] }] } });
-  await soon(() => expect(readFileSync(output, 'utf8')).toBe('db-of-web-in-eu api-of-web-in-us\n'));
+  await eventually(() => expect(readFileSync(output, 'utf8')).toBe('db-of-web-in-eu api-of-web-in-us\n'));
 });

@@ -2,11 +2,13 @@ import { afterAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { getJson, request } from '../e2e/cluster-agents.js';
-import { BuiltNode, shell } from '../settings/built-node.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
+import { shell, startSingleNode } from '../kit/single-node.js';
 
-const node = new BuiltNode();
-afterAll(() => node.remove());
+const cluster = new Cluster();
+const node = cluster.add();
+afterAll(() => cluster.stop('SIGTERM'));
 
 const CLIENT =
   'client { options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" } }';
@@ -31,12 +33,11 @@ async function deploy(version: number): Promise<string> {
 }
 
 test('an allocation in the directory of earlier releases keeps running, hands over its disk and is collected', async () => {
-  const [legacy, current] = [join(node.directory, 'data/client/alloc'), join(node.directory, 'data/alloc')];
-  const first = await node.start(`${CLIENT} client { alloc_dir = "${legacy}" }`);
+  const [legacy, current] = [join(node.dataDir, 'client/alloc'), join(node.dataDir, 'alloc')];
+  await startSingleNode(node, `${CLIENT} client { alloc_dir = "${legacy}" }`);
   const old = await deploy(0);
-  first.kill('SIGKILL');
-  await first.exit;
-  await node.start(CLIENT);
+  await node.stop('SIGKILL');
+  await startSingleNode(node, CLIENT);
 
   const pids = async (): Promise<readonly string[]> =>
     (await request(`${node.url}/v1/client/fs/cat/${old}?path=alloc/logs/main.stdout.0`)).text.match(/^\d+\n/gm) ?? [];

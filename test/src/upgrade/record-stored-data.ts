@@ -3,13 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { MANAGEMENT_TOKEN, RegionOperator } from './region-operator.js';
+import { startEtcd, startRelease } from './release-agents.js';
 import type { Release } from './releases.js';
 import { buildRelease, RELEASES, SECURE_RELEASES } from './releases.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { populateSecure } from './secure-workload.js';
 import type { StoredRegion } from './stored-regions.js';
 import { archiveOf, NEUTRAL, secureArchiveOf, snapshotOf, STORED_REGIONS } from './stored-regions.js';
-import { MANAGEMENT_TOKEN, TestRegion } from './test-region.js';
 import { populate } from './workload.js';
 
 const INSIDE = '--in-namespaces';
@@ -20,12 +21,12 @@ const run = (program: string, ...args: readonly string[]): void =>
 async function record(stored: StoredRegion): Promise<void> {
   const { release, engine, agents, etcd } = stored;
   const checkout = join(NEUTRAL, release);
-  const region = new TestRegion(join(NEUTRAL, `${release}-${engine}`), agents[0].host);
-  mkdirSync(region.directory);
-  if (etcd !== undefined) region.startEtcd(etcd);
+  const region = new RegionOperator(join(NEUTRAL, `${release}-${engine}`), agents[0].host);
+  mkdirSync(region.cluster.directory);
+  if (etcd !== undefined) startEtcd(region.cluster, etcd);
   const joining = `\nserver_join {\nretry_join = ["${agents[0].host}"]\nretry_interval = "1s"\n}`;
   for (const [i, agent] of agents.entries()) {
-    await region.start(checkout, i === 0 ? agent : { ...agent, server: agent.server + joining });
+    await startRelease(region.cluster, checkout, i === 0 ? agent : { ...agent, server: agent.server + joining });
   }
   await populate(region, release, checkout, 1);
   if (engine === 'lmdb') {
@@ -33,10 +34,10 @@ async function record(stored: StoredRegion): Promise<void> {
     if (!reply.ok) throw new Error(await reply.text());
     writeFileSync(snapshotOf(release), Buffer.from(await reply.arrayBuffer()));
   }
-  await region.stopAll('SIGTERM');
+  await region.cluster.stop('SIGTERM');
   // etcd reserves 64 MB for each file of its log.
-  run('find', region.directory, '-name', '*.wal', '-exec', 'fallocate', '--dig-holes', '{}', ';');
-  pack(region.directory, archiveOf(stored));
+  run('find', region.cluster.directory, '-name', '*.wal', '-exec', 'fallocate', '--dig-holes', '{}', ';');
+  pack(region.cluster.directory, archiveOf(stored));
 }
 
 async function recordSecure(release: Release): Promise<void> {

@@ -1,8 +1,10 @@
-import { Program } from '@steppe/testing';
+import type { Program } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { App } from '../kit/programs.js';
+import { bundlePath, runProgram } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. */
@@ -12,7 +14,8 @@ export const LAST_RELEASE: Release = '8ca84cc7';
 /** Releases that have `init` and `join`. */
 export const SECURE_RELEASES: readonly Release[] = RELEASES.slice(2);
 
-const CLEAN = Object.fromEntries(
+/** Removes the variables with which this checkout would affect another. */
+export const RELEASE_ENVIRONMENT = Object.fromEntries(
   Object.keys(process.env)
     .filter((name) => /^(NOMAD|STEPPE|CONSUL|VAULT|TURBO)_|^NODE_OPTIONS$/.test(name))
     .map((name) => [name, undefined]),
@@ -29,7 +32,11 @@ export function buildRelease(release: Release): string {
   mkdirSync(checkout, { recursive: true });
   const sources = execFileSync('git', ['archive', release], { cwd: root, maxBuffer: 2 ** 30 });
   execFileSync('tar', ['-x', '-C', checkout], { input: sources });
-  execFileSync('npm', ['run', 'build'], { cwd: checkout, env: { ...process.env, ...CLEAN }, maxBuffer: 2 ** 30 });
+  execFileSync('npm', ['run', 'build'], {
+    cwd: checkout,
+    env: { ...process.env, ...RELEASE_ENVIRONMENT },
+    maxBuffer: 2 ** 30,
+  });
   writeFileSync(done, '');
   return checkout;
 }
@@ -37,10 +44,10 @@ export function buildRelease(release: Release): string {
 /** Runs `steppe` or `steppe-worker` of a built checkout. */
 export const programOf = (
   checkout: string,
-  app: 'server' | 'worker',
+  app: App,
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Program =>
-  new Program(join(checkout, 'apps', app, 'dist', 'bundle', 'main.mjs'), args, {
-    environment: { ...CLEAN, ...environment },
+  runProgram(bundlePath(app, checkout), args, {
+    environment: { ...RELEASE_ENVIRONMENT, ...environment },
   });

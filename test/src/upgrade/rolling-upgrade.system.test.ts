@@ -1,15 +1,17 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { isAlive } from '@steppe/runtime';
-import { eventually, ownLoopbackHost, programOnPath, removeDirectory } from '@steppe/testing';
-import { ask } from '../e2e/token-requests.js';
+import { eventually, ownLoopbackHost, programOnPath } from '@steppe/testing';
 import { describeWith } from '../interop/describe-with-program.js';
+import { ApiClient } from '../kit/api-client.js';
 import { stopCheckingResponses } from '../openapi/check-responses.js';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
+import type { AllocationStub, RegionOperator } from './region-operator.js';
+import { MANAGEMENT_TOKEN } from './region-operator.js';
+import type { AgentPlan } from './release-agents.js';
+import { startRelease } from './release-agents.js';
 import { buildRelease, LAST_RELEASE } from './releases.js';
 import { emptyRegion } from './stored-regions.js';
-import type { AgentPlan, AllocationStub, TestRegion } from './test-region.js';
-import { MANAGEMENT_TOKEN } from './test-region.js';
 import { jobFiles, populate, READER_TOKEN } from './workload.js';
 
 /** The suite builds the last release, which takes minutes, so it runs only on request. */
@@ -17,15 +19,15 @@ const ETCD = process.env['STEPPE_TEST_UPGRADE'] === '1' ? programOnPath('etcd') 
 const LASTING = new Set(['web', 'everywhere', 'rich']);
 
 /** Each lasting allocation with the pids that its task has printed, read from its node. */
-async function tasksOf(region: TestRegion): Promise<readonly unknown[]> {
+async function tasksOf(region: RegionOperator): Promise<readonly unknown[]> {
   return eventually(120_000, async () => {
-    const all = await region.get<readonly AllocationStub[]>('/v1/allocations');
+    const all = await region.json<readonly AllocationStub[]>('/v1/allocations');
     return Promise.all(
       all
         .filter(({ JobID }) => LASTING.has(JobID))
         .map(async ({ ID, ClientStatus, DesiredStatus, TaskStates }) => {
           const path = `/v1/client/fs/cat/${ID}?path=alloc/logs/main.stdout.0`;
-          const { text } = await ask(region, path, { token: MANAGEMENT_TOKEN });
+          const { text } = await region.request(path, { token: MANAGEMENT_TOKEN });
           expect(text).toMatch(/^pid \d+\n/);
           const isRunning = isAlive(Number(/\d+/.exec(text)?.[0]));
           return { ID, ClientStatus, DesiredStatus, restarts: TaskStates?.['main']?.Restarts, text, isRunning };
@@ -35,7 +37,7 @@ async function tasksOf(region: TestRegion): Promise<readonly unknown[]> {
 }
 
 /** Runs a new job on every node, which needs the leader, a scheduler and all nodes. */
-async function probe(region: TestRegion, id: string, nodes: number): Promise<void> {
+async function probe(region: RegionOperator, id: string, nodes: number): Promise<void> {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
   const Job = { ID: id, Type: 'sysbatch', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
   await eventually(120_000, () => region.put('/v1/jobs', { Job }));
@@ -48,18 +50,15 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
   const client = `servers = ${JSON.stringify(hosts.map((host) => `${host}:4647`))}`;
   const servers: readonly AgentPlan[] = hosts.map((host, i) => ({ name: `s${i}`, host, server }));
   const nodes: readonly AgentPlan[] = [0, 1].map((i) => ({ name: `c${i}`, host: ownLoopbackHost(), client }));
-  let region: TestRegion | undefined;
-  afterAll(async () => {
-    await region?.stopAll('SIGKILL');
-    if (region !== undefined) removeDirectory(region.directory);
-  });
+  let region: RegionOperator | undefined;
+  afterAll(() => region?.cluster.stop());
 
   test('is upgraded one agent at a time, and no task restarts', async () => {
     stopCheckingResponses();
     const old = buildRelease(LAST_RELEASE);
     const own = emptyRegion(hosts[0] ?? '');
     region = own;
-    await Promise.all([...servers, ...nodes].map((agent) => own.start(old, agent)));
+    await Promise.all([...servers, ...nodes].map((agent) => startRelease(own.cluster, old, agent)));
     await populate(own, LAST_RELEASE, old, nodes.length);
     const tasks = await tasksOf(own);
     expect(tasks).toMatchObject(
@@ -68,8 +67,8 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
 
     // One node before the servers and one after them, so that each version serves the other.
     for (const agent of [...nodes.slice(0, 1), ...servers, ...nodes.slice(1)]) {
-      await own.stop(agent.name);
-      await own.start(root, agent);
+      await own.cluster.agent(agent.name).stop('SIGTERM');
+      await startRelease(own.cluster, root, agent);
       await own.until<{ Healthy: boolean; FailureTolerance: number }>(
         '/v1/operator/autopilot/health',
         ({ Healthy, FailureTolerance }) => Healthy && FailureTolerance === 1,
@@ -77,7 +76,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
       await probe(own, `after-${agent.name}`, nodes.length);
       for (const { host } of [...servers, ...nodes]) {
         await eventually(120_000, async () => {
-          const reply = await ask({ url: `http://${host}:4646` }, '/v1/jobs', { token: READER_TOKEN });
+          const reply = await new ApiClient(`http://${host}:4646`).request('/v1/jobs', { token: READER_TOKEN });
           expect(reply.status).toBe(200);
         });
       }
@@ -85,16 +84,16 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
     }
 
     const Version = expect.stringContaining(`+steppe.${version}`);
-    expect(await own.get('/v1/nodes')).toMatchObject(nodes.map(() => ({ Version })));
-    expect(await own.get('/v1/agent/members')).toMatchObject({
+    expect(await own.json('/v1/nodes')).toMatchObject(nodes.map(() => ({ Version })));
+    expect(await own.json('/v1/agent/members')).toMatchObject({
       Members: servers.map(() => ({ Tags: { build: Version } })),
     });
     for (const [id, text] of Object.entries(jobFiles(LAST_RELEASE))) {
-      await own.cli(root, ['job', 'run', '-detach', own.write(`${id}.job.hcl`, text)]);
+      await own.cli(root, ['job', 'run', '-detach', own.cluster.write(`${id}.job.hcl`, text)]);
     }
     await probe(own, 'at-last', nodes.length);
     await own.settle();
     expect(await tasksOf(own)).toEqual(tasks);
-    expect(await own.get('/v1/operator/state/unreadable')).toEqual([]);
+    expect(await own.json('/v1/operator/state/unreadable')).toEqual([]);
   }, 1_800_000);
 });

@@ -9,12 +9,12 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
+import type { AllocationStub } from './region-operator.js';
 import { SECURE_RELEASES } from './releases.js';
 import type { Issued } from './secure-region.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
-import type { AllocationStub } from './test-region.js';
 
 /** Later than the end of any recording, and before anything is collected. */
 const NOW_MS = RECORDED_MS + 20 * 60_000;

@@ -1,9 +1,8 @@
 import { isAlive, SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
-import { eventually } from '@steppe/testing';
+import { eventually, killProcessesIn } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { killTasksIn } from '../e2e/kill-tasks.js';
 import type { Release } from './releases.js';
 import { programOf } from './releases.js';
 import { storedHost } from './stored-regions.js';
@@ -100,6 +99,6 @@ export class SecureRegion {
       // On another machine, the ID would be that of an unrelated process.
       rmSync(this.path(file));
     }
-    killTasksIn(this.directory);
+    killProcessesIn(this.directory);
   }
 }

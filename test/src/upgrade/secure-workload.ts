@@ -4,9 +4,9 @@ import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AllocationStub } from './region-operator.js';
 import type { Issued, SecureRegion } from './secure-region.js';
 import { RECORDED_MS } from './secure-region.js';
-import type { AllocationStub } from './test-region.js';
 import { job, lasting } from './workload.js';
 
 /** OpenSSL checks certificates against the real clock, so they must last. */

@@ -2,33 +2,33 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, removeDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { ask } from '../e2e/token-requests.js';
 import { root } from '../workspace/workspace-dirs.js';
+import type { AllocationStub, RegionOperator } from './region-operator.js';
+import { MANAGEMENT_TOKEN } from './region-operator.js';
+import { startEtcd, startRelease } from './release-agents.js';
 import type { Release } from './releases.js';
 import { RELEASES } from './releases.js';
 import type { StoredRegion } from './stored-regions.js';
 import { emptyRegion, snapshotOf, STORED_REGIONS, unpack } from './stored-regions.js';
-import type { AllocationStub, TestRegion } from './test-region.js';
-import { MANAGEMENT_TOKEN } from './test-region.js';
 import { jobFiles, READER_TOKEN, webJob } from './workload.js';
 
 /** etcd opens the data of its own and of the previous minor version. */
 const OPENS_ETCD_DATA = /Version: 3\.[45]\./.test(spawnSync('etcd', ['--version'], { encoding: 'utf8' }).stdout ?? '');
 
-let region: TestRegion;
+let region: RegionOperator;
 afterEach(async () => {
-  await region.stopAll('SIGKILL');
-  removeDirectory(region.directory);
+  await region.cluster.stop();
+  removeDirectory(region.cluster.directory);
 });
 
 const steppe = (...args: readonly string[]): Promise<string> => region.cli(root, args);
 const ids = async (path: string): Promise<readonly string[]> =>
-  (await region.get<readonly { ID?: string; Name?: string }[]>(path)).map(({ ID, Name }) => ID ?? Name ?? '');
+  (await region.json<readonly { ID?: string; Name?: string }[]>(path)).map(({ ID, Name }) => ID ?? Name ?? '');
 
 /** Checks the objects that `populate` has written, and reads each of them. */
 async function expectContent(release: Release): Promise<void> {
   await region.until('/v1/operator/state/unreadable', () => true);
-  expect(await region.get('/v1/operator/state/unreadable')).toEqual([]);
+  expect(await region.json('/v1/operator/state/unreadable')).toEqual([]);
   expect(await ids('/v1/jobs')).toEqual(expect.arrayContaining(Object.keys(jobFiles(release))));
   for (const [list, one, parts] of [
     [
@@ -43,38 +43,36 @@ async function expectContent(release: Release): Promise<void> {
     const found = await ids(`/v1/${list}`);
     expect(found).not.toEqual([]);
     for (const id of found)
-      await Promise.all(parts.map((part) => region.get(`/v1/${one}/${encodeURIComponent(id)}${part}`)));
+      await Promise.all(parts.map((part) => region.json(`/v1/${one}/${encodeURIComponent(id)}${part}`)));
   }
-  expect(await region.get('/v1/job/web/submission?version=0')).toMatchObject({ Source: webJob('1') });
-  expect(await region.get('/v1/job/web/scale')).toMatchObject({
+  expect(await region.json('/v1/job/web/submission?version=0')).toMatchObject({ Source: webJob('1') });
+  expect(await region.json('/v1/job/web/scale')).toMatchObject({
     TaskGroups: { g: { Events: [{ Message: 'stored' }] } },
   });
-  expect(await region.get('/v1/job/once')).toMatchObject({ Status: 'dead' });
-  expect(await region.get('/v1/namespace/team')).toMatchObject({ Description: 'stored' });
+  expect(await region.json('/v1/job/once')).toMatchObject({ Status: 'dead' });
+  expect(await region.json('/v1/namespace/team')).toMatchObject({ Description: 'stored' });
   expect(await ids('/v1/node/pools')).toContain('spare');
-  expect(await region.get('/v1/operator/scheduler/configuration')).toMatchObject({
+  expect(await region.json('/v1/operator/scheduler/configuration')).toMatchObject({
     SchedulerConfig: { SchedulerAlgorithm: 'spread' },
   });
-  expect((await ask(region, '/v1/jobs', { token: READER_TOKEN })).status).toBe(200);
-  expect((await ask(region, '/v1/nodes', { token: READER_TOKEN })).status).toBe(403);
-  expect((await ask(region, '/v1/acl/bootstrap', { method: 'PUT' })).status).toBe(400);
+  expect((await region.request('/v1/jobs', { token: READER_TOKEN })).status).toBe(200);
+  expect((await region.request('/v1/nodes', { token: READER_TOKEN })).status).toBe(403);
+  expect((await region.request('/v1/acl/bootstrap', { method: 'PUT', token: '' })).status).toBe(400);
   if (release === 'ae360ac') return;
-  expect(await region.get('/v1/var/nomad/jobs/rich')).toMatchObject({ Items: { setting: 'stored' } });
-  expect(await region.get('/v1/var/locked')).toMatchObject({ Lock: { TTL: '1h0m0s' } });
-  expect(await region.get('/v1/volumes?type=host')).toMatchObject([{ Name: 'data' }]);
-  expect(await region.get('/v1/job/rich/deployment')).toMatchObject({ Status: 'successful' });
+  expect(await region.json('/v1/var/nomad/jobs/rich')).toMatchObject({ Items: { setting: 'stored' } });
+  expect(await region.json('/v1/var/locked')).toMatchObject({ Lock: { TTL: '1h0m0s' } });
+  expect(await region.json('/v1/volumes?type=host')).toMatchObject([{ Name: 'data' }]);
+  expect(await region.json('/v1/job/rich/deployment')).toMatchObject({ Status: 'successful' });
 }
 
 async function open(stored: StoredRegion): Promise<void> {
   region = unpack(stored);
-  if (stored.etcd !== undefined) region.startEtcd(stored.etcd);
-  await Promise.all(stored.agents.map((agent) => region.start(root, agent)));
+  if (stored.etcd !== undefined) startEtcd(region.cluster, stored.etcd);
+  await Promise.all(stored.agents.map((agent) => startRelease(region.cluster, root, agent)));
 }
 
 const errorsLogged = (): readonly string[] =>
-  [...region.programs].flatMap(([name, { output }]) =>
-    name === 'etcd' ? [] : (output.match(/^.*\[ERROR\].*$/gm) ?? []),
-  );
+  region.cluster.running.flatMap(({ program }) => program.output.match(/^.*\[ERROR\].*$/gm) ?? []);
 
 /** The allocations that should run, once the node has started their tasks again: those of the data have ended long ago. */
 async function restarted(sinceMs: number): Promise<readonly unknown[]> {
@@ -115,7 +113,7 @@ describe.each(STORED_REGIONS.filter(({ engine }) => engine === 'lmdb'))('the dat
 
     await Promise.all(
       Object.entries(jobFiles(stored.release)).map(async ([id, text]) => {
-        const file = region.write(`${id}.job.hcl`, text);
+        const file = region.cluster.write(`${id}.job.hcl`, text);
         // The plan of a periodic job shows its next launch.
         const unwanted = id === 'yearly' ? /destroy/ : /destroy|create/;
         expect(await region.cli(root, ['job', 'plan', file], [0, 1])).not.toMatch(unwanted);
@@ -133,7 +131,7 @@ describe.each(STORED_REGIONS.filter(({ engine }) => engine === 'lmdb'))('the dat
 
     await region.put('/v1/job/web/scale', { Target: { Group: 'g' }, Count: 3 });
     await region.allocations('web', 'running', 3);
-    await steppe('job', 'run', '-detach', region.write('web.job.hcl', webJob('2')));
+    await steppe('job', 'run', '-detach', region.cluster.write('web.job.hcl', webJob('2')));
     await region.until<readonly AllocationStub[]>('/v1/job/web/allocations', (all) =>
       all.some(({ ClientStatus }) => ClientStatus === 'complete'),
     );
@@ -164,8 +162,8 @@ describeWithEtcd('with etcd', () => {
 test.each(RELEASES)('the snapshot of %s can be restored', async (release) => {
   const host = ownLoopbackHost();
   region = emptyRegion(host);
-  await region.start(root, { name: 'new', host, server: 'bootstrap_expect = 1' });
-  await region.bootstrap();
+  await startRelease(region.cluster, root, { name: 'new', host, server: 'bootstrap_expect = 1' });
+  await region.bootstrapAcl(MANAGEMENT_TOKEN);
   await eventually(60_000, async () => {
     const request = {
       method: 'PUT',

@@ -3,10 +3,10 @@ import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
+import { RegionOperator } from './region-operator.js';
+import type { AgentPlan } from './release-agents.js';
 import type { Release } from './releases.js';
 import { RELEASES } from './releases.js';
-import type { AgentPlan } from './test-region.js';
-import { TestRegion } from './test-region.js';
 
 const STORED_DATA = join(root, 'test', 'stored-data');
 /** Recordings use an empty file system at this path, so that the data names no directory of their machine. */
@@ -61,7 +61,7 @@ function createDirectory(): string {
   return directory;
 }
 
-export const emptyRegion = (host: string): TestRegion => new TestRegion(createDirectory(), host);
+export const emptyRegion = (host: string): RegionOperator => new RegionOperator(createDirectory(), host);
 
 /** @returns a new temporary directory with the files of the archive */
 export function extract(archive: string): string {
@@ -70,5 +70,5 @@ export function extract(archive: string): string {
   return directory;
 }
 
-export const unpack = (stored: StoredRegion): TestRegion =>
-  new TestRegion(extract(archiveOf(stored)), stored.agents[0].host);
+export const unpack = (stored: StoredRegion): RegionOperator =>
+  new RegionOperator(extract(archiveOf(stored)), stored.agents[0].host);

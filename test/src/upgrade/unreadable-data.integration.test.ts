@@ -2,13 +2,13 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { isAlive, silentLogger } from '@steppe/runtime';
 import type { Mutation, StateImage } from '@steppe/state';
 import { LmdbEngine } from '@steppe/state';
-import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
+import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ask } from '../e2e/token-requests.js';
 import { root } from '../workspace/workspace-dirs.js';
+import { MANAGEMENT_TOKEN } from './region-operator.js';
+import { startRelease } from './release-agents.js';
 import { emptyRegion } from './stored-regions.js';
-import { MANAGEMENT_TOKEN } from './test-region.js';
 
 // The tests are the steps of one story: rows are corrupt while tasks run, and an operator repairs them.
 
@@ -32,14 +32,16 @@ const submit = (ID: string) => {
 };
 const idOf = (job: string): string => tasks.get(job)?.id ?? '';
 const outputOf = (id: string): string =>
-  readFileSync(join(region.directory, 'a/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
-const statusWith = async (token: string): Promise<number> => (await ask(region, '/v1/jobs', { token })).status;
-const logged = (): string => region.programs.get('a')?.output ?? '';
+  readFileSync(join(region.cluster.directory, 'a/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
+const statusWith = async (token: string): Promise<number> => (await region.request('/v1/jobs', { token })).status;
+const logged = (): string => region.cluster.agent('a').program.output;
 
 /** Only while the agent is stopped, because it may remove a directory during the search. */
 function fileNamed(end: string): string {
-  const found = readdirSync(region.directory, { recursive: true, encoding: 'utf8' }).find((path) => path.endsWith(end));
-  return join(region.directory, found ?? end);
+  const found = readdirSync(region.cluster.directory, { recursive: true, encoding: 'utf8' }).find((path) =>
+    path.endsWith(end),
+  );
+  return join(region.cluster.directory, found ?? end);
 }
 
 function expectUntouched(...jobs: readonly string[]): void {
@@ -73,8 +75,8 @@ async function truncate(rows: readonly (readonly [string, string])[]): Promise<v
 }
 
 beforeAll(async () => {
-  await region.start(root, AGENT);
-  await region.bootstrap();
+  await startRelease(region.cluster, root, AGENT);
+  await region.bootstrapAcl(MANAGEMENT_TOKEN);
   for (const [Name, policy] of [
     ['grant', 'read'],
     ['ban', 'deny'],
@@ -97,7 +99,7 @@ beforeAll(async () => {
     tasks.set(job, { id, output: outputOf(id) });
     nodeId = NodeID;
   }
-  await region.stop('a');
+  await region.cluster.agent('a').stop('SIGTERM');
   await truncate([
     ['allocations', idOf('allocation')],
     ['job_versions', 'default/version '],
@@ -110,17 +112,14 @@ beforeAll(async () => {
   writeFileSync(fileNamed(`${idOf('record')}.json`), '{"format":1,"allo');
   runRecord = fileNamed(`${idOf('run')}/main/run.json`);
   writeFileSync(runRecord, '{"run":"x","pid":7}');
-  await region.start(root, AGENT);
+  await startRelease(region.cluster, root, AGENT);
   await region.until<readonly { Status: string }[]>('/v1/nodes', ([node]) => node?.Status === 'ready');
 });
 
-afterAll(async () => {
-  await region.stopAll('SIGKILL');
-  removeDirectory(region.directory);
-});
+afterAll(() => region.cluster.stop());
 
 test('the agent starts, and reports what it cannot read', async () => {
-  const rows = await region.get<readonly { Table: string }[]>('/v1/operator/state/unreadable');
+  const rows = await region.json<readonly { Table: string }[]>('/v1/operator/state/unreadable');
   // The node has registered again.
   expect(rows.map(({ Table }) => Table).toSorted()).toEqual([
     'acl_bootstrap',
@@ -141,31 +140,31 @@ test('the agent starts, and reports what it cannot read', async () => {
 });
 
 test('tasks and their data stay, although schedulers and garbage collection run', async () => {
-  for (const job of ['allocation', 'version', 'nothing']) await region.put(`/v1/job/${job}/evaluate`);
-  await region.put(`/v1/node/${nodeId}/evaluate`);
+  for (const job of ['allocation', 'version', 'nothing']) await region.put(`/v1/job/${job}/evaluate`, {});
+  await region.put(`/v1/node/${nodeId}/evaluate`, {});
   await eventually(60_000, () => {
     for (const table of ['allocations', 'jobs', 'job_versions'])
       expect(logged()).toContain(`of ${table} cannot be read`);
   });
-  await region.put('/v1/system/gc');
+  await region.put('/v1/system/gc', {});
   // The node has received its list of allocations when it runs a new one.
   await submit('later');
   await region.allocations('later', 'running', 1);
   await Promise.all(
-    ['jobs', 'jobs/statuses', 'allocations', `node/${nodeId}/allocations`].map((path) => region.get(`/v1/${path}`)),
+    ['jobs', 'jobs/statuses', 'allocations', `node/${nodeId}/allocations`].map((path) => region.json(`/v1/${path}`)),
   );
   expectUntouched('allocation', 'version', 'job', 'record', 'nothing');
-  expect(await region.get('/v1/job/allocation/allocations')).toEqual([]);
+  expect(await region.json('/v1/job/allocation/allocations')).toEqual([]);
 });
 
 test('nobody gains rights, and a variable is not taken for a missing one', async () => {
   expect(await Promise.all([tokens.role, tokens.unaffected].map(statusWith))).toEqual([500, 200]);
-  expect((await ask(region, '/v1/acl/bootstrap', { method: 'PUT' })).status).toBe(400);
-  expect((await ask(region, '/v1/var/a', { token: MANAGEMENT_TOKEN })).status).toBe(500);
+  expect((await region.request('/v1/acl/bootstrap', { method: 'PUT', token: '' })).status).toBe(400);
+  expect((await region.request('/v1/var/a', { token: MANAGEMENT_TOKEN })).status).toBe(500);
   await expect(region.put('/v1/var/a?lock-acquire', { Items: { c: 'd' } })).rejects.toThrow('cannot be read');
-  await region.stop('a');
+  await region.cluster.agent('a').stop('SIGTERM');
   await truncate([['acl_policies', 'ban']]);
-  await region.start(root, AGENT);
+  await startRelease(region.cluster, root, AGENT);
   expect(await Promise.all([tokens.policy, tokens.unaffected].map(statusWith))).toEqual([500, 200]);
 });
 
@@ -173,16 +172,16 @@ test('writing an object again repairs it, and an allocation ends only when its r
   await region.put('/v1/acl/policy/ban', { Name: 'ban', Rules: 'namespace "default" { policy = "deny" }' });
   expect(await statusWith(tokens.policy)).toBe(403);
   await region.put('/v1/var/a', { Items: { a: 'c' } });
-  expect(await region.get('/v1/var/a')).toMatchObject({ Items: { a: 'c' } });
+  expect(await region.json('/v1/var/a')).toMatchObject({ Items: { a: 'c' } });
   const discard = (table: string, key: string) =>
-    ask(region, `/v1/operator/state/unreadable?table=${table}&key=${encodeURIComponent(key)}`, {
+    region.request(`/v1/operator/state/unreadable?table=${table}&key=${encodeURIComponent(key)}`, {
       method: 'DELETE',
       token: MANAGEMENT_TOKEN,
     });
   expect((await discard('jobs', 'default/nothing')).status).toBe(400);
   expect((await discard('job_versions', 'default/version 00000000000000')).text).toContain('submit or purge the job');
   await Promise.all(['job', 'version'].map(submit));
-  expect(await region.get('/v1/job/version')).toMatchObject({ Version: 1, TaskGroups: [{ Name: 'g' }] });
+  expect(await region.json('/v1/job/version')).toMatchObject({ Version: 1, TaskGroups: [{ Name: 'g' }] });
   expectUntouched('allocation');
   expect((await discard('allocations', idOf('allocation'))).status).toBe(200);
   await eventually(60_000, () => expect(isAlive(Number(tasks.get('allocation')?.output))).toBe(false));

@@ -1,5 +1,6 @@
+import type { RegionOperator } from './region-operator.js';
+import { MANAGEMENT_TOKEN } from './region-operator.js';
 import type { Release } from './releases.js';
-import type { TestRegion } from './test-region.js';
 
 export const READER_TOKEN = '0a0a0a0a-0000-4000-8000-000000000002';
 
@@ -63,8 +64,13 @@ export const jobFiles = (release: Release): Readonly<Record<string, string>> => 
 });
 
 /** Fills a new region with the objects that its release has, and waits until the jobs run. */
-export async function populate(region: TestRegion, release: Release, checkout: string, nodes: number): Promise<void> {
-  await region.bootstrap();
+export async function populate(
+  region: RegionOperator,
+  release: Release,
+  checkout: string,
+  nodes: number,
+): Promise<void> {
+  await region.bootstrapAcl(MANAGEMENT_TOKEN);
   await region.until<readonly { Status: string }[]>(
     '/v1/nodes',
     (all) => all.filter(({ Status }) => Status === 'ready').length === nodes,
@@ -79,11 +85,11 @@ export async function populate(region: TestRegion, release: Release, checkout: s
     Type: 'client',
     Roles: [{ Name: 'readers' }],
   });
-  await region.put('/v1/acl/token/onetime');
+  await region.put('/v1/acl/token/onetime', {});
   await region.put('/v1/operator/scheduler/configuration', { SchedulerAlgorithm: 'spread' });
   if (release !== 'ae360ac') await region.put('/v1/var/nomad/jobs/rich', { Items: { setting: 'stored' } });
   for (const [id, text] of Object.entries(jobFiles(release))) {
-    await region.cli(checkout, ['job', 'run', '-detach', region.write(`${id}.job.hcl`, text)]);
+    await region.cli(checkout, ['job', 'run', '-detach', region.cluster.write(`${id}.job.hcl`, text)]);
   }
   await region.put('/v1/job/web/scale', { Target: { Group: 'g' }, Message: 'stored' });
   await region.allocations('web', 'running', 2);

@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
+import { eventually } from '@steppe/testing';
 import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
-import type { ConfiguredAgent } from '../settings/configured-agents.js';
-import { ConfiguredAgents, soon } from '../settings/configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedServer } from '../kit/configured-agent.js';
 
 interface Stored {
   readonly Version: number;
@@ -14,27 +16,27 @@ interface Plan {
 }
 
 const [WITH_VAULT, WITHOUT_VAULT] = [uuidOf(1), uuidOf(2)];
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 let server: ConfiguredAgent;
 
 beforeAll(async () => {
-  server = await agents.server(`vault {
+  server = await embedServer(
+    cluster,
+    `vault {
     enabled = true
     token = "a-legacy-token"
     default_identity { aud = ["vault.io"] ttl = "1h" env = true file = true filepath = "local/jwt" }
     default_identity { extra_claims { job = "\${job.id}" } }
-  }`);
+  }`,
+  );
   const node = nodeOf(WITH_VAULT);
-  await server.state().transact((tx) => {
+  await server.stateStore().transact((tx) => {
     const attributes = { ...node.attributes, 'nomad.version': '2.0.0' };
     tx.put(NODES, { ...node, attributes: { ...attributes, 'vault.version': '2.0.1' } });
     tx.put(NODES, { ...nodeOf(WITHOUT_VAULT), attributes, computedClass: 'v1:without' });
   });
 });
-afterAll(async () => {
-  await agents.stopAll();
-  agents.removeFiles();
-});
+afterAll(() => cluster.stop());
 
 const jobOf = (ID: string, task: object = {}, group: object = {}, rest: object = {}) => {
   const main = { Name: 't', Driver: 'raw_exec', Config: { command: 'true' }, Resources: { CPU: 1, MemoryMB: 10 } };
@@ -78,7 +80,7 @@ test('a task gets the default identity and the constraints, unless it has its ow
 test('a job that is submitted again is unchanged, and a new vault block replaces its tasks', async () => {
   const job = jobOf('again', { Vault: { Role: 'a', Policies: ['old'] } });
   await server.json('/v1/jobs', job);
-  await soon(async () => expect(await server.json('/v1/job/again/allocations')).toHaveLength(1));
+  await eventually(async () => expect(await server.json('/v1/job/again/allocations')).toHaveLength(1));
   for (const same of [job, { Job: await stored('again') }]) {
     expect((await plan('again', same)).Diff.Type).toBe('None');
     await server.json('/v1/jobs', same);
@@ -92,7 +94,7 @@ test('a job that is submitted again is unchanged, and a new vault block replaces
 test('no constraint of its own brings a task to a node without Vault', async () => {
   const Constraints = [{ LTarget: '${attr.vault.version}', Operand: '!=', RTarget: '1.0.0' }];
   await server.json('/v1/jobs', jobOf('everywhere', {}, { Constraints }, { Type: 'system' }));
-  await soon(async () => {
+  await eventually(async () => {
     expect(await server.json('/v1/job/everywhere/allocations')).toMatchObject([{ NodeID: WITH_VAULT }]);
   });
 });
@@ -108,7 +110,7 @@ test.each([
 });
 
 test('a task without any identity is accepted with a warning', async () => {
-  const other = await agents.server('vault { enabled = true }');
+  const other = await embedServer(cluster, 'vault { enabled = true }');
   expect(await other.json('/v1/jobs', jobOf('bare'))).toMatchObject({
     Warnings: expect.stringContaining('task "t" cannot log in to Vault'),
   });

@@ -4,8 +4,9 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { getJson, request } from '../kit/requests.js';
 import { SecretsProxy } from './secrets-proxy.js';
 
 interface Alloc {
@@ -27,20 +28,20 @@ const PASSWORD = 'correct-horse-battery';
 const POLICY = `path "+/*" { capabilities = ["create", "read", "update", "list"] }
 path "secret/data/denied" { capabilities = ["deny"] }`;
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
 const url = `http://${hosts.server}:4646`;
 const proxy = new SecretsProxy();
-const launched: RunningAgent[] = [];
+const launched: BuiltAgent[] = [];
 let vault: VaultServer;
 let proxyAddress = '';
-let server: RunningAgent;
-let worker: RunningAgent;
+let server: BuiltAgent;
+let worker: BuiltAgent;
 
 async function startServer(): Promise<void> {
-  const rest = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
+  const config = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
   const settings = { name: 'server', host: hosts.server, seeds: [], region: 'one', server: 'bootstrap_expect = 1' };
-  server = await agents.server({ ...settings, rest });
+  server = await cluster.addServer({ ...settings, config }).start();
   launched.push(server);
 }
 
@@ -57,7 +58,9 @@ async function startWorker({ enabled = true } = {}): Promise<void> {
     }
     plugin "raw_exec" { config { enabled = true } }
     vault { enabled = ${enabled} address = "${proxyAddress}" }`;
-  worker = await agents.worker('worker', hosts.worker, [hosts.server], settings);
+  worker = await cluster
+    .addWorker({ name: 'worker', host: hosts.worker, servers: [hosts.server], config: settings })
+    .start();
   launched.push(worker);
 }
 
@@ -115,7 +118,7 @@ const isRunning = (job: string, Restarts: number): Promise<void> =>
 
 /** Waits until a file of the task has a content other than an earlier one. */
 async function fileOf(job: string, name: string | number, earlier = ''): Promise<string> {
-  const path = join(agents.folder, 'worker/alloc', (await allocOf(job)).ID, 'main/local', `${name}`);
+  const path = join(cluster.directory, 'worker/alloc', (await allocOf(job)).ID, 'main/local', `${name}`);
   return eventually(async () => {
     const text = readFileSync(path, 'utf8');
     expect(['', earlier]).not.toContain(text);
@@ -152,10 +155,9 @@ skipUnless(
   });
 
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     proxy.close();
     await vault.stop();
-    agents.removeFiles();
   });
 
   describe('with a healthy Vault', () => {
@@ -383,8 +385,8 @@ skipUnless(
     expect(await fileOf('kept', 'starts', start)).toBe(start.repeat(2));
     await isRunning('kept', 1);
 
-    await agents.end(worker, 'SIGKILL');
-    await Promise.all([vault.kill(), agents.end(server, 'SIGTERM')]);
+    await worker.stop('SIGKILL');
+    await Promise.all([vault.kill(), server.stop('SIGTERM')]);
     const renewals = ['long/creds/template', 'long/creds/block'].map(renewalOf);
     const before = renewals.map((line) => proxy.count(line));
     await startWorker();
@@ -404,7 +406,7 @@ skipUnless(
     const issues = ['GET /v1/long/creds/template', 'GET /v1/long/creds/block', 'kept.test'];
     expect(issues.map((line) => proxy.count(line))).toEqual([1, 1, 1]);
 
-    const records = join(agents.folder, 'worker/alloc/.steppe');
+    const records = join(cluster.directory, 'worker/alloc/.steppe');
     const stored = readdirSync(records, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     expect(stored.filter(({ parentPath }) => parentPath.endsWith('-leases'))).not.toEqual([]);
     const texts = stored.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'));
@@ -430,7 +432,7 @@ skipUnless(
 
   test('a running task keeps its files when the agent restarts without Vault', async () => {
     await isRunning('late', 0);
-    await agents.end(worker, 'SIGTERM');
+    await worker.stop('SIGTERM');
     await startWorker({ enabled: false });
     await hasEvent('late', 'needs Vault, which this node has not configured');
     await isRunning('late', 0);

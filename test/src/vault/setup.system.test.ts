@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { closedPort, hasVault, Program, skipUnless, VaultServer } from '@steppe/testing';
+import { closedPort, eventually, hasVault, Program, skipUnless, VaultServer } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { finished, steppePath } from '../e2e/built-agent.js';
-import type { ConfiguredAgent } from '../settings/configured-agents.js';
-import { ConfiguredAgents, soon } from '../settings/configured-agents.js';
+import { Cluster } from '../kit/cluster.js';
+import type { ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedSingleNode } from '../kit/configured-agent.js';
+import { finished, steppePath } from '../kit/programs.js';
 
 const ROLE = 'auth/jwt-nomad/role/nomad-workloads';
-const agents = new ConfiguredAgents();
+const cluster = new Cluster();
 let vault: VaultServer;
 let agent: ConfiguredAgent;
 
@@ -23,13 +24,13 @@ const mounts = async (): Promise<readonly string[]> =>
 
 /** Registers a job whose task copies its identity and its token. @returns a function that waits for them */
 async function register(ID: string, Namespace: string, Vault: object = {}, rest: object = {}) {
-  const file = join(agents.directory, `${Namespace}-${ID}`);
+  const file = join(cluster.directory, `${Namespace}-${ID}`);
   const script = `echo "$(cat secrets/nomad_vault_default.jwt) $VAULT_TOKEN" > ${file}.next; mv ${file}.next ${file}`;
   const Config = { command: '/bin/sh', args: ['-c', script] };
   const Tasks = [{ Name: 't', Driver: 'raw_exec', Config, Resources: { CPU: 1, MemoryMB: 32 }, Vault }];
   await agent.json('/v1/jobs', { Job: { ID, Namespace, Type: 'batch', TaskGroups: [{ Name: 'g', Tasks }], ...rest } });
   return async () => {
-    const [jwt = '', token = ''] = (await soon(() => readFileSync(file, 'utf8'))).trim().split(' ');
+    const [jwt = '', token = ''] = (await eventually(() => readFileSync(file, 'utf8'))).trim().split(' ');
     const [header, claims] = jwt
       .split('.', 2)
       .map((part) => JSON.parse(atob(part.replaceAll('-', '+').replaceAll('_', '/'))) as object);
@@ -48,7 +49,9 @@ skipUnless(
 )('steppe setup vault', () => {
   beforeAll(async () => {
     vault = await VaultServer.start();
-    agent = await agents.both(`plugin "raw_exec" { config { enabled = true } }
+    agent = await embedSingleNode(
+      cluster,
+      `plugin "raw_exec" { config { enabled = true } }
       vault {
         enabled = true
         address = "${vault.address}"
@@ -58,12 +61,12 @@ skipUnless(
           file = true
           extra_claims { place = "\${job.namespace}/\${job.id}/\${task.name}@\${node.pool}" role = "\${vault.role}" }
         }
-      }`);
-    await soon(async () => expect(await agent.json('/.well-known/jwks.json')).toMatchObject({ keys: [{}] }));
+      }`,
+    );
+    await eventually(async () => expect(await agent.json('/.well-known/jwks.json')).toMatchObject({ keys: [{}] }));
   });
   afterAll(async () => {
-    await agents.stopAll();
-    agents.removeFiles();
+    await cluster.stop();
     await vault.stop();
   });
 

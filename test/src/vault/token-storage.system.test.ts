@@ -11,9 +11,10 @@ import {
 import { spawnSync } from 'node:child_process';
 import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { steppeWorker } from '../e2e/built-agent.js';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { steppeWorker } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
 import { LoginProxy } from './login-proxy.js';
 
 interface Alloc {
@@ -25,20 +26,22 @@ const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
 const TASKS = ['raw_exec', 'exec', 'hidden'];
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
 const url = `http://${hosts.server}:4646`;
-const data = join(agents.folder, 'worker');
+const data = join(cluster.directory, 'worker');
 const proxy = new LoginProxy();
 let vault: VaultServer;
 let proxyAddress = '';
-let worker: RunningAgent;
+let worker: BuiltAgent;
 
 async function startWorker(): Promise<void> {
   const settings = `client { cpu_total_compute = 4000 options { "driver.allowlist" = "raw_exec,exec" } }
     plugin "raw_exec" { config { enabled = true } }
     vault { enabled = true address = "${proxyAddress}" create_from_role = "tasks" }`;
-  worker = await agents.worker('worker', hosts.worker, [hosts.server], settings);
+  worker = await cluster
+    .addWorker({ name: 'worker', host: hosts.worker, servers: [hosts.server], config: settings })
+    .start();
 }
 
 const taskOf = (Name: string, rest: object): object => ({
@@ -72,7 +75,7 @@ const mountsBelow = (directory: string): readonly string[] =>
     .map((path) => path.slice(directory.length + 1));
 
 async function reboot(): Promise<void> {
-  await agents.end(worker, 'SIGTERM');
+  await worker.stop('SIGTERM');
   expect(await steppeWorker(`-config=${data}.hcl`, '-stop-tasks').exit).toBe(0);
   spawnSync('umount', ['--lazy', ...mountsBelow(data).map((path) => join(data, path))]);
   await startWorker();
@@ -90,27 +93,26 @@ skipUnless(
   'needs Vault, root and namespaces',
 )('Vault tokens on a node that can mount', () => {
   beforeAll(async () => {
-    chmodSync(agents.folder, 0o755);
-    const rest = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
+    chmodSync(cluster.directory, 0o755);
+    const config = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
     const server = {
       name: 'server',
       host: hosts.server,
       seeds: [],
       region: 'one',
       server: 'bootstrap_expect = 1',
-      rest,
+      config,
     };
-    [vault] = await Promise.all([VaultServer.start(), agents.server(server)]);
+    [vault] = await Promise.all([VaultServer.start(), cluster.addServer(server).start()]);
     proxyAddress = await proxy.listen(vault.address);
     await Promise.all([startWorker(), trustWorkloads(vault, `${url}/.well-known/jwks.json`)]);
     await addWorkloadRole(vault, { name: 'tasks', role: {} });
   });
 
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     proxy.close();
     await vault.stop();
-    agents.removeFiles();
   });
 
   test('they are never on disk, outlive a killed agent but no reboot, and leave no mounts', async () => {
@@ -127,7 +129,7 @@ skipUnless(
     expect(privateMounts.toSorted()).toEqual(TASKS.map((task) => `${task}/private`).toSorted());
     expect(tokensOnDisk()).toBe('');
 
-    await agents.end(worker, 'SIGKILL');
+    await worker.stop('SIGKILL');
     const before = proxy.renewals.length;
     await startWorker();
     await eventually(async () => expect(proxy.renewals.slice(before)).toEqual(expect.arrayContaining([...tokens])));

@@ -12,9 +12,10 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { finished, steppe } from '../e2e/built-agent.js';
-import type { RunningAgent } from '../e2e/cluster-agents.js';
-import { ClusterAgents, getJson, request } from '../e2e/cluster-agents.js';
+import type { BuiltAgent } from '../kit/built-agent.js';
+import { Cluster } from '../kit/cluster.js';
+import { finished, steppe } from '../kit/programs.js';
+import { getJson, request } from '../kit/requests.js';
 import { LoginProxy } from './login-proxy.js';
 
 interface Alloc {
@@ -36,27 +37,20 @@ trap note WINCH
 note
 while :; do sleep 600 & wait; done`;
 
-const agents = new ClusterAgents();
+const cluster = new Cluster();
 const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
 const url = `http://${hosts.server}:4646`;
 const proxy = new LoginProxy();
-const launched: RunningAgent[] = [];
+const launched: BuiltAgent[] = [];
 let vault: VaultServer;
 let proxyAddress = '';
-let server: RunningAgent;
-let worker: RunningAgent;
+let server: BuiltAgent;
+let worker: BuiltAgent;
 
 async function startServer(): Promise<void> {
-  const rest = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
+  const config = 'vault { enabled = true default_identity { aud = ["vault.io"] ttl = "1h" } }';
   const host = hosts.server;
-  server = await agents.server({
-    name: 'server',
-    host,
-    seeds: [],
-    region: 'one',
-    server: 'bootstrap_expect = 1',
-    rest,
-  });
+  server = await cluster.addServer({ name: 'server', host, config }).start();
   launched.push(server);
 }
 
@@ -65,7 +59,9 @@ async function startWorker(): Promise<void> {
     client { cpu_total_compute = 4000 options { "driver.allowlist" = "raw_exec,exec" "alloc_dir.mounts" = "false" } }
     plugin "raw_exec" { config { enabled = true } }
     vault { enabled = true address = "${proxyAddress}" create_from_role = "of-agent" }`;
-  worker = await agents.worker('worker', hosts.worker, [hosts.server], settings);
+  worker = await cluster
+    .addWorker({ name: 'worker', host: hosts.worker, servers: [hosts.server], config: settings })
+    .start();
   launched.push(worker);
 }
 
@@ -98,7 +94,7 @@ const allocOf = (job: string): Promise<Alloc> =>
     return alloc;
   });
 const dirOf = async (job: string, task = 'main'): Promise<string> =>
-  join(agents.folder, 'worker/alloc', (await allocOf(job)).ID, task);
+  join(cluster.directory, 'worker/alloc', (await allocOf(job)).ID, task);
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
 const eventsOf = async (job: string): Promise<string> =>
   (await allocOf(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
@@ -128,7 +124,7 @@ skipUnless(
   'Vault is not installed',
 )('Vault tokens of tasks', () => {
   beforeAll(async () => {
-    chmodSync(agents.folder, 0o755);
+    chmodSync(cluster.directory, 0o755);
     [vault] = await Promise.all([VaultServer.start(), startServer()]);
     proxyAddress = await proxy.listen(vault.address);
     await Promise.all([startWorker(), trustWorkloads(vault, `${url}/.well-known/jwks.json`)]);
@@ -143,10 +139,9 @@ skipUnless(
   });
 
   afterAll(async () => {
-    await agents.killAll();
+    await cluster.stop();
     proxy.close();
     await vault.stop();
-    agents.removeFiles();
   });
 
   describe('with a healthy Vault', () => {
@@ -259,9 +254,9 @@ skipUnless(
     const [kept, expiring] = [await validToken('plain'), await validToken('signal')];
     const dir = await dirOf('plain');
     const rotated = await dirOf('rotated', 'cleanup');
-    await agents.end(worker, 'SIGKILL');
+    await worker.stop('SIGKILL');
     await request(`${url}/v1/job/rotated`, { method: 'DELETE' });
-    await Promise.all([vault.kill(), agents.end(server, 'SIGTERM')]);
+    await Promise.all([vault.kill(), server.stop('SIGTERM')]);
     for (const name of ['secrets', 'private']) writeFileSync(join(dir, name, 'vault_token'), 'changed-by-the-task');
     const before = proxy.renewals.length;
     await startWorker();
@@ -294,7 +289,7 @@ skipUnless(
   test("no token is in logs, events, metrics or the server's files", async () => {
     const metrics = (await request(`${worker.url}/v1/metrics`)).text;
     const allocations = (await request(`${url}/v1/allocations`)).text;
-    const files = readdirSync(join(agents.folder, 'server'), { recursive: true, withFileTypes: true })
+    const files = readdirSync(join(cluster.directory, 'server'), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'));
     const texts = [metrics, allocations, ...files, ...launched.map(({ program }) => program.output)];

@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { Program } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startDevAgent } from '../api/test-agent.js';
-import { finished, steppe, steppeWorker } from '../e2e/built-agent.js';
+import { finished, steppe, steppeWorker } from '../kit/programs.js';
+import { startDevAgent } from '../kit/test-agent.js';
 import { version } from './version.js';
 import { root, workspaceDirs } from './workspace-dirs.js';
 

@@ -1,12 +1,11 @@
-import type { Agent } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
 import type { AgentConfig, Layer } from '@steppe/config';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
-import { Clock } from '@steppe/runtime/di';
-import { createServerAgent } from '@steppe/server';
-import { createWorkerAgent } from '@steppe/worker';
-import { ContainerModule } from 'inversify';
+import type { Clock } from '@steppe/runtime/di';
+import type { ContainerModule } from 'inversify';
 import { createHash } from 'node:crypto';
+import type { EmbeddedAgent } from './embedded-agent.js';
+import { startEmbeddedAgent } from './embedded-agent.js';
+import type { App } from './programs.js';
 
 /** A reply that was read completely. */
 interface Reply {
@@ -31,12 +30,9 @@ export interface TestAgentOptions {
   readonly consoleFolder?: string;
 }
 
-export interface TestAgent {
-  readonly agent: Agent;
+export interface TestAgent extends EmbeddedAgent {
   readonly url: string;
   readonly config: AgentConfig;
-  /** All log lines of the agent so far. */
-  readonly log: string[];
   request(path: string, init?: RequestInit & { readonly token?: string }): Promise<Reply>;
   stop(): Promise<void>;
 }
@@ -60,43 +56,38 @@ export const startDevAgent = (options: TestAgentOptions = {}): Promise<TestAgent
   start(
     [SERVER, CLIENT, { enableDebug: true, logLevel: 'DEBUG', telemetry: { prometheusMetrics: true } }],
     options,
-    createServerAgent,
+    'server',
   );
 
 /** Starts an agent with only the server role. */
 export const startServerAgent = (options: TestAgentOptions = {}): Promise<TestAgent> =>
-  start([SERVER], options, createServerAgent);
+  start([SERVER], options, 'server');
 
 /** Starts an agent with only the client role, using the worker app. */
 export const startWorkerAgent = (options: TestAgentOptions = {}): Promise<TestAgent> =>
-  start([CLIENT], options, createWorkerAgent);
+  start([CLIENT], options, 'worker');
 
-async function start(
-  kind: readonly Layer[],
-  options: TestAgentOptions,
-  create: typeof createServerAgent | typeof createWorkerAgent,
-): Promise<TestAgent> {
+async function start(kind: readonly Layer[], options: TestAgentOptions, app: App): Promise<TestAgent> {
   const { tokens = {} } = options;
   const acl: Layer = options.tokens === undefined ? {} : { acl: { enabled: true, tokenMinExpirationTtlMs: 1 } };
   const layers = [LOOPBACK, ...kind, options.settings ?? {}, acl];
   const merged = layers.reduce(withSettings, { ...defaultAgentConfig(), devMode: true });
   // Port zero is not valid in a configuration, so it is set afterwards.
   const config = resolveAddresses({ ...merged, ports: ANY_PORTS['ports'] as AgentConfig['ports'] }, () => []);
-  const log: string[] = [];
-  // Threads run compiled programs, which do not exist beside the sources.
-  const { spawnParserThread: _, ...node } = nodeHost(process, options.readConfig ?? (() => Promise.resolve(config)));
-  const host = {
-    ...node,
-    writeLog: (line: string) => void log.push(line),
+  const machine = {
+    ...(options.readConfig === undefined ? {} : { readConfig: options.readConfig }),
     ...(options.environment === undefined ? {} : { environment: { ...ENGINES, ...options.environment } }),
     ...(options.cpuCount === undefined ? {} : { cpuCount: options.cpuCount }),
     ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
   };
-  const time = new ContainerModule(({ rebind }) => {
-    if (options.clock !== undefined) rebind(Clock).toConstantValue(options.clock);
+  const embedded = await startEmbeddedAgent({
+    app,
+    config,
+    clock: options.clock,
+    modules: options.modules ?? [],
+    machine,
   });
-  const agent = create({ config, host, modules: [time, ...(options.modules ?? [])] });
-  await agent.start();
+  const { agent } = embedded;
   const address = agent.httpAddresses[0];
   const url = `http${config.tls.http ? 's' : ''}://127.0.0.1:${address?.port}`;
   const request: TestAgent['request'] = async (path, { token, ...init } = {}) => {
@@ -111,7 +102,7 @@ async function start(
     return { status: response.status, headers: response.headers, text, json: () => JSON.parse(text) as never };
   };
   if (options.tokens !== undefined && config.server.enabled) await grant(request, tokens);
-  return { agent, url, config, log, stop: () => agent.stop(), request };
+  return { ...embedded, url, config, stop: () => agent.stop(), request };
 }
 
 /** The secret of a named token. */
