@@ -10,10 +10,10 @@ import type {
 } from '@steppe/client';
 import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import * as v from 'valibot';
 import type { Container, Engine } from './engine/engine.js';
-import type { Fields } from './engine/fields.js';
-import { textAt, valueAt } from './engine/fields.js';
 import { startRefused } from './errors.js';
 import type { EngineHealth } from './fingerprint/engine-health.js';
 import type { CredentialSources } from './images/credentials.js';
@@ -28,6 +28,7 @@ import { logConfig, logFileBytes } from './request/log-config.js';
 import { MountSources } from './request/mount-sources.js';
 import { containerNetwork } from './request/network.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
+import type { Fields } from './settings/settings-reader.js';
 import type { TaskSettings } from './settings/task-settings.js';
 import { ContainerCores } from './tasks/container-cores.js';
 import type { ContainerRecord } from './tasks/container-state-file.js';
@@ -35,7 +36,7 @@ import { ContainerStateFile } from './tasks/container-state-file.js';
 import { ContainerStarter } from './tasks/container-starter.js';
 import { ContainerTask } from './tasks/container-task.js';
 import { DanglingContainers } from './tasks/dangling-containers.js';
-import { driverNetwork, isDriverNetwork } from './tasks/driver-network.js';
+import { driverNetwork } from './tasks/driver-network.js';
 import { waitForEngine } from './tasks/wait-for-engine.js';
 
 /** What distinguishes the drivers of this package. */
@@ -63,6 +64,15 @@ interface StartedTask extends ContainerRecord {
   readonly network: DriverNetwork | undefined;
   readonly hasEnded?: boolean;
 }
+
+/** What the agent stores about a running task. */
+const HANDLE = v.object({
+  containerId: lenient.text,
+  imageId: lenient.text,
+  network: lenient.optional(
+    v.object({ address: v.string(), isAdvertised: v.boolean(), ports: lenient.map(lenient.number) }),
+  ),
+});
 
 /** Runs tasks in containers of an engine that offers Docker's API. */
 export class ContainerDriver implements TaskDriver {
@@ -139,19 +149,13 @@ export class ContainerDriver implements TaskDriver {
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
-    const containerId = textAt(handle, 'containerId');
+    const { containerId, imageId, network } = decodeValue(HANDLE, handle);
     if (!(await waitForEngine(task, this.#deps))) {
       if (this.#options.plugin.gc.container) this.#leftovers.add(containerId);
       return undefined;
     }
-    const network = valueAt(handle, 'network');
     this.#stateFile(task).importLegacy([containerId, task.before?.['containerId']]);
-    return this.#resume(task, {
-      containerId,
-      name: containerName(task),
-      imageId: textAt(handle, 'imageId'),
-      network: isDriverNetwork(network) ? network : undefined,
-    });
+    return this.#resume(task, { containerId, name: containerName(task), imageId, network });
   }
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {

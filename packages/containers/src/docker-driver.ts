@@ -11,7 +11,6 @@ import { engineEndpoint } from './engine/endpoint.js';
 import type { Container } from './engine/engine.js';
 import { Engine } from './engine/engine.js';
 import { EngineClient } from './engine/engine-client.js';
-import { textAt } from './engine/fields.js';
 import { engineAbilities } from './fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from './fingerprint/engine-health.js';
 import { bridgeAddress, EngineHealth, runtimes } from './fingerprint/engine-health.js';
@@ -120,9 +119,9 @@ function attributesOf(
 ): Readonly<Record<string, string>> {
   const hasCpusets = process.getuid?.() === 0 && !engineAbilities(info, podmanInfo).lacks.includes('cpuset');
   const found = {
-    version: textAt(version, 'Version'),
+    version: version?.Version ?? '',
     bridge_ip: bridgeAddress(networks),
-    os_type: textAt(info, 'OSType'),
+    os_type: info?.OSType ?? '',
     runtimes: runtimes(info),
     'privileged.enabled': plugin.allowPrivileged ? '1' : '',
     'volumes.enabled': plugin.volumes.enabled ? '1' : '',
@@ -138,7 +137,7 @@ function socketAccess(path: string): ReturnType<SocketContext['access']> {
     accessSync(path, constants.W_OK);
     return 'allowed';
   } catch (error) {
-    return textAt(error, 'code') === 'EACCES' ? 'denied' : 'missing';
+    return (error as NodeJS.ErrnoException).code === 'EACCES' ? 'denied' : 'missing';
   }
 }
 

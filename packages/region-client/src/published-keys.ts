@@ -1,9 +1,14 @@
 import { signedTokenInvalid } from '@steppe/acl';
 import type { Secret } from '@steppe/domain';
 import { API_AUDIENCE, errorMessage } from '@steppe/domain';
+import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
+import type { JWTVerifyGetKey } from 'jose';
 import { createLocalJWKSet, errors, jwtVerify } from 'jose';
+import * as v from 'valibot';
+
+/** `jose` validates each key when it is used. */
+const KEY_SET = v.object({ keys: v.array(JSON_OBJECT) });
 
 interface PublishedKeysDeps {
   /** Fetches the body of `/.well-known/jwks.json`. */
@@ -63,8 +68,7 @@ export class PublishedKeys {
     const { fetchKeys, clock } = this.#deps;
     this.#loading ??= fetchKeys()
       .then((text) => {
-        // `jose` validates the key set.
-        const keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
+        const keys = createLocalJWKSet(decodeJson(KEY_SET, text, { subject: 'the key set' }));
         this.#known = { keys, atMs: clock.monotonic() };
         return keys;
       })

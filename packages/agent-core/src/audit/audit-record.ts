@@ -1,3 +1,4 @@
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { createHash } from 'node:crypto';
 
 const MAX_FIELD_LENGTH = 1_024;
@@ -64,19 +65,16 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
  * @returns the new end of the chain, or a description of the problem
  */
 export function verifyRecord(line: string, before?: ChainEnd): ChainEnd | string {
-  let record: { readonly Hash?: unknown; readonly Seq?: unknown; readonly Prev?: unknown };
-  try {
-    record = JSON.parse(line) as typeof record;
-  } catch {
-    return 'not a record';
-  }
-  if (typeof record !== 'object' || record === null || Array.isArray(record)) return 'not a record';
+  // The hash covers all fields in their order, so the record is not converted.
+  const record = tryDecodeJson(JSON_OBJECT, line);
+  if (record === undefined) return 'not a record';
   const { Hash: hash, ...content } = record;
   if (typeof hash !== 'string' || hashOf(content) !== hash) return 'its content does not match its hash';
-  if (before === undefined) return typeof content.Seq === 'number' ? { sequence: content.Seq, hash } : 'not a record';
-  if (content.Prev !== before.hash) return 'it does not link to the previous record';
-  if (content.Seq !== before.sequence + 1)
-    return `its sequence number is ${String(content.Seq)}, expected ${before.sequence + 1}`;
+  const { Seq: sequence, Prev: previous } = content;
+  if (before === undefined) return typeof sequence === 'number' ? { sequence, hash } : 'not a record';
+  if (previous !== before.hash) return 'it does not link to the previous record';
+  if (sequence !== before.sequence + 1)
+    return `its sequence number is ${String(sequence)}, expected ${before.sequence + 1}`;
   return { sequence: before.sequence + 1, hash };
 }
 

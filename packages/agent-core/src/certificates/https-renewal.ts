@@ -1,9 +1,13 @@
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
+import * as v from 'valibot';
 import type { IssuedCertificate, RenewalRequest } from '../rpc/certificate-methods.js';
 
 const MAX_REPLY_BYTES = 1_048_576;
 const MAX_QUOTED_LENGTH = 300;
+
+const REPLY = v.message(v.object({ Certificate: v.string(), CA: v.string() }), 'the reply has no certificate');
 
 interface HttpsRenewalOptions {
   readonly ca: string;
@@ -27,7 +31,6 @@ export async function renewByHttps(
   );
   const text = response.body.toString('utf8');
   if (response.status !== 200) throw new Error(`${response.status} ${text.slice(0, MAX_QUOTED_LENGTH)}`);
-  const { Certificate: certificate, CA: bundle } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-  if (typeof certificate !== 'string' || typeof bundle !== 'string') throw new Error('the reply has no certificate');
+  const { Certificate: certificate, CA: bundle } = decodeJson(REPLY, text, { subject: 'the reply' });
   return { certificate, ca: bundle };
 }

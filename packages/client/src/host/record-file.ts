@@ -1,15 +1,14 @@
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import { renameDurably } from '@steppe/runtime/internal';
 import { link, mkdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import * as v from 'valibot';
 
 /** Reads one of the agent's own JSON files. @throws file system errors, or an `Error` that does not quote the file */
 export async function readRecordFile(file: string): Promise<unknown> {
   const text = await readFile(file, 'utf8');
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new Error(text === '' ? 'it is empty' : 'it is not JSON');
-  }
+  if (text === '') throw new Error('it is empty');
+  return decodeJson(v.unknown(), text);
 }
 
 /**

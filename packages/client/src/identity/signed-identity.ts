@@ -1,8 +1,10 @@
 import { errorMessage } from '@steppe/domain';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { HeldIdentity } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { CoalescingRunner, replaceFile } from '@steppe/runtime/internal';
 import { readFile } from 'node:fs/promises';
+import * as v from 'valibot';
 
 export type IdentityClaims = Readonly<Record<string, unknown>>;
 
@@ -11,6 +13,13 @@ interface Decoded {
   readonly claims: IdentityClaims;
   readonly held: HeldIdentity;
 }
+
+const UNIX_SECONDS = v.pipe(
+  v.number(),
+  v.check((seconds) => seconds >= 0 && Number.isSafeInteger(seconds * 1_000)),
+);
+const HEADER = v.object({ kid: v.string() });
+const CLAIMS = v.object({ iat: UNIX_SECONDS, exp: UNIX_SECONDS, nomad_node_id: v.string() });
 
 const NONE: HeldIdentity = { keyId: '', issuedAtMs: 0, expiresAtMs: 0 };
 
@@ -86,21 +95,10 @@ export class SignedIdentity {
 
 /** @returns `undefined` unless the text is an identity of this node */
 function decode(jwt: string, nodeId: string): Decoded | undefined {
-  try {
-    const [header, claims] = jwt.split('.', 2).map(parsePart);
-    const { kid: keyId } = header ?? {};
-    const { iat, exp, nomad_node_id: id } = claims ?? {};
-    if (claims === undefined || id !== nodeId || typeof keyId !== 'string' || !isTime(iat) || !isTime(exp))
-      return undefined;
-    return { jwt, claims, held: { keyId, issuedAtMs: iat * 1_000, expiresAtMs: exp * 1_000 } };
-  } catch {
-    // Not JSON.
-    return undefined;
-  }
+  const [head = '', payload = ''] = jwt.split('.', 2).map((part) => Buffer.from(part, 'base64url').toString());
+  const header = tryDecodeJson(HEADER, head);
+  // The API shows all claims, in their own order.
+  const claims = tryDecodeJson(JSON_OBJECT, payload);
+  if (header === undefined || !v.is(CLAIMS, claims) || claims.nomad_node_id !== nodeId) return undefined;
+  return { jwt, claims, held: { keyId: header.kid, issuedAtMs: claims.iat * 1_000, expiresAtMs: claims.exp * 1_000 } };
 }
-
-const parsePart = (part: string): IdentityClaims =>
-  Object(JSON.parse(Buffer.from(part, 'base64url').toString())) as IdentityClaims;
-
-const isTime = (value: unknown): value is number =>
-  typeof value === 'number' && value >= 0 && Number.isSafeInteger(value * 1_000);

@@ -1,3 +1,5 @@
+import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { RunProgram } from '../host/run-program.js';
 
 /** A network interface. */
@@ -16,36 +18,45 @@ export interface Link {
   readonly addresses: readonly string[];
 }
 
-/** An interface, as `ip -j -d address` shows it. */
-interface ShownLink {
-  readonly ifindex: number;
-  readonly ifname: string;
-  readonly address?: string;
-  readonly ifalias?: string;
-  readonly flags?: readonly string[];
-  readonly master?: string;
-  readonly linkinfo?: { readonly info_kind?: string; readonly info_slave_data?: { readonly hairpin?: boolean } };
-  readonly addr_info?: readonly { readonly family?: string; readonly local?: string }[];
-}
+const { flag, list, object, text } = lenient;
+
+/** The output of `ip -j -d address`, which has empty objects for what a filter leaves out. */
+const LINKS = list(
+  v.object({
+    ifindex: v.number(),
+    ifname: v.string(),
+    address: text,
+    ifalias: text,
+    flags: list(v.string()),
+    master: text,
+    linkinfo: object({ info_kind: text, info_slave_data: object({ hairpin: flag }) }),
+    addr_info: list(object({ family: text, local: text })),
+  }),
+);
+const NAMESPACES = list(v.object({ name: v.string() }));
 
 /** @param namespace - name of a namespace of `ip netns`; default: the node's */
 export async function readLinks(run: RunProgram, namespace?: string): Promise<readonly Link[]> {
   const inside = namespace === undefined ? [] : ['-n', namespace];
-  return (await ipList<ShownLink>(run, [...inside, '-d', 'address', 'show'])).map((link) => ({
+  return (await runIp(run, [...inside, '-d', 'address', 'show'], LINKS)).map((link) => ({
     index: link.ifindex,
     name: link.ifname,
-    kind: link.linkinfo?.info_kind ?? '',
-    mac: link.address ?? '',
-    alias: link.ifalias ?? '',
-    isUp: link.flags?.includes('UP') === true,
-    master: link.master ?? '',
-    isHairpin: link.linkinfo?.info_slave_data?.hairpin === true,
-    addresses: (link.addr_info ?? []).flatMap(({ family, local = '' }) => (family === 'inet' ? [local] : [])),
+    kind: link.linkinfo.info_kind,
+    mac: link.address,
+    alias: link.ifalias,
+    isUp: link.flags.includes('UP'),
+    master: link.master,
+    isHairpin: link.linkinfo.info_slave_data.hairpin,
+    addresses: link.addr_info.flatMap(({ family, local }) => (family === 'inet' ? [local] : [])),
   }));
 }
 
-/** `ip -j` prints nothing instead of an empty list, and empty objects for what a filter leaves out. */
-export async function ipList<Item extends object>(run: RunProgram, args: readonly string[]): Promise<readonly Item[]> {
-  const text = await run('ip', ['-j', ...args]);
-  return text.trim() === '' ? [] : (JSON.parse(text) as readonly Item[]).filter((item) => Object.keys(item).length > 0);
+/** The names of the namespaces of `ip netns`. */
+export async function readNamespaces(run: RunProgram): Promise<readonly string[]> {
+  return (await runIp(run, ['netns', 'list'], NAMESPACES)).map(({ name }) => name);
+}
+
+async function runIp<T>(run: RunProgram, args: readonly string[], schema: v.GenericSchema<unknown, T>): Promise<T> {
+  // It prints nothing instead of an empty list.
+  return decodeJson(schema, (await run('ip', ['-j', ...args])).trim() || '[]', { subject: 'the output of ip' });
 }

@@ -11,7 +11,7 @@ import { freeAddress } from './bridge-options.js';
 import { DriftCheck } from './drift-check.js';
 import { HostFirewall } from './firewall/host-firewall.js';
 import type { Link } from './links.js';
-import { ipList, readLinks } from './links.js';
+import { readLinks, readNamespaces } from './links.js';
 import { portInUse } from './listening-ports.js';
 import { NatTable } from './nat-table.js';
 import type { ForwardedGroup, PortEntry } from './port-entries.js';
@@ -82,7 +82,7 @@ export class NamespaceNetworks implements GroupNetworks {
     return this.#queue.run(async () => {
       const problems: Problem[] = [];
       // Without the program `ip`, there cannot be any.
-      for (const allocId of await this.#namespaces().catch(() => [])) {
+      for (const allocId of await readNamespaces(this.#run).catch(() => [])) {
         if (known.has(allocId) || !isUuid(allocId)) continue;
         // A namespace that cannot be entered belongs to a program with other mounts or privileges.
         const links = await readLinks(this.#run, allocId).catch(() => []);
@@ -107,7 +107,7 @@ export class NamespaceNetworks implements GroupNetworks {
 
   /** Removes the file of a dead namespace, which survives a reboot if `/run` is on a disk. */
   async #isUsable(allocId: string): Promise<boolean> {
-    if (!(await this.#namespaces()).includes(allocId)) return false;
+    if (!(await readNamespaces(this.#run)).includes(allocId)) return false;
     try {
       await readLinks(this.#run, allocId);
       return true;
@@ -216,7 +216,7 @@ export class NamespaceNetworks implements GroupNetworks {
       bridgeName !== undefined && (() => this.#closePorts(this.#tableOf(bridgeName), address)),
       // Would otherwise stay as long as a process uses the namespace.
       link?.kind === 'veth' && (() => this.#run('ip', ['link', 'delete', 'dev', link.name])),
-      (await this.#namespaces()).includes(allocId) && (() => this.#run('ip', ['netns', 'delete', allocId])),
+      (await readNamespaces(this.#run)).includes(allocId) && (() => this.#run('ip', ['netns', 'delete', allocId])),
     ];
     const problems: string[] = [];
     for (const step of steps) {
@@ -239,10 +239,6 @@ export class NamespaceNetworks implements GroupNetworks {
 
   #tableOf(bridge: string): NatTable {
     return new NatTable(bridge === 'nomad-b' ? OWNER : `${OWNER}-${bridge}`, this.#run);
-  }
-
-  async #namespaces(): Promise<readonly string[]> {
-    return (await ipList<{ readonly name: string }>(this.#run, ['netns', 'list'])).map(({ name }) => name);
   }
 }
 

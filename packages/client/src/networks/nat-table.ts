@@ -1,26 +1,19 @@
 import { errorMessage } from '@steppe/domain';
+import { decodeValue } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
+import type { NftObject } from './nft-listing.js';
+import { decodeListing } from './nft-listing.js';
 import type { EntryChanges, PortEntry } from './port-entries.js';
 
 /** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */
 const MAPS = ['tcp_ports', 'udp_ports', 'any_tcp_ports', 'any_udp_ports'] as const;
 
-/** Parts of a table, as `nft -j` shows them. */
-interface NftObject {
-  readonly map?: {
-    readonly name: string;
-    readonly elem?: readonly (readonly [key: Key | Commented, target: Concat])[];
-  };
-  readonly rule?: { readonly chain: string };
-}
-interface Concat {
-  readonly concat: readonly [address: string, port: number];
-}
-type Key = number | Concat;
-interface Commented {
-  readonly elem: { readonly val: Key; readonly comment?: string };
-}
+const ADDRESS_AND_PORT = v.object({ concat: v.tuple([v.string(), v.number()]) });
+const KEY = v.union([v.number(), ADDRESS_AND_PORT]);
+const COMMENTED_KEY = v.object({ elem: v.object({ val: KEY, comment: v.optional(v.string()) }) });
+const PORT_ELEMENTS = v.array(v.tuple([v.union([KEY, COMMENTED_KEY]), ADDRESS_AND_PORT]));
 
 export interface TableContent {
   readonly entries: readonly PortEntry[];
@@ -47,7 +40,7 @@ export class NatTable {
       if (errorMessage(error).includes('No such file or directory')) return undefined;
       throw error;
     }
-    const { nftables } = JSON.parse(text) as { readonly nftables: readonly NftObject[] };
+    const nftables = decodeListing(text);
     return { entries: nftables.flatMap(entriesIn), rules: nftables.flatMap(({ rule }) => rule?.chain ?? []) };
   }
 
@@ -126,7 +119,7 @@ const shownKey = ({ hostIp, hostPort }: PortEntry): string =>
 function entriesIn({ map }: NftObject): readonly PortEntry[] {
   if (map === undefined || !MAPS.some((name) => name === map.name)) return [];
   const protocol = map.name.includes('tcp') ? 'tcp' : 'udp';
-  return (map.elem ?? []).map(([shown, target]) => {
+  return decodeValue(PORT_ELEMENTS, map.elem, { subject: `the map ${map.name}` }).map(([shown, target]) => {
     const { val: key, comment = '' } = typeof shown === 'object' && 'elem' in shown ? shown.elem : { val: shown };
     const [hostIp, hostPort] = typeof key === 'number' ? ['', key] : key.concat;
     const [address, port] = target.concat;

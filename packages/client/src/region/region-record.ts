@@ -1,22 +1,27 @@
 import { errorMessage } from '@steppe/domain';
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile } from '@steppe/runtime/internal';
 import { copyFile, readFile } from 'node:fs/promises';
+import * as v from 'valibot';
 
-/** A node's stored record of its region. */
-export interface RegionRecord {
+const IDS = v.pipe(v.array(v.string()), v.readonly());
+
+const REGION_RECORD = v.object({
   /** Empty, like `epoch`, until the node has met a server that has one. */
-  readonly id: string;
-  readonly epoch: string;
+  id: v.string(),
+  epoch: v.string(),
   /** Highest `allocModifyIndex` that the node has acted on in this epoch. */
-  readonly index: number;
+  index: v.number(),
   /** Epochs that the node has left, or found rolled back. Their index may grow past `index`, but they stay outdated. */
-  readonly outdated: readonly string[];
+  outdated: IDS,
   /** Ids that the node has given up. A restore of one of them is a decision to go back. */
-  readonly formerIds: readonly string[];
+  formerIds: IDS,
   /** Allocations that the node had when the state was replaced, and that the new state does not list. */
-  readonly retained: readonly string[];
-}
+  retained: IDS,
+});
+/** A node's stored record of its region. */
+export type RegionRecord = Readonly<v.InferOutput<typeof REGION_RECORD>>;
 
 export const NO_REGION: RegionRecord = { id: '', epoch: '', index: 0, outdated: [], formerIds: [], retained: [] };
 
@@ -30,6 +35,10 @@ export interface RegionRecordStore {
 export const noRegionStore: RegionRecordStore = { load: async () => undefined, save: async () => undefined };
 
 const FORMAT = 1;
+const REGION_FILE = v.object({
+  format: v.literal(FORMAT, ({ received }) => `unknown format ${received}`),
+  ...REGION_RECORD.entries,
+});
 
 export class FileRegionStore implements RegionRecordStore {
   readonly #file: string;
@@ -42,7 +51,8 @@ export class FileRegionStore implements RegionRecordStore {
 
   async load(): Promise<RegionRecord | 'unreadable' | undefined> {
     try {
-      return decode(JSON.parse(await readFile(this.#file, 'utf8')));
+      const { format: _, ...record } = decodeJson(REGION_FILE, await readFile(this.#file, 'utf8'));
+      return record;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       this.#logger.error('failed to read region record', { file: this.#file, error: errorMessage(error) });
@@ -55,17 +65,3 @@ export class FileRegionStore implements RegionRecordStore {
     await replaceFile(this.#file, JSON.stringify({ format: FORMAT, ...record }));
   }
 }
-
-function decode(stored: unknown): RegionRecord {
-  const { format, id, epoch, index, outdated, formerIds, retained } = Object(stored) as Readonly<
-    Record<string, unknown>
-  >;
-  if (format !== FORMAT) throw new Error(`unknown format ${JSON.stringify(format)}`);
-  const hasIdentity = typeof id === 'string' && typeof epoch === 'string' && typeof index === 'number';
-  if (!hasIdentity || !isStrings(outdated) || !isStrings(formerIds) || !isStrings(retained))
-    throw new Error('a field is missing or invalid');
-  return { id, epoch, index, outdated, formerIds, retained };
-}
-
-const isStrings = (value: unknown): value is readonly string[] =>
-  Array.isArray(value) && value.every((item) => typeof item === 'string');

@@ -1,14 +1,19 @@
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { AllocHookContext } from '../hooks/allocation-hook.js';
 
-/** A restart that a task waits for. Times are Unix milliseconds. */
-export interface PendingRestart {
-  readonly task: string;
+const PENDING_RESTART = v.object({
+  task: v.string(),
   /** The text of its event. */
-  readonly reason: string;
-  readonly keepsServices: boolean;
+  reason: v.string(),
+  keepsServices: lenient.flag,
   /** When it stops waiting for a slot; `undefined` for never. */
-  readonly latestAtMs: number | undefined;
-}
+  latestAtMs: lenient.optional(v.number()),
+});
+/** A restart that a task waits for. Times are Unix milliseconds. */
+export type PendingRestart = Readonly<v.InferOutput<typeof PENDING_RESTART>>;
+
+const STORED = lenient.object({ restarts: lenient.list(PENDING_RESTART), slotUntilMs: lenient.optional(v.number()) });
 
 type Memory = Pick<AllocHookContext, 'recall' | 'remember'>;
 
@@ -20,18 +25,9 @@ export class PendingRestarts {
 
   constructor(memory: Memory) {
     this.#memory = memory;
-    const { restarts, slotUntilMs } = fieldsOf(memory.recall());
-    this.#slotUntilMs = numberOf(slotUntilMs);
-    for (const stored of Array.isArray(restarts) ? restarts : []) {
-      const { task, reason, keepsServices, latestAtMs } = fieldsOf(stored);
-      if (typeof task !== 'string' || typeof reason !== 'string') continue;
-      this.#restarts.set(task, {
-        task,
-        reason,
-        keepsServices: keepsServices === true,
-        latestAtMs: numberOf(latestAtMs),
-      });
-    }
+    const { restarts, slotUntilMs } = decodeValue(STORED, memory.recall());
+    this.#slotUntilMs = slotUntilMs;
+    for (const restart of restarts) this.#restarts.set(restart.task, restart);
   }
 
   get all(): readonly PendingRestart[] {
@@ -71,6 +67,3 @@ export class PendingRestarts {
     return this.#memory.remember({ restarts: this.all, slotUntilMs: this.#slotUntilMs });
   }
 }
-
-const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => ({ ...Object(value) });
-const numberOf = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);

@@ -1,6 +1,8 @@
 import { errorMessage, goQuote } from '@steppe/domain';
+import { decodeValue, jsonMap } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import * as v from 'valibot';
 import { clientError } from '../errors.js';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 
@@ -19,6 +21,11 @@ const MAX_KEY_LENGTH = 256;
 /** As JSON. An eighth of what a registration may have; every server keeps it in memory for every node. */
 const MAX_BYTES = 64 * 1_024;
 const IDENTIFIER = /^[\p{ID_Start}_][\p{ID_Continue}-]*$/u;
+
+const METADATA_FILE = v.object({
+  format: v.literal(FORMAT, ({ received }) => `unknown format ${received}`),
+  meta: jsonMap(v.nullable(v.string('its metadata is not a map of strings'))),
+});
 
 /** The metadata that is set while a node runs, on top of that in its configuration. */
 export class DynamicMetadata {
@@ -48,7 +55,7 @@ export class DynamicMetadata {
     const { file } = this.#options;
     if (file === undefined) return;
     try {
-      this.#use(decode(await readRecordFile(file)));
+      this.#use(decodeValue(METADATA_FILE, await readRecordFile(file)).meta);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
       const copy = await keepUnreadable(file).catch(() => '');
@@ -91,16 +98,6 @@ function validate(key: string, value: string | null): void {
   }
   // No task could start with it in its environment.
   if (value?.includes('\0') === true) throw invalid(`the value of ${goQuote(key)} must not contain a null character`);
-}
-
-function decode(stored: unknown): MetadataChanges {
-  const { format, meta } = Object(stored) as Readonly<Record<string, unknown>>;
-  if (format !== FORMAT) throw new Error(`unknown format ${JSON.stringify(format)}`);
-  const entries = Object.entries(Object(meta) as Readonly<Record<string, unknown>>);
-  const isChange = (entry: [string, unknown]): entry is [string, string | null] =>
-    entry[1] === null || typeof entry[1] === 'string';
-  if (typeof meta !== 'object' || !entries.every(isChange)) throw new Error('its metadata is not a map of strings');
-  return Object.fromEntries(entries);
 }
 
 const invalid = (message: string): Error => clientError({ code: 'CLIENT_METADATA_INVALID' }, message);

@@ -1,6 +1,8 @@
 import { errorMessage } from '@steppe/domain';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import * as v from 'valibot';
 import { readRecordFile } from '../host/record-file.js';
 import { isServerAddress } from './server-address.js';
 
@@ -11,14 +13,19 @@ export interface RememberedServersOptions {
   readonly seeds: () => readonly string[];
 }
 
-interface SavedList {
-  /** The configured servers at the time of saving. */
-  readonly configured: readonly string[];
-  readonly servers: readonly string[];
-}
-
 const FORMAT = 1;
 const MAX_SERVERS = 64;
+
+const SERVERS_FILE = v.object({
+  format: v.literal(FORMAT, 'its format is unknown'),
+  /** The configured servers at the time of saving. */
+  configured: v.message(v.array(v.string()), 'its configured servers are not a list of strings'),
+  servers: v.message(
+    v.pipe(v.array(v.custom<string>(isServerAddress)), v.maxLength(MAX_SERVERS)),
+    `its servers are not a list of at most ${MAX_SERVERS} addresses`,
+  ),
+});
+type SavedList = Omit<v.InferOutput<typeof SERVERS_FILE>, 'format'>;
 
 /** The last list that the servers gave. It survives a restart, but not a change of the configured servers. */
 export class RememberedServers {
@@ -61,7 +68,7 @@ export class RememberedServers {
     const { file } = this.#options;
     if (file === undefined) return;
     try {
-      this.#saved = decode(await readRecordFile(file));
+      this.#saved = decodeValue(SERVERS_FILE, await readRecordFile(file));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
       this.#logger.warn('ignoring the saved server list', { file, error: errorMessage(error) });
@@ -87,19 +94,7 @@ export class RememberedServers {
   }
 }
 
-const canonical = (addresses: readonly string[]): readonly string[] => [...new Set(addresses)].toSorted();
+const canonical = (addresses: readonly string[]): string[] => [...new Set(addresses)].toSorted();
 
 const isSame = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((address, index) => address === b[index]);
-
-function decode(stored: unknown): SavedList {
-  const { format, configured, servers } = Object(stored) as Readonly<Record<string, unknown>>;
-  if (format !== FORMAT) throw new Error('its format is unknown');
-  if (!Array.isArray(configured) || !configured.every((address) => typeof address === 'string')) {
-    throw new Error('its configured servers are not a list of strings');
-  }
-  if (!Array.isArray(servers) || servers.length > MAX_SERVERS || !servers.every(isServerAddress)) {
-    throw new Error(`its servers are not a list of at most ${MAX_SERVERS} addresses`);
-  }
-  return { configured, servers };
-}

@@ -2,7 +2,6 @@ import { errorMessage } from '@steppe/domain';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { containersError } from '../errors.js';
-import { textAt } from './fields.js';
 
 /** Where an engine listens. */
 export interface EngineEndpoint {
@@ -83,7 +82,7 @@ function environmentFiles(text: string, context: EndpointContext): TlsFiles | un
     try {
       return [[name, file(name)] as const];
     } catch (error) {
-      if (textAt((error as Error).cause, 'code') === 'ENOENT') return [];
+      if (((error as Error).cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
       throw error;
     }
   });

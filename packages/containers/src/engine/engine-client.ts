@@ -1,4 +1,5 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import type { HttpRequest } from '@steppe/runtime/http/internal';
 import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
@@ -8,11 +9,12 @@ import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { Duplex } from 'node:stream';
 import { createSecureContext } from 'node:tls';
+import * as v from 'valibot';
 import { containersError } from '../errors.js';
 import { connectionProblem } from './connection-problem.js';
 import type { EngineEndpoint } from './endpoint.js';
 import { invalidEndpoint } from './endpoint.js';
-import { parsedJson, textAt } from './fields.js';
+import { REFUSAL } from './engine-replies.js';
 
 export interface EngineCall {
   readonly method?: 'GET' | 'POST' | 'DELETE';
@@ -91,12 +93,12 @@ export class EngineClient {
     return this.#dialect;
   }
 
-  /** Returns the decoded response; `undefined` if it is empty. Rejects with the `ENGINE_…` errors. */
+  /** Returns the decoded response; `undefined` if it is not JSON. Rejects with the `ENGINE_…` errors. */
   async json(call: EngineCall): Promise<unknown> {
     const answer = await this.open(call);
     const { timeoutMs = Number.POSITIVE_INFINITY } = call;
     const text = await this.#readText(answer, this.#deadline(call, timeoutMs));
-    return text === '' ? undefined : parsedJson(text);
+    return tryDecodeJson(v.unknown(), text);
   }
 
   /** Hijacks the connection of a call for a bidirectional stream. Rejects as {@link EngineClient.open}. */
@@ -147,7 +149,7 @@ export class EngineClient {
     const { statusCode: status = 0 } = answer;
     if (status < 400) return answer;
     const text = await this.#readText(answer, this.#deadline(call, call.timeoutMs ?? this.#timeoutMs));
-    const message = textAt(parsedJson(text), 'message') || text.trim() || `status ${status}`;
+    const message = tryDecodeJson(REFUSAL, text)?.message || text.trim() || `status ${status}`;
     throw containersError({ code: 'ENGINE_REFUSED', status }, `Error response from daemon: ${message}`);
   }
 

@@ -1,10 +1,24 @@
 import type { ContainerReadings, TaskCommand } from '@steppe/client';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import type { Duplex, Readable } from 'node:stream';
+import * as v from 'valibot';
 import { containersError, engineStatus, isUnanswered } from '../errors.js';
-import type { EngineClient } from './engine-client.js';
-import { fieldsAt, flagAt, listAt, numberAt, textAt } from './fields.js';
+import type { EngineCall, EngineClient } from './engine-client.js';
+import {
+  CONTAINER,
+  CONTAINERS,
+  EXEC_INSTANCE,
+  IDENTIFIED,
+  IMAGE_REPORT,
+  INFO,
+  NETWORKS,
+  PODMAN_INFO,
+  STATS,
+  VERSION,
+} from './engine-replies.js';
+import type { EngineInfo, EngineNetworks, EngineVersion, ImageReport, PodmanInfo } from './engine-replies.js';
 import { linesOf } from './lines.js';
 
 /** State of a container. */
@@ -52,7 +66,7 @@ export interface PullRequest {
   readonly platform?: string | undefined;
   readonly signal: AbortSignal;
   /** Called with each progress report. */
-  readonly onProgress: (report: unknown) => void;
+  readonly onProgress: (report: ImageReport) => void;
 }
 
 export interface LogRequest {
@@ -103,21 +117,21 @@ export class Engine {
     return (await this.#client.dialect()).version !== '';
   }
 
-  version(limit: TimeLimit): Promise<unknown> {
-    return this.#client.json({ path: '/version', ...limit });
+  version(limit: TimeLimit): Promise<EngineVersion | undefined> {
+    return this.#read(VERSION, { path: '/version', ...limit });
   }
 
-  info(limit: TimeLimit): Promise<unknown> {
-    return this.#client.json({ path: '/info', ...limit });
+  info(limit: TimeLimit): Promise<EngineInfo | undefined> {
+    return this.#read(INFO, { path: '/info', ...limit });
   }
 
   /** What Podman says about itself in its own API. */
-  podmanInfo(limit: TimeLimit): Promise<unknown> {
-    return this.#client.json({ path: '/libpod/info', ...limit });
+  podmanInfo(limit: TimeLimit): Promise<PodmanInfo | undefined> {
+    return this.#read(PODMAN_INFO, { path: '/libpod/info', ...limit });
   }
 
-  networks(limit: TimeLimit): Promise<unknown> {
-    return this.#client.json({ path: '/networks', ...limit });
+  networks(limit: TimeLimit): Promise<EngineNetworks | undefined> {
+    return this.#read(NETWORKS, { path: '/networks', ...limit });
   }
 
   /** `undefined` if there is none of that name. */
@@ -134,7 +148,7 @@ export class Engine {
     const answer = await this.#retry(() =>
       this.#client.json({ method: 'POST', path: '/containers/create', query: { name }, body }),
     );
-    return textAt(answer, 'Id');
+    return decodeValue(IDENTIFIED, answer).Id;
   }
 
   /** Does nothing if the container runs already. */
@@ -149,7 +163,7 @@ export class Engine {
   /** @param id - id or name. @returns `undefined` if there is no such container */
   async inspect(id: string): Promise<Container | undefined> {
     const answer = await this.#unlessMissing(() =>
-      this.#client.json({ path: `/containers/${encodeURIComponent(id)}/json` }),
+      this.#read(CONTAINER, { path: `/containers/${encodeURIComponent(id)}/json` }),
     );
     return answer === undefined ? undefined : containerOf(answer);
   }
@@ -157,7 +171,13 @@ export class Engine {
   /** Lists running containers, or all of them. */
   async containers({ all = false } = {}): Promise<readonly ListedContainer[]> {
     const answer = await this.#client.json({ path: '/containers/json', query: { all: all ? '1' : undefined } });
-    return listAt({ answer }, 'answer').map(listedContainerOf);
+    return decodeValue(CONTAINERS, answer).map(({ Id, Names, Labels, Created, Mounts }) => ({
+      id: Id,
+      names: Names.map((name) => name.replace(/^\//, '')),
+      labels: Labels,
+      createdMs: Created * 1_000,
+      mounts: Mounts.map(({ Destination }) => Destination),
+    }));
   }
 
   /** Resolves when the container has exited. */
@@ -224,27 +244,24 @@ export class Engine {
   async stats(id: string): Promise<ContainerStats> {
     const query = { stream: 'false', 'one-shot': 'true' };
     const answer = await this.#client.json({ path: `/containers/${id}/stats`, query });
-    const memory = fieldsAt(answer, 'memory_stats');
-    const ofKernel = fieldsAt(memory, 'stats');
+    const { cpu_stats: cpu, memory_stats: memory } = decodeValue(STATS, answer);
+    const { usage: usageBytes, stats } = memory;
     // Version 2 of cgroups has other names.
-    const first = (...names: readonly string[]): number | undefined =>
-      names.map((name) => ofKernel[name]).find((value) => typeof value === 'number');
-    const usageBytes = numberAt(memory, 'usage');
-    const rssBytes = first('rss', 'anon');
+    const rssBytes = stats['rss'] ?? stats['anon'];
     return {
-      totalNs: numberAt(answer, 'cpu_stats', 'cpu_usage', 'total_usage'),
-      kernelNs: numberAt(answer, 'cpu_stats', 'cpu_usage', 'usage_in_kernelmode'),
-      userNs: numberAt(answer, 'cpu_stats', 'cpu_usage', 'usage_in_usermode'),
+      totalNs: cpu.cpu_usage.total_usage,
+      kernelNs: cpu.cpu_usage.usage_in_kernelmode,
+      userNs: cpu.cpu_usage.usage_in_usermode,
       memoryBytes: rssBytes ?? usageBytes,
       readings: {
         usageBytes,
-        maxUsageBytes: numberAt(memory, 'max_usage') || undefined,
+        maxUsageBytes: memory.max_usage || undefined,
         rssBytes,
-        cacheBytes: first('cache', 'file'),
-        swapBytes: first('swap'),
-        mappedFileBytes: first('mapped_file', 'file_mapped'),
-        throttledPeriods: numberAt(answer, 'cpu_stats', 'throttling_data', 'throttled_periods'),
-        throttledTimeNs: numberAt(answer, 'cpu_stats', 'throttling_data', 'throttled_time'),
+        cacheBytes: stats['cache'] ?? stats['file'],
+        swapBytes: stats['swap'],
+        mappedFileBytes: stats['mapped_file'] ?? stats['file_mapped'],
+        throttledPeriods: cpu.throttling_data.throttled_periods,
+        throttledTimeNs: cpu.throttling_data.throttled_time,
       },
     };
   }
@@ -252,7 +269,8 @@ export class Engine {
   /** Creates an exec instance in a running container. @returns its id */
   async createCommand(id: string, { command, hasTerminal }: TaskCommand): Promise<string> {
     const body = { AttachStdin: true, AttachStdout: true, AttachStderr: true, Tty: hasTerminal, Cmd: command };
-    return textAt(await this.#client.json({ method: 'POST', path: `/containers/${id}/exec`, body }), 'Id');
+    return decodeValue(IDENTIFIED, await this.#client.json({ method: 'POST', path: `/containers/${id}/exec`, body }))
+      .Id;
   }
 
   /** Starts an exec instance. @returns its input and output */
@@ -270,11 +288,8 @@ export class Engine {
     commandId: string,
   ): Promise<{ readonly isRunning: boolean; readonly exitCode: number; readonly pid: number }> {
     const answer = await this.#client.json({ path: `/exec/${commandId}/json` });
-    return {
-      isRunning: flagAt(answer, 'Running'),
-      exitCode: numberAt(answer, 'ExitCode'),
-      pid: numberAt(answer, 'Pid'),
-    };
+    const { Running, ExitCode, Pid } = decodeValue(EXEC_INSTANCE, answer);
+    return { isRunning: Running, exitCode: ExitCode, pid: Pid };
   }
 
   /** @returns the image's id; `undefined` if the engine does not have it */
@@ -285,7 +300,7 @@ export class Engine {
 
   /** @returns the image's id. Rejects if the engine does not have it. */
   async requireImage(name: string): Promise<string> {
-    return textAt(await this.#client.json({ path: `/images/${name}/json` }), 'Id');
+    return decodeValue(IDENTIFIED, await this.#client.json({ path: `/images/${name}/json` })).Id;
   }
 
   /** Resolves when the image has been pulled. */
@@ -299,8 +314,9 @@ export class Engine {
       signal,
     });
     const onError = (error: unknown): Error => this.#client.brokenOff(error);
-    for await (const report of linesOf(answer, { signal, onError })) {
-      const error = textAt(report, 'error');
+    for await (const line of linesOf(answer, { signal, onError })) {
+      const report = decodeValue(IMAGE_REPORT, line);
+      const { error } = report;
       // The response status was sent before the error happened.
       if (error !== '') throw containersError({ code: 'ENGINE_REFUSED', status: 200 }, error);
       onProgress(report);
@@ -310,14 +326,19 @@ export class Engine {
   /** Loads an image from an archive. @returns its name or id */
   async load(archive: Readable): Promise<string> {
     const answer = await this.#client.json({ method: 'POST', path: '/images/load', query: { quiet: '1' }, archive });
-    const error = textAt(answer, 'error');
+    const { error, stream } = decodeValue(IMAGE_REPORT, answer);
     if (error !== '') throw containersError({ code: 'ENGINE_REFUSED', status: 200 }, error);
-    return /^Loaded image(?: ID)?: (.+)$/m.exec(textAt(answer, 'stream'))?.[1]?.trim() ?? '';
+    return /^Loaded image(?: ID)?: (.+)$/m.exec(stream)?.[1]?.trim() ?? '';
   }
 
   async removeImage(id: string): Promise<void> {
     const query = { force: '1', noprune: '1' };
     await this.#client.json({ method: 'DELETE', path: `/images/${id}`, query });
+  }
+
+  /** @returns `undefined` if the reply is not JSON */
+  async #read<T>(schema: v.GenericSchema<unknown, T>, call: EngineCall): Promise<T | undefined> {
+    return decodeValue(v.optional(schema), await this.#client.json(call));
   }
 
   async #unlessMissing<T>(call: () => Promise<T>): Promise<T | undefined> {
@@ -336,26 +357,18 @@ export class Engine {
   }
 }
 
-const containerOf = (answer: unknown): Container => ({
-  id: textAt(answer, 'Id'),
-  status: textAt(answer, 'State', 'Status'),
-  isRunning: flagAt(answer, 'State', 'Running'),
-  pid: numberAt(answer, 'State', 'Pid'),
-  exitCode: numberAt(answer, 'State', 'ExitCode'),
-  oomKilled: flagAt(answer, 'State', 'OOMKilled'),
-  imageId: textAt(answer, 'Image'),
+const containerOf = ({ Id, Image, State, NetworkSettings }: v.InferOutput<typeof CONTAINER>): Container => ({
+  id: Id,
+  status: State.Status,
+  isRunning: State.Running,
+  pid: State.Pid,
+  exitCode: State.ExitCode,
+  oomKilled: State.OOMKilled,
+  imageId: Image,
   networks: Object.fromEntries(
-    Object.entries(fieldsAt(answer, 'NetworkSettings', 'Networks')).map(([name, network]) => [
+    Object.entries(NetworkSettings.Networks).map(([name, network]) => [
       name,
-      { ipv4: textAt(network, 'IPAddress'), ipv6: textAt(network, 'GlobalIPv6Address') },
+      { ipv4: network.IPAddress, ipv6: network.GlobalIPv6Address },
     ]),
   ),
-});
-
-const listedContainerOf = (entry: unknown): ListedContainer => ({
-  id: textAt(entry, 'Id'),
-  names: listAt(entry, 'Names').map((name) => String(name).replace(/^\//, '')),
-  labels: Object.fromEntries(Object.entries(fieldsAt(entry, 'Labels')).map(([name, value]) => [name, String(value)])),
-  createdMs: numberAt(entry, 'Created') * 1_000,
-  mounts: listAt(entry, 'Mounts').map((mount) => textAt(mount, 'Destination')),
 });

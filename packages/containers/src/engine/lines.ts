@@ -1,5 +1,6 @@
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Readable } from 'node:stream';
-import { parsedJson } from './fields.js';
+import * as v from 'valibot';
 
 /**
  * Decodes newline-delimited JSON. Rejects with the reason of the signal when it aborts, and with the result of
@@ -11,7 +12,7 @@ export async function* linesOf(
 ): AsyncGenerator<unknown, void> {
   const decoder = new TextDecoder();
   let rest = '';
-  const parse = (line: string): readonly unknown[] => (line.trim() === '' ? [] : [parsedJson(line)]);
+  const parse = (line: string): readonly unknown[] => (line.trim() === '' ? [] : [tryDecodeJson(v.unknown(), line)]);
   try {
     for await (const chunk of stream) {
       rest += decoder.decode(Buffer.from(chunk), { stream: true });

@@ -2,19 +2,19 @@ import type { DriverInfo } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { NO_SOCKET } from '../engine/connection-problem.js';
+import type { EngineInfo, EngineNetworks, EngineVersion, PodmanInfo } from '../engine/engine-replies.js';
 import type { Engine } from '../engine/engine.js';
-import { fieldsAt, listAt, textAt } from '../engine/fields.js';
 import type { EngineAbilities } from './engine-abilities.js';
 import { engineAbilities, isPodman, isRootless } from './engine-abilities.js';
 import { engineProblem } from './engine-problem.js';
 
 /** Responses of a healthy engine; those that failed or never arrived are `undefined`. */
 export interface EngineFacts {
-  readonly version: unknown;
-  readonly info: unknown;
-  readonly networks: unknown;
+  readonly version: EngineVersion | undefined;
+  readonly info: EngineInfo | undefined;
+  readonly networks: EngineNetworks | undefined;
   /** Only of a rootless Podman. */
-  readonly podmanInfo: unknown;
+  readonly podmanInfo: PodmanInfo | undefined;
 }
 
 export interface HealthTexts {
@@ -97,7 +97,7 @@ export class EngineHealth {
     ]);
     if (version.status === 'rejected' && !isLate(version.reason)) throw version.reason;
     // Any web server may answer a ping.
-    if (version.status === 'fulfilled' && textAt(version.value, 'Version') === '' && !namesApi) {
+    if (version.status === 'fulfilled' && !version.value?.Version && !namesApi) {
       throw new Error('not a container engine: it reports no version');
     }
     const details = valueOf(info, undefined) ?? this.#facts?.info;
@@ -147,16 +147,16 @@ export class EngineHealth {
 const isLate = (error: unknown): boolean => isSteppeError(error, 'ENGINE_TIMEOUT');
 
 /** @param before - the previous response, which stays valid while the engine is too busy for a new one */
-function valueOf(result: PromiseSettledResult<unknown>, before: unknown): unknown {
+function valueOf<T>(result: PromiseSettledResult<T>, before: T): T | undefined {
   if (result.status === 'fulfilled') return result.value;
   return isLate(result.reason) ? before : undefined;
 }
 
 /** Address of the node in the engine's default network; empty if unknown. */
-export function bridgeAddress(networks: unknown): string {
-  const bridge = listAt({ networks }, 'networks').find((network) => textAt(network, 'Name') === 'bridge');
-  const [first] = listAt(bridge, 'IPAM', 'Config');
-  return textAt(first, 'Gateway');
-}
+export const bridgeAddress = (networks: EngineNetworks | undefined): string =>
+  networks?.find(({ Name }) => Name === 'bridge')?.IPAM.Config[0]?.Gateway ?? '';
 
-export const runtimes = (info: unknown): string => Object.keys(fieldsAt(info, 'Runtimes')).toSorted().join(',');
+export const runtimes = (info: EngineInfo | undefined): string =>
+  Object.keys(info?.Runtimes ?? {})
+    .toSorted()
+    .join(',');

@@ -1,7 +1,6 @@
 import { errorMessage } from '@steppe/domain';
-import { isObject } from '@steppe/values/internal';
-import type { Fields } from '../engine/fields.js';
-import { fieldsAt, parsedJson, textAt } from '../engine/fields.js';
+import { jsonObject, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
@@ -26,6 +25,21 @@ export interface CredentialSources {
 const DEFAULT_INDEX = 'https://index.docker.io/v1/';
 /** What helpers print, with a failing exit code, if they have no entry for a registry. */
 const NO_ENTRY = 'credentials not found in native keychain';
+
+const LOGIN = lenient.object({
+  auth: lenient.text,
+  username: lenient.text,
+  password: lenient.text,
+  identitytoken: lenient.text,
+});
+type Login = v.InferOutput<typeof LOGIN>;
+
+const DOCKER_CONFIG = jsonObject({
+  auths: lenient.map(LOGIN),
+  credHelpers: lenient.map(lenient.text),
+  credsStore: lenient.text,
+});
+const HELPER_REPLY = jsonObject({ Username: lenient.text, Secret: lenient.text });
 
 /**
  * Finds credentials for an image: in the task's settings, in the file of the plugin's settings, or with its helper.
@@ -63,26 +77,26 @@ export const authHeader = (credentials: Credentials | undefined): string =>
 
 /** Reads a file in the format of Docker's `config.json`. */
 async function fromFile(path: string, key: string, sources: CredentialSources): Promise<Credentials | undefined> {
-  const content = parsedJson(await sources.readFile(path));
-  if (!isObject(content)) throw new Error(`${path} is not a JSON object`);
-  const entry = entryOf(fieldsAt(content, 'auths'), key);
+  const content = tryDecodeJson(DOCKER_CONFIG, await sources.readFile(path));
+  if (content === undefined) throw new Error(`${path} is not a JSON object`);
+  const entry = entryOf(content.auths, key);
   const stored = entry === undefined ? undefined : storedCredentials(entry);
   if (stored !== undefined) return stored;
-  const helper = textAt(content, 'credHelpers', hostOf(key)) || textAt(content, 'credsStore');
+  const helper = content.credHelpers[hostOf(key)] || content.credsStore;
   return helper === '' ? undefined : fromHelper(helper, key, sources);
 }
 
 /** Old files name registries by URL. */
-const entryOf = (auths: Fields, key: string): unknown =>
+const entryOf = (auths: Readonly<Record<string, Login>>, key: string): Login | undefined =>
   auths[key] ?? Object.entries(auths).find(([name]) => hostOf(name) === hostOf(key))?.[1];
 
 const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*/s, '');
 
-function storedCredentials(entry: unknown): Credentials | undefined {
-  const identitytoken = textAt(entry, 'identitytoken');
-  const [user = '', ...rest] = Buffer.from(textAt(entry, 'auth'), 'base64').toString('utf8').split(':');
-  const username = user || textAt(entry, 'username');
-  const password = rest.join(':').replace(/(?<!\0)\0+$/, '') || textAt(entry, 'password');
+function storedCredentials(entry: Login): Credentials | undefined {
+  const { identitytoken } = entry;
+  const [user = '', ...rest] = Buffer.from(entry.auth, 'base64').toString('utf8').split(':');
+  const username = user || entry.username;
+  const password = rest.join(':').replace(/(?<!\0)\0+$/, '') || entry.password;
   if (identitytoken !== '') return { username, identitytoken };
   return username === '' && password === '' ? undefined : { username, password };
 }
@@ -94,9 +108,9 @@ async function fromHelper(helper: string, key: string, { run }: CredentialSource
     throw error;
   });
   if (['', NO_ENTRY].includes(output.trim())) return undefined;
-  const answer = parsedJson(output);
-  if (!isObject(answer)) throw new Error(`${program} did not answer with a JSON object`);
-  const [username, secret] = [textAt(answer, 'Username'), textAt(answer, 'Secret')];
+  const answer = tryDecodeJson(HELPER_REPLY, output);
+  if (answer === undefined) throw new Error(`${program} did not answer with a JSON object`);
+  const { Username: username, Secret: secret } = answer;
   // Helpers mark tokens with this name.
   if (username === '<token>') return { identitytoken: secret };
   return username === '' && secret === '' ? undefined : { username, password: secret };

@@ -2,8 +2,8 @@ import type { TaskPrefetch } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
-import type { Fields } from '../engine/fields.js';
 import { containerName } from '../request/container-request.js';
+import type { Fields } from '../settings/settings-reader.js';
 import type { ImageCollector } from './image-collector.js';
 import type { Images, ImageUser } from './images.js';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { formatDurationMs } from '@steppe/values/internal';
-import { numberAt, textAt } from '../engine/fields.js';
+import type { ImageReport } from '../engine/engine-replies.js';
 
 interface Layer {
   readonly status: 'waiting' | 'pulling' | 'pulled';
@@ -31,17 +31,14 @@ export class PullProgress {
     return this.#clock.monotonic() - this.#lastMs;
   }
 
-  add(report: unknown): void {
+  add({ id, status, progressDetail }: ImageReport): void {
     this.#lastMs = this.#clock.monotonic();
-    const [id, status] = [textAt(report, 'id'), textAt(report, 'status')];
     const layer = this.#layers.get(id) ?? { status: 'waiting', currentBytes: 0, totalBytes: 0 };
     if (WAITING.test(status)) this.#layers.set(id, layer);
     if (DONE.test(status)) this.#layers.set(id, { ...layer, status: 'pulled', currentBytes: layer.totalBytes });
     if (!BEGUN.test(status)) return;
-    const totalBytes = numberAt(report, 'progressDetail', 'total') || layer.totalBytes;
-    const currentBytes = status.startsWith('Downloading')
-      ? numberAt(report, 'progressDetail', 'current')
-      : layer.currentBytes;
+    const totalBytes = progressDetail.total || layer.totalBytes;
+    const currentBytes = status.startsWith('Downloading') ? progressDetail.current : layer.currentBytes;
     this.#layers.set(id, { status: 'pulling', currentBytes, totalBytes });
   }
 

@@ -4,7 +4,6 @@ import type { ContainerDriverSettings, ContainerRuntimeDeps } from '../docker-dr
 import { containerDriver } from '../docker-driver.js';
 import { podmanSocket } from '../engine/default-socket.js';
 import type { Container } from '../engine/engine.js';
-import { textAt } from '../engine/fields.js';
 import { isRootless } from '../fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from '../fingerprint/engine-health.js';
 import { blockOf, pluginInvalid, readPluginSettings } from '../settings/plugin-settings.js';
@@ -100,11 +99,11 @@ const podmanExit = ({ exitCode, oomKilled }: Container): TaskExit => ({
 
 function attributesOf({ version, info }: EngineFacts): Readonly<Record<string, string>> {
   const found = {
-    version: textAt(version, 'Version'),
+    version: version?.Version ?? '',
     rootless: `${isRootless(info)}`,
-    cgroupVersion: textAt(info, 'CgroupVersion').replace(/^(?=\d)/, 'v'),
+    cgroupVersion: (info?.CgroupVersion ?? '').replace(/^(?=\d)/, 'v'),
     health: 'healthy',
-    ociRuntime: textAt(info, 'DefaultRuntime'),
+    ociRuntime: info?.DefaultRuntime ?? '',
   };
   const known = Object.entries(found).filter(([, value]) => value !== '');
   return Object.fromEntries(known.map(([name, value]) => [`driver.podman.${name}`, value]));

@@ -1,8 +1,8 @@
 import { errorMessage, parseByteSize } from '@steppe/domain';
 import { isIPv4, isIPv6 } from 'node:net';
-import type { Fields } from '../engine/fields.js';
 import { containersError } from '../errors.js';
 import { SettingsReader } from '../settings/settings-reader.js';
+import type { Fields } from '../settings/settings-reader.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { assertValid, plainTaskSettings } from '../settings/task-settings.js';
 

@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { decodeValue } from '@steppe/domain/decoding/internal';
+import { INFO, PODMAN_INFO } from '../engine/engine-replies.js';
 import { engineAbilities } from '../fingerprint/engine-abilities.js';
 import { agentCores } from '../tasks/agent-cores.js';
 import { enforceableLimits } from './enforceable-limits.js';
@@ -43,7 +45,11 @@ test.each([
     'memory, cpu, cores',
   ],
 ])('%s gets only the limits that it can enforce', (_, info, podmanInfo, lacking) => {
-  const { limits, warnings } = enforceableLimits(ASKED, engineAbilities(info, podmanInfo));
+  const abilities = engineAbilities(
+    info && decodeValue(INFO, info),
+    podmanInfo && decodeValue(PODMAN_INFO, podmanInfo),
+  );
+  const { limits, warnings } = enforceableLimits(ASKED, abilities);
   expect(warnings.map((warning) => /cannot enforce (.*);/.exec(warning)?.[1])).toEqual(
     lacking === undefined ? [] : [lacking],
   );

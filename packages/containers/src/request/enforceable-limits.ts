@@ -1,6 +1,5 @@
-import type { Fields } from '../engine/fields.js';
-import { numberAt } from '../engine/fields.js';
 import type { Controller, EngineAbilities } from '../fingerprint/engine-abilities.js';
+import type { Fields } from '../settings/settings-reader.js';
 
 interface Limit {
   /** As the job calls it. */
@@ -26,7 +25,7 @@ export function enforceableLimits(
 ): { readonly limits: Fields; readonly warnings: readonly string[] } {
   const dropped = [
     ...lacks.map((controller) => LIMITS[controller]),
-    ...(isRootless && numberAt(limits, 'OomScoreAdj') < 0 ? [LOWER_OOM_SCORE] : []),
+    ...(isRootless && Number(limits['OomScoreAdj']) < 0 ? [LOWER_OOM_SCORE] : []),
   ];
   const isSet = (field: string): boolean => ![undefined, '', 0].some((unset) => unset === limits[field]);
   const isUnlimited = (field: string): boolean => field === 'PidsLimit' && limits[field] === -1;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
-import type { Fields } from '../engine/fields.js';
 import { readPodmanTaskSettings } from '../podman/podman-task-settings.js';
+import type { Fields } from './settings-reader.js';
 import { readTaskSettings } from './task-settings.js';
 
 function keysRead(read: (config: Fields) => unknown): readonly string[] {

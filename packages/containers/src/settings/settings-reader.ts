@@ -1,5 +1,7 @@
 import { isObject } from '@steppe/values/internal';
-import type { Fields } from '../engine/fields.js';
+
+/** Settings whose names and types have not been checked. */
+export type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Reads untyped settings: driver settings of a task, and `plugin` blocks. Accepts what the job language accepts:

@@ -1,23 +1,34 @@
-import type { TaskExit } from '@steppe/client';
 import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
+import { lenient, tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fieldsAt, flagAt, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
+import * as v from 'valibot';
 import type { LogPositions } from '../logs/container-logs.js';
-import type { LogPosition } from '../logs/task-log.js';
 import { containerName } from '../request/container-request.js';
 
-/** The latest container of a task. */
-export interface ContainerRecord {
+const { flag, number, object, optional, text } = lenient;
+
+const CONTAINER_RECORD = v.object({
   /** Empty while the engine creates it. */
-  readonly containerId: string;
-  readonly name: string;
-  readonly imageId: string;
-  /** `undefined` until the container has ended. */
-  readonly exit?: TaskExit | undefined;
-}
+  containerId: v.string(),
+  name: text,
+  imageId: text,
+  /** Absent until the container has ended. */
+  exit: v.optional(object({ exitCode: number, signal: number, oomKilled: flag, reason: text })),
+});
+/** The latest container of a task. */
+export type ContainerRecord = Readonly<v.InferOutput<typeof CONTAINER_RECORD>>;
+
+const LOG_POSITION = object({
+  time: text,
+  count: number,
+  checksum: optional(v.number()),
+  isPartial: flag,
+  file: object({ number, size: number }),
+});
+const LOGS_RECORD = v.object({ containerId: v.string(), stdout: LOG_POSITION, stderr: LOG_POSITION });
 
 /** More than any record of log positions, and not more than a disk writes at once. */
 const LOGS_RECORD_BYTES = 512;
@@ -41,7 +52,7 @@ export class ContainerStateFile {
 
   /** `undefined` if this driver never started the task. */
   read(): ContainerRecord | undefined {
-    return recordOf(this.#read('container'));
+    return this.#read('container', CONTAINER_RECORD);
   }
 
   /**
@@ -50,7 +61,7 @@ export class ContainerStateFile {
    */
   importLegacy(knownIds: readonly unknown[]): this {
     const legacy = (name: string): unknown => readLegacyRecord(this.#taskDir, basename(this.#path(name)));
-    const claimed = recordOf(legacy('container'));
+    const claimed = tryDecodeValue(CONTAINER_RECORD, legacy('container'));
     if (claimed === undefined || this.read() !== undefined) return this;
     const name = containerName({ taskName: basename(this.#taskDir), allocId: basename(dirname(this.#taskDir)) });
     const byName = claimed.exit === undefined ? '' : name;
@@ -79,9 +90,8 @@ export class ContainerStateFile {
 
   /** Positions in the output of a container; `undefined` if they belong to another one. */
   readLogs(containerId: string): LogPositions | undefined {
-    const record = this.#read('logs');
-    if (textAt(record, 'containerId') !== containerId) return undefined;
-    return { stdout: positionOf(fieldsAt(record, 'stdout')), stderr: positionOf(fieldsAt(record, 'stderr')) };
+    const record = this.#read('logs', LOGS_RECORD);
+    return record?.containerId === containerId ? { stdout: record.stdout, stderr: record.stderr } : undefined;
   }
 
   writeLogs(containerId: string, positions: LogPositions): void {
@@ -99,11 +109,11 @@ export class ContainerStateFile {
   }
 
   /** Preserves and reports a file that exists but cannot be decoded. */
-  #read(name: string): unknown {
+  #read<T>(name: string, schema: v.GenericSchema<unknown, T>): T | undefined {
     const path = this.#path(name);
     try {
-      const record = parsedJson(readFileSync(path, 'utf8'));
-      if (typeof valueAt(record, 'containerId') === 'string') return record;
+      const record = tryDecodeJson(schema, readFileSync(path, 'utf8'));
+      if (record !== undefined) return record;
       linkSync(path, `${path}.unreadable`);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
@@ -129,29 +139,3 @@ export class ContainerStateFile {
     return join(this.#directory, `${this.#driver}-${name}.json`);
   }
 }
-
-function recordOf(record: unknown): ContainerRecord | undefined {
-  if (!isObject(record)) return undefined;
-  const exit = valueAt(record, 'exit');
-  return {
-    containerId: textAt(record, 'containerId'),
-    name: textAt(record, 'name'),
-    imageId: textAt(record, 'imageId'),
-    exit: exit === undefined ? undefined : exitOf(exit),
-  };
-}
-
-const exitOf = (value: unknown): TaskExit => ({
-  exitCode: numberAt(value, 'exitCode'),
-  signal: numberAt(value, 'signal'),
-  oomKilled: flagAt(value, 'oomKilled'),
-  reason: textAt(value, 'reason'),
-});
-
-const positionOf = (value: unknown): LogPosition => ({
-  time: textAt(value, 'time'),
-  count: numberAt(value, 'count'),
-  checksum: valueAt(value, 'checksum') === undefined ? undefined : numberAt(value, 'checksum'),
-  isPartial: flagAt(value, 'isPartial'),
-  file: { number: numberAt(value, 'file', 'number'), size: numberAt(value, 'file', 'size') },
-});

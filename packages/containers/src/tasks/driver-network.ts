@@ -20,7 +20,3 @@ export function driverNetwork(
   const isAdvertised = ipv6 !== '' || (address !== '' && !DEFAULT_MODES.has(mode));
   return { address, isAdvertised, ports: ports.inContainer };
 }
-
-/** Reads a network from the handle of a task. */
-export const isDriverNetwork = (value: unknown): value is DriverNetwork =>
-  typeof value === 'object' && value !== null && 'address' in value && 'isAdvertised' in value && 'ports' in value;

@@ -1,7 +1,9 @@
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { ServerResponse } from 'node:http';
-import { fieldsAt, flagAt } from '../engine/fields.js';
 import type { EngineServer, ReceivedCall } from './engine-server.js';
 import { serveEngine } from './engine-server.js';
+
+const CREATE_REQUEST = lenient.object({ Tty: lenient.flag, Labels: lenient.map(lenient.text) });
 
 /** A response to send instead of the usual one. */
 export interface PlannedAnswer {
@@ -89,7 +91,7 @@ export class FakeEngine {
     header[0] = stream === 'stdout' ? 1 : 2;
     header.writeUInt32BE(content.length, 4);
     const container = this.containers.get(id);
-    const frame = flagAt(container?.body, 'Tty') ? content : Buffer.concat([header, content]);
+    const frame = decodeValue(CREATE_REQUEST, container?.body).Tty ? content : Buffer.concat([header, content]);
     container?.output.push(frame);
     for (const answer of container?.following ?? []) answer.write(frame);
   }
@@ -139,7 +141,7 @@ export class FakeEngine {
         running.map(({ id: Id, name, body: request }) => ({
           Id,
           Names: [`/${name}`],
-          Labels: fieldsAt(request, 'Labels'),
+          Labels: decodeValue(CREATE_REQUEST, request).Labels,
           Created: this.createdMs / 1_000,
         })),
       );

@@ -1,6 +1,8 @@
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 
 const REQUEST = 'recover';
 const ANSWER = 'recovered';
@@ -12,6 +14,8 @@ export interface RecoveryAnswer {
   /** Why the recovery was refused; absent on success. */
   readonly refusal?: string;
 }
+
+const RECOVERY_ANSWER: v.GenericSchema<RecoveryAnswer> = v.object({ refusal: v.exactOptional(v.string()) });
 
 /**
  * A request to recover from a loss of quorum with this server's data. It is a file because tokens cannot be checked
@@ -45,7 +49,9 @@ export class RecoveryRequest {
 
   /** `undefined` until the agent has answered. */
   get answer(): RecoveryAnswer | undefined {
-    return existsSync(this.#answer) ? (JSON.parse(readFileSync(this.#answer, 'utf8')) as RecoveryAnswer) : undefined;
+    return existsSync(this.#answer)
+      ? decodeJson(RECOVERY_ANSWER, readFileSync(this.#answer, 'utf8'), { subject: this.#answer })
+      : undefined;
   }
 
   /** Called by the agent. @param nowMs - Unix milliseconds @returns whether there is a request that is still valid */

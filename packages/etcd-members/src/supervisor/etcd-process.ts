@@ -1,3 +1,4 @@
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, ProcessId, Timer } from '@steppe/runtime';
 import { Backoff, isSameProcess, processId, sleep } from '@steppe/runtime';
 import { SerialQueue, titledShell } from '@steppe/runtime/internal';
@@ -7,6 +8,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
+import * as v from 'valibot';
 import { etcdEnvironment, etcdVersion } from './etcd-version.js';
 import type { EtcdCommand, EtcdExit } from './supervisor-messages.js';
 
@@ -144,13 +146,17 @@ function spawnWatchdog(pid: number): ChildProcess {
   return guard;
 }
 
+const PID_RECORD = v.object({
+  pid: v.pipe(v.number(), v.minValue(2)),
+  start: v.string(),
+  boot: v.optional(v.string()),
+});
+
 /** Kills an etcd that outlived its supervisor and waits for it, because two processes cannot share a data directory. */
 async function killOrphan(clock: Clock): Promise<void> {
   let orphan: ProcessId;
   try {
-    const { pid, start, boot } = JSON.parse(readFileSync(PID_FILE, 'utf8')) as Partial<ProcessId>;
-    if (typeof pid !== 'number' || pid <= 1 || typeof start !== 'string') return;
-    orphan = { pid, start, boot };
+    orphan = decodeJson(PID_RECORD, readFileSync(PID_FILE, 'utf8'));
   } catch {
     return;
   }

@@ -1,4 +1,6 @@
+import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
+import * as v from 'valibot';
 
 /** Overrides for messages that etcd logs at a misleading level. Patterns match `<message>: <error>`. */
 const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
@@ -25,9 +27,16 @@ const VERBOSE_PACKAGES = /^(?:rafthttp|raft|embed|etcdmain|fileutil|flags|traceu
 const LEADER_CHANGES = /elected leader|lost leader/;
 const STRUCTURAL = new Set(['level', 'ts', 'msg', 'stacktrace']);
 
+const ENTRY = v.object({
+  msg: lenient.text,
+  level: lenient.text,
+  caller: lenient.text,
+  error: v.optional(lenient.text),
+});
+
 /** Forwards a line of etcd's log to the agent's logger, with its level and fields. */
 export function logEtcdLine(line: string, logger: Logger): void {
-  const entry = parsed(line);
+  const entry = tryDecodeJson(JSON_OBJECT, line);
   if (entry === undefined) {
     // etcd's gRPC library writes these lines when a client disconnects.
     if (/^(?:INFO|WARNING): .*\[core\]/.test(line)) logger.debug(line);
@@ -35,22 +44,11 @@ export function logEtcdLine(line: string, logger: Logger): void {
     else if (line.trim() !== '') logger.info(line);
     return;
   }
-  const message = textOf(entry['msg']);
-  const text = entry['error'] === undefined ? message : `${message}: ${textOf(entry['error'])}`;
-  const known = LEVELS.find(([pattern]) => pattern.test(text))?.[1] ?? KNOWN[textOf(entry['level'])] ?? 'info';
-  const isRoutine = known === 'info' && VERBOSE_PACKAGES.test(textOf(entry['caller'])) && !LEADER_CHANGES.test(message);
+  const { msg: message, level: stated, caller, error } = decodeValue(ENTRY, entry);
+  const text = error === undefined ? message : `${message}: ${error}`;
+  const known = LEVELS.find(([pattern]) => pattern.test(text))?.[1] ?? KNOWN[stated] ?? 'info';
+  const isRoutine = known === 'info' && VERBOSE_PACKAGES.test(caller) && !LEADER_CHANGES.test(message);
   const level = isRoutine ? 'debug' : known;
   const fields: LogFields = Object.fromEntries(Object.entries(entry).filter(([name]) => !STRUCTURAL.has(name)));
   logger[level](message, fields);
-}
-
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
-
-function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
 }

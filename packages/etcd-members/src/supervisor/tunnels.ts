@@ -1,3 +1,4 @@
+import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, LogFields } from '@steppe/runtime';
 import { jsonLine, sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
@@ -6,6 +7,7 @@ import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import type { SecureContext, Server as TlsServer, TLSSocket } from 'node:tls';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
+import * as v from 'valibot';
 import { firstLine } from './first-line.js';
 import { PendingHandshakes } from './pending-handshakes.js';
 import { pipeSockets } from './pipe-sockets.js';
@@ -25,19 +27,19 @@ export interface TunnelsDeps {
 
 type Channel = 'peer' | 'client' | 'questions';
 
-/** First line of a connection. */
-interface Hello {
-  readonly from: string;
-  readonly to: string;
-  readonly region: string;
-  readonly channel: Channel;
-  readonly cluster: string;
-}
+/** First line of a connection. Invalid fields get a refusal, which tells the other server the cause. */
+const HELLO = v.object({
+  from: lenient.text,
+  to: lenient.text,
+  region: lenient.text,
+  channel: lenient.optional(v.picklist(['peer', 'client', 'questions'])),
+  cluster: lenient.text,
+});
+type Hello = v.InferOutput<typeof HELLO>;
 
-/** Response to {@link Hello}. */
-interface Welcome {
-  readonly refusal?: string;
-}
+/** Response to {@link HELLO}. */
+const WELCOME = v.object({ refusal: v.optional(v.string()) });
+type Welcome = v.InferOutput<typeof WELCOME>;
 
 /** Timeout for each step of the handshake, in milliseconds. */
 const STEP_MS = 3_000;
@@ -155,11 +157,11 @@ export class Tunnels {
     try {
       const wrong = refusedCertificate(socket.getPeerCertificate(), settings);
       if (wrong !== undefined) throw wrong;
-      const hello = JSON.parse(await firstLine(socket, STEP_MS, clock)) as Hello;
+      const hello = decodeJson(HELLO, await firstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
       const refusal = refused(hello, settings);
       const welcome: Welcome = refusal === undefined ? {} : { refusal };
       socket.write(jsonLine(welcome));
-      if (refusal !== undefined) {
+      if (refusal !== undefined || hello.channel === undefined) {
         socket.destroySoon();
         return;
       }
@@ -224,7 +226,7 @@ export class Tunnels {
     try {
       const hello: Hello = { from: self, to: id, region, channel, cluster };
       socket.write(jsonLine(hello));
-      const { refusal } = JSON.parse(await firstLine(socket, STEP_MS, clock)) as Welcome;
+      const { refusal } = decodeJson(WELCOME, await firstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
       if (refusal !== undefined) throw new Error(refusal);
       return socket;
     } catch (error) {
@@ -243,7 +245,7 @@ function refused({ to, region, channel, cluster }: Hello, settings: TunnelSettin
   if (region !== settings.region) return `this server belongs to region ${settings.region}`;
   if (to !== settings.self) return `this is server ${settings.self}`;
   if (channel === 'questions') return undefined;
-  if (!CHANNELS.includes(channel)) return 'unknown channel';
+  if (channel === undefined) return 'unknown channel';
   return cluster !== '' && cluster === settings.cluster ? undefined : 'this server belongs to another cluster';
 }
 

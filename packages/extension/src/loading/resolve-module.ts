@@ -1,10 +1,12 @@
 import { errorMessage } from '@steppe/domain';
+import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Package } from 'resolve.exports';
 import { exports as exportsOf } from 'resolve.exports';
+import * as v from 'valibot';
 import type { ExtensionSource, LoadedExtension } from '../definition/extension.js';
 
 type Resolved = Pick<LoadedExtension, 'module' | 'package'>;
@@ -38,17 +40,17 @@ export function resolveModule({ module, directory = '.' }: Pick<ExtensionSource,
 const ancestorsOf = (path: string): readonly string[] =>
   dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
 
+const MANIFEST = v.looseObject({ name: lenient.optional(v.string()), version: lenient.optional(v.string()) });
+
 function inPackage(directory: string, subpath: string): Resolved {
   const manifestFile = join(directory, 'package.json');
   try {
-    const manifest = JSON.parse(readFileSync(manifestFile, 'utf8')) as Partial<Package> & {
-      readonly version?: unknown;
-    };
+    const manifest = decodeJson(MANIFEST, readFileSync(manifestFile, 'utf8'), { subject: 'package.json' });
     const { name = directory, version } = manifest;
     // Without `exports`, the rules of `require` apply: `main`, `index.js`, and optional file extensions.
     const entry = exportedFile({ ...manifest, name }, subpath) ?? (subpath === '.' ? './' : subpath);
     const module = createRequire(manifestFile).resolve(entry);
-    return typeof version === 'string' ? { module, package: { name, version } } : { module };
+    return version === undefined ? { module } : { module, package: { name, version } };
   } catch (cause) {
     throw new Error(`cannot use the package in ${directory}: ${errorMessage(cause).split('\n')[0]}`, { cause });
   }

@@ -56,13 +56,13 @@ export class KeyringFile implements KeyStorage {
   }
 }
 
-const isKey = (key: unknown): boolean => typeof key === 'string' && KEY_BYTES.has(Buffer.from(key, 'base64').length);
+const isKey = (key: unknown): key is string =>
+  typeof key === 'string' && KEY_BYTES.has(Buffer.from(key, 'base64').length);
 
 function parseKeys(text: string): readonly string[] | undefined {
   try {
-    const value = JSON.parse(text) as unknown;
-    const isList = Array.isArray(value) && value.length > 0 && value.every(isKey);
-    return isList ? (value as readonly string[]) : undefined;
+    const value: unknown = JSON.parse(text);
+    return Array.isArray(value) && value.length > 0 && value.every(isKey) ? value : undefined;
   } catch {
     // The syntax error would quote the file.
     return undefined;

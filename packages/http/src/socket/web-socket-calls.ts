@@ -1,4 +1,5 @@
 import { errorMessage, Secret } from '@steppe/domain';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -111,21 +112,13 @@ export class WebSocketCalls {
     const timer = this.#deps.clock.setTimer(HANDSHAKE_MS, () => messages.end());
     const { value } = await messages.next();
     timer.cancel();
-    const { auth_token: token, version } = parsed(value ?? new Uint8Array());
+    const { auth_token: token, version } = tryDecodeJson(JSON_OBJECT, Buffer.from(value ?? []).toString()) ?? {};
     if (version !== 1) throw new HandshakeError(`unexpected handshake value: ${String(version)}`);
     return typeof token === 'string' && token !== '' ? new Secret(token) : undefined;
   }
 }
 
 class HandshakeError extends Error {}
-
-function parsed(message: Uint8Array): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(Buffer.from(message).toString('utf8'))) as Readonly<Record<string, unknown>>;
-  } catch {
-    return {};
-  }
-}
 
 /** Programs other than browsers send no origin. */
 const isSameOrigin = (origin: string | undefined, host: string | undefined): boolean =>

@@ -1,10 +1,12 @@
 import type { ApiRelay } from '@steppe/agent-core/internal';
 import type { Secret } from '@steppe/domain';
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { TargetResolver } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { RegionRead, RegionSource } from '@steppe/region';
 import { ACL_ERRORS } from '@steppe/region-api/internal';
 import type { Random } from '@steppe/runtime';
+import * as v from 'valibot';
 
 export interface RegionReadsOptions {
   readonly region: string;
@@ -89,14 +91,8 @@ export class RegionReads implements RegionSource {
   }
 }
 
-/** Parses JSON. @throws an `Error` without the text that a syntax error would quote, because it may contain secrets */
-function parse(path: string, text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    throw new Error(`${path}: the response is not JSON`);
-  }
-}
+const parse = (path: string, text: string): unknown =>
+  decodeJson(v.unknown(), text, { subject: `${path}: the response` });
 
 async function* empty(): AsyncGenerator<Uint8Array> {
   // Yields nothing.

@@ -19,21 +19,21 @@ function create() {
   const fresh = { id: 'c', serviceId: 's', task: undefined, state: 'pending' as CheckState, hasResult: false };
   const check = { ...fresh };
   const health = new CheckHealth(allocation);
-  const result = (state: CheckState, run = health.runOf(check)): CheckState => {
+  const result = (state: CheckState, run = health.currentRun(check)): CheckState => {
     health.record(Object.assign(check, { state, hasResult: true }), state === 'passing' ? run : undefined);
-    return health.of(check);
+    return health.effectiveState(check);
   };
   return { check, health, main, sidecar, result, afterRestart: () => new CheckHealth(allocation).of(fresh) };
 }
 
 test('a pass counts for the run of the main task that was probed', () => {
   const { check, health, main, result, sidecar } = create();
-  expect([health.of(check), result('passing')]).toEqual(['pending', 'passing']);
+  expect([health.effectiveState(check), result('passing')]).toEqual(['pending', 'passing']);
   sidecar.startedAtMs = 2;
-  expect(health.of(check)).toBe('passing');
-  const earlier = health.runOf(check);
+  expect(health.effectiveState(check)).toBe('passing');
+  const earlier = health.currentRun(check);
   main.state = 'pending';
-  expect(health.of(check)).toBe('pending');
+  expect(health.effectiveState(check)).toBe('pending');
   Object.assign(main, { state: 'running', startedAtMs: 2 });
   expect([result('passing', earlier), result('passing'), result('critical')]).toEqual([
     'pending',

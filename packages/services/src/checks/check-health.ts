@@ -1,4 +1,6 @@
 import type { AllocHookContext } from '@steppe/client';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { CheckState } from './check-state.js';
 import type { WatchedCheck } from './watched-check.js';
 
@@ -12,54 +14,64 @@ interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state'> {
 }
 
 /**
+ * Identifies a run of the tasks behind a check. Runs have no ids of their own, but a restart changes the start time of a
+ * task, so this is the list of these times. It is stored, and only ever compared.
+ */
+type RunId = string;
+
+const STORED_PASSES = lenient.map(v.string());
+
+/**
  * Decides what the checks of one allocation mean for service discovery. A pass counts only for the run of the task that
  * it has probed. It is stored, so that a restart of the agent does not take the node's instances out of service.
  */
 export class CheckHealth {
   readonly #allocation: Allocation;
   /** The run for which each check has passed. */
-  readonly #passed: Map<string, unknown>;
+  readonly #passed: Map<string, RunId>;
 
   constructor(allocation: Allocation) {
     this.#allocation = allocation;
     const stored = allocation.isRestored ? allocation.recall() : undefined;
-    this.#passed = new Map(typeof stored === 'object' && stored !== null ? Object.entries(stored) : []);
+    this.#passed = new Map(Object.entries(decodeValue(STORED_PASSES, stored)));
   }
 
-  of(check: KnownCheck): CheckState {
-    const run = this.runOf(check);
-    const hasPassed = run !== undefined && this.#passed.get(keyOf(check)) === run;
+  /** The state that service discovery sees, which is `pending` until the check has passed for the current run. */
+  effectiveState(check: KnownCheck): CheckState {
+    const run = this.currentRun(check);
+    const hasPassed = run !== undefined && this.#passed.get(passKey(check)) === run;
     if (!check.hasResult) return hasPassed ? 'passing' : check.state;
     return hasPassed || check.state === 'critical' ? check.state : 'pending';
   }
 
-  /** Identifies the current run of the check's task, or of the main tasks; `undefined` while one has yet to start. */
-  runOf({ task, servedBy }: Pick<KnownCheck, 'task' | 'servedBy'>): string | undefined {
+  /** The run of the check's task, or of the main tasks; `undefined` while one has yet to start. */
+  currentRun({ task, servedBy }: Pick<KnownCheck, 'task' | 'servedBy'>): RunId | undefined {
     const name = task ?? servedBy;
     const states = this.#allocation
       .tasks()
       .filter((each) => (name === undefined ? !each.task().lifecycle?.hook : each.name === name))
       .map((each) => each.state());
-    return states.some(({ state }) => state === 'pending') ? undefined : states.map((each) => each.startedAtMs).join();
+    if (states.some(({ state }) => state === 'pending')) return undefined;
+    return states.map(({ startedAtMs }) => startedAtMs).join();
   }
 
-  /** @param passedRun - {@link runOf} at the start of the probe; `undefined` if the probe has failed */
-  record(check: KnownCheck, passedRun: string | undefined): void {
+  /** @param passedRun - {@link currentRun} at the start of the probe; `undefined` if the probe has failed */
+  record(check: KnownCheck, passedRun: RunId | undefined): void {
     if (check.state === 'critical') this.forget(check);
-    else if (passedRun !== undefined && check.state !== 'pending' && this.#passed.get(keyOf(check)) !== passedRun) {
-      this.#passed.set(keyOf(check), passedRun);
+    else if (passedRun !== undefined && check.state !== 'pending' && this.#passed.get(passKey(check)) !== passedRun) {
+      this.#passed.set(passKey(check), passedRun);
       this.#store();
     }
   }
 
   /** A check that was only scheduled anew keeps its pass. Otherwise all instances of a service would lose theirs at once. */
   forgetRemoved(stopped: readonly KnownCheck[], running: readonly KnownCheck[]): void {
-    const kept = new Set(running.map(keyOf));
-    for (const check of stopped) if (!kept.has(keyOf(check))) this.forget(check);
+    const kept = new Set(running.map(passKey));
+    for (const check of stopped) if (!kept.has(passKey(check))) this.forget(check);
   }
 
   forget(check: KnownCheck): void {
-    if (this.#passed.delete(keyOf(check))) this.#store();
+    if (this.#passed.delete(passKey(check))) this.#store();
   }
 
   #store(): void {
@@ -68,4 +80,4 @@ export class CheckHealth {
   }
 }
 
-const keyOf = ({ serviceId, id }: KnownCheck): string => `${serviceId}/${id}`;
+const passKey = ({ serviceId, id }: KnownCheck): string => `${serviceId}/${id}`;

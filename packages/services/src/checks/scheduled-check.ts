@@ -90,7 +90,7 @@ export class ScheduledCheck {
 
   /** The state for service discovery, in which a pass from before a restart of the task does not count. */
   get health(): CheckState {
-    return this.#deps.health.of(this);
+    return this.#deps.health.effectiveState(this);
   }
 
   start(): void {
@@ -108,7 +108,7 @@ export class ScheduledCheck {
 
   async #run(): Promise<void> {
     const { allocation, limiter, health, onResult } = this.#deps;
-    const run = health.runOf(this);
+    const run = health.currentRun(this);
     const { signal } = this.#end;
     const outcome = await limiter
       .run({ allocation, check: this.check, signal }, () => this.#probeWithTimeout())

@@ -1,8 +1,10 @@
 import type { AllocationHook, AttachedHook, AllocHookContext, ServicesHealth, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { formatDurationMs } from '@steppe/values/internal';
+import * as v from 'valibot';
 import { isAcceptable, withCheck } from '../checks/failing-check.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 
@@ -24,7 +26,8 @@ interface HealthRules {
   readonly withChecks: boolean;
 }
 
-type Verdict = NonNullable<AllocReport['health']>;
+const VERDICT = v.object({ isHealthy: v.boolean(), atMs: v.number(), deploymentId: v.exactOptional(v.string()) });
+type Verdict = v.InferOutput<typeof VERDICT>;
 
 /** Decides once for each allocation of a service or system job whether it has become healthy. */
 export class AllocHealth implements AllocationHook {
@@ -72,7 +75,7 @@ class WatchedHealth implements AttachedHook {
     this.#checks = checks;
     this.#unregistered = unregistered;
     this.#deploymentId = allocation.current().allocation.deploymentId;
-    const verdict = allocation.recall() as Verdict | undefined;
+    const verdict = tryDecodeValue(VERDICT, allocation.recall());
     // The allocation may have joined another deployment while the agent was stopped.
     const isCurrent = verdict?.deploymentId === undefined || verdict.deploymentId === this.#deploymentId;
     this.#verdict = isCurrent ? verdict : undefined;

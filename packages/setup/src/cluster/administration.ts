@@ -1,8 +1,10 @@
 import type { AgentRole } from '@steppe/certificates/internal';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
+import * as v from 'valibot';
 import { failure } from '../errors.js';
 import type { AgentApi } from './agent-api.js';
-import { fieldsOf, printable } from './agent-api.js';
+import { printable } from './agent-api.js';
 import { callPatiently } from './enroll.js';
 
 /** A server's API, with a management token. */
@@ -11,6 +13,8 @@ export interface Administration {
   readonly token: string;
   readonly clock: Clock;
 }
+
+const JOIN_TOKEN_REPLY = v.object({ Token: v.string() });
 
 /** Makes the token the region's first one, unless an earlier run has done that. @throws SETUP_FAILED */
 export async function bootstrapAcls({ api, token, clock }: Administration): Promise<void> {
@@ -30,8 +34,8 @@ export async function createJoinToken(
 ): Promise<string> {
   const body = { Role: role, TTL: ttl, Description: 'created by steppe init' };
   const reply = await callPatiently(api, '/v1/join-tokens', { body, token, clock });
-  const { Token: text } = fieldsOf(reply);
-  if (typeof text !== 'string') {
+  const text = tryDecodeJson(JOIN_TOKEN_REPLY, reply.body)?.Token;
+  if (text === undefined) {
     throw failure(`The server has created no join token: ${printable(reply.body)}`);
   }
   return text;

@@ -62,12 +62,3 @@ export const printable = (text: string): string =>
     .replaceAll(/[\p{Cc}\p{Cf}]+/gu, ' ')
     .trim()
     .slice(0, MAX_LINE);
-
-/** The fields of a reply's JSON object; none if it is something else. */
-export function fieldsOf({ body }: AgentReply): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(body)) as Record<string, unknown>;
-  } catch {
-    return {};
-  }
-}

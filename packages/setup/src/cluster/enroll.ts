@@ -1,9 +1,11 @@
 import { createCertificateRequest } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
 import { formatJoinToken, pinnedCa } from '@steppe/certificates/internal';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import * as v from 'valibot';
 import type { Problem } from '../errors.js';
 import { refusal, refuseIfAny, systemCode } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -12,7 +14,7 @@ import type { Endpoint } from '../plan/endpoint.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { isRegion } from '../plan/settings.js';
 import type { AgentApi, AgentReply } from './agent-api.js';
-import { callAgent, fieldsOf, printable } from './agent-api.js';
+import { callAgent, printable } from './agent-api.js';
 import type { Enrollment } from './enrollment-reply.js';
 import { decodeEnrollment } from './enrollment-reply.js';
 
@@ -46,6 +48,12 @@ const NOTICE_AFTER_MS = 3_000;
 const QUORUM_REMEDY = 'Check the region with `steppe doctor`. Without a quorum, start the servers that are down.';
 const ADDRESS_REMEDY = 'Name a running server and the port of its API, by default 4646, which the firewall must allow.';
 
+const CA_REPLY = v.object({
+  CA: v.string(),
+  Region: v.pipe(v.string(), v.check(isRegion)),
+  Time: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
+});
+
 /** Exchanges a join token for a certificate. The token only goes to a server of the CA that it pins. @throws SETUP_REFUSED */
 export async function enroll(
   server: Endpoint,
@@ -68,7 +76,8 @@ export async function enroll(
     throw refusal(problem);
   }
   try {
-    return { ...decodeEnrollment(fieldsOf(reply), { role, region, key }), region };
+    const fields = tryDecodeJson(JSON_OBJECT, reply.body) ?? {};
+    return { ...decodeEnrollment(fields, { role, region, key }), region };
   } catch (error) {
     throw refusal({ cause: `Cannot join: ${errorMessage(error)}.`, remedy: 'Use the version of Steppe that it runs.' });
   }
@@ -141,18 +150,12 @@ async function pinnedAuthority(server: Endpoint, pin: string, clock: Clock): Pro
     throw refusal({ cause: `${place} does not answer as a server's API: ${reason}.`, remedy: ADDRESS_REMEDY });
   });
   const receivedMs = clock.now();
-  const { CA: bundle, Region: region, Time: time } = fieldsOf(reply);
-  const serverMs = typeof time === 'string' ? Date.parse(time) : Number.NaN;
-  if (
-    reply.status !== 200 ||
-    typeof bundle !== 'string' ||
-    typeof region !== 'string' ||
-    !isRegion(region) ||
-    Number.isNaN(serverMs)
-  ) {
+  const authority = tryDecodeJson(CA_REPLY, reply.body);
+  if (reply.status !== 200 || authority === undefined) {
     const detail = reply.status === 200 ? 'its reply is invalid' : `${reply.status} ${printable(reply.body)}`;
     throw refusal({ cause: `${place} does not let machines join: ${detail}`, remedy: ADDRESS_REMEDY });
   }
+  const { CA: bundle, Region: region, Time: serverMs } = authority;
   const ca = pinnedCa(bundle, pin);
   if (ca === undefined) {
     throw refusal({

@@ -40,3 +40,8 @@ test.each([
 ])('an invalid %s is refused', (field, value) => {
   expect(() => decodeEnrollment({ ...reply, [field]: value }, expected)).toThrow(`invalid ${field}`);
 });
+
+test('a server with an invalid address is refused', () => {
+  const Servers = [{ RPCAddress: 'a"b', GossipAddress: '10.0.0.1:4648' }];
+  expect(() => decodeEnrollment({ ...reply, Servers }, expected)).toThrow('invalid RPCAddress');
+});

@@ -1,6 +1,8 @@
 import type { AgentRole } from '@steppe/certificates/internal';
 import { certificatesIn, issuerIn, openCa } from '@steppe/certificates/internal';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { createPrivateKey } from 'node:crypto';
+import * as v from 'valibot';
 import type { Endpoint } from '../plan/endpoint.js';
 import { parseEndpoint } from '../plan/endpoint.js';
 import { isCertificateTtl } from '../plan/settings.js';
@@ -36,68 +38,74 @@ interface Expected {
   readonly key: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+const matching = (pattern: RegExp): v.GenericSchema<string> => v.pipe(v.string(), v.regex(pattern));
+const ENDPOINT = v.nonOptional(
+  v.pipe(
+    v.string(),
+    v.transform((text) => parseEndpoint(text)),
+  ),
+);
 
-const invalid = (field: string): Error => new Error(`the reply of the server has an invalid ${field}`);
+const REPLY = v.object({
+  Role: v.string(),
+  Region: v.string(),
+  CA: v.string(),
+  Certificate: v.string(),
+  Servers: v.pipe(v.array(v.object({ RPCAddress: ENDPOINT, GossipAddress: ENDPOINT })), v.nonEmpty()),
+  ACLEnabled: v.boolean(),
+  Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
+  IntroductionToken: v.nullish(matching(/^[\w.-]*$/), ''),
+});
 
-function text(fields: Fields, field: string, isValid: (value: string) => boolean = () => true): string {
-  const value = fields[field];
-  if (typeof value !== 'string' || !isValid(value)) throw invalid(field);
-  return value;
-}
+/** Only a reply with an introduction token has it. */
+const INTRODUCTION = v.object({ NodePool: matching(/^[\w-]{1,128}$/) });
 
-function list(fields: Fields, field: string): readonly unknown[] {
-  const value = fields[field];
-  if (!Array.isArray(value)) throw invalid(field);
-  return value;
-}
+/** Only a reply to a server has these. */
+const SERVER_SECRETS = v.object({
+  CAKey: v.string(),
+  GossipKeys: v.array(matching(/^[A-Za-z\d+/]{22,43}={0,2}$/)),
+  StateSecret: v.string(),
+  CertificateTTL: v.pipe(v.string(), v.check(isCertificateTtl)),
+  IntroductionEnforcement: v.picklist(['none', 'warn', 'strict']),
+  SingleServer: lenient.flag,
+});
 
-function endpoint(server: unknown, field: string): Endpoint {
-  const parsed = parseEndpoint(text(Object(server) as Fields, field));
-  if (parsed === undefined) throw invalid(field);
-  return parsed;
-}
+const describe = (keys: readonly string[]): string => `the reply of the server has an invalid ${keys.at(-1)}`;
 
 /** @throws an `Error` that names the invalid field, but not its value */
-export function decodeEnrollment(fields: Fields, { role, region, key }: Expected): Enrollment {
-  text(fields, 'Role', (value) => value === role);
-  text(fields, 'Region', (value) => value === region);
-  const ca = certificatesIn(text(fields, 'CA')).join('');
-  const certificate = text(fields, 'Certificate', (value) => {
-    const [own] = certificatesIn(value);
-    const isOurs = own?.checkPrivateKey(createPrivateKey(key)) === true;
-    return isOurs && own.checkHost(`${role}.${region}.nomad`) !== undefined && issuerIn(ca, value) !== undefined;
-  });
-  const servers = list(fields, 'Servers').map((server) => ({
-    rpc: endpoint(server, 'RPCAddress'),
-    gossip: endpoint(server, 'GossipAddress'),
-  }));
-  if (servers.length === 0) throw invalid('Servers');
-  if (typeof fields['ACLEnabled'] !== 'boolean') throw invalid('ACLEnabled');
-  const hasToken = (fields['IntroductionToken'] ?? '') !== '';
+export function decodeEnrollment(fields: object, expected: Expected): Enrollment {
+  const reply = decodeValue(REPLY, fields, { describe });
+  const ca = certificatesIn(reply.CA).join('');
+  if (reply.Role !== expected.role) throw new Error(describe(['Role']));
+  if (reply.Region !== expected.region) throw new Error(describe(['Region']));
+  if (!isRequested(reply.Certificate, ca, expected)) throw new Error(describe(['Certificate']));
   return {
-    certificate,
+    certificate: reply.Certificate,
     ca,
-    datacenter: text(fields, 'Datacenter', (value) => /^[^\p{C}"\\${}*]{1,128}$/u.test(value)),
-    hasAcls: fields['ACLEnabled'],
-    servers,
-    introductionToken: hasToken ? text(fields, 'IntroductionToken', (value) => /^[\w.-]+$/.test(value)) : undefined,
-    nodePool: hasToken ? text(fields, 'NodePool', (value) => /^[\w-]{1,128}$/.test(value)) : 'default',
-    ...(role === 'server' && { ofServer: serverSecrets(fields, ca) }),
+    datacenter: reply.Datacenter,
+    hasAcls: reply.ACLEnabled,
+    servers: reply.Servers.map(({ RPCAddress, GossipAddress }) => ({ rpc: RPCAddress, gossip: GossipAddress })),
+    introductionToken: reply.IntroductionToken || undefined,
+    nodePool: reply.IntroductionToken === '' ? 'default' : decodeValue(INTRODUCTION, fields, { describe }).NodePool,
+    ...(expected.role === 'server' && { ofServer: decodeServerSecrets(fields, ca) }),
   };
 }
 
-function serverSecrets(fields: Fields, ca: string): NonNullable<Enrollment['ofServer']> {
-  const caKey = text(fields, 'CAKey');
-  openCa({ certificate: ca, key: caKey });
+function isRequested(certificate: string, ca: string, { role, region, key }: Expected): boolean {
+  const [own] = certificatesIn(certificate);
+  const isOurs = own?.checkPrivateKey(createPrivateKey(key)) === true;
+  return isOurs && own.checkHost(`${role}.${region}.nomad`) !== undefined && issuerIn(ca, certificate) !== undefined;
+}
+
+function decodeServerSecrets(fields: object, ca: string): NonNullable<Enrollment['ofServer']> {
+  const secrets = decodeValue(SERVER_SECRETS, fields, { describe });
+  openCa({ certificate: ca, key: secrets.CAKey });
   return {
-    gossipKeys: list(fields, 'GossipKeys').map((GossipKeys) =>
-      text({ GossipKeys }, 'GossipKeys', (value) => /^[A-Za-z\d+/]{22,43}={0,2}$/.test(value)),
-    ),
-    stateSecret: text(fields, 'StateSecret'),
-    caKey,
-    certificateTtl: text(fields, 'CertificateTTL', isCertificateTtl),
-    enforcement: text(fields, 'IntroductionEnforcement', (value) => ['none', 'warn', 'strict'].includes(value)),
-    isSingleServer: fields['SingleServer'] === true,
+    gossipKeys: secrets.GossipKeys,
+    stateSecret: secrets.StateSecret,
+    caKey: secrets.CAKey,
+    certificateTtl: secrets.CertificateTTL,
+    enforcement: secrets.IntroductionEnforcement,
+    isSingleServer: secrets.SingleServer,
   };
 }

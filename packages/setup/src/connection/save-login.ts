@@ -1,3 +1,4 @@
+import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import { mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
@@ -21,7 +22,7 @@ export function saveLogin(login: Login, environment: Environment): { readonly fi
   const directory = dirname(file);
   const earlier = savedConnection(environment);
   const text = readIfPresent(file) ?? '{}';
-  const isFromLogin = Object.hasOwn(Object(JSON.parse(text)) as object, 'authMethod');
+  const isFromLogin = 'authMethod' in decodeJson(JSON_OBJECT, text);
   const isKept =
     earlier !== undefined &&
     (new URL(earlier.address).href !== new URL(login.address).href || (earlier.token !== '' && !isFromLogin));

@@ -1,6 +1,8 @@
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import * as v from 'valibot';
 import { systemCode } from '../errors.js';
 import type { Environment } from '../plan/user-directories.js';
 import { userDirectory } from '../plan/user-directories.js';
@@ -14,6 +16,14 @@ export interface SavedConnection {
   /** Empty if there is none. Send it only to `address`. */
   readonly token: string;
 }
+
+const NO_URL = '"address" must be a URL';
+const TEXT = v.nullish(v.string(), '');
+const CONNECTION_FILE = v.pipe(
+  v.string(),
+  v.parseJson(undefined, 'it is not valid JSON'),
+  v.object({ address: TEXT, caCert: TEXT, tlsServerName: TEXT, token: TEXT }, NO_URL),
+);
 
 export function connectionFile(environment: Environment): string | undefined {
   const directory = userDirectory('XDG_CONFIG_HOME', environment);
@@ -31,11 +41,9 @@ export function savedConnection(environment: Environment): SavedConnection | und
     return decode(readFileSync(file, 'utf8'), dirname(file));
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(systemCode(error) ?? '') || isForeignHome(error, file)) return undefined;
-    // The message of a syntax error quotes the text, which has the token.
-    const reason = (error as Error).name === 'SyntaxError' ? 'it is not valid JSON' : errorMessage(error);
     throw new SteppeError(
       { code: 'SAVED_CONNECTION_INVALID', file },
-      `The saved connection ${file} cannot be used: ${reason}. Correct or delete the file, or pass -address.`,
+      `The saved connection ${file} cannot be used: ${errorMessage(error)}. Correct or delete the file, or pass -address.`,
     );
   }
 }
@@ -44,15 +52,9 @@ export function savedConnection(environment: Environment): SavedConnection | und
 const isForeignHome = (error: unknown, file: string): boolean => systemCode(error) === 'EACCES' && !existsSync(file);
 
 function decode(text: string, directory: string): SavedConnection {
-  const fields = Object(JSON.parse(text)) as Readonly<Record<string, unknown>>;
-  const field = (name: keyof SavedConnection): string => {
-    const value = fields[name] ?? '';
-    if (typeof value !== 'string') throw new Error(`"${name}" must be a string`);
-    return value;
-  };
-  const address = field('address');
-  if (!/^https?:\/\//.test(address) || !URL.canParse(address)) throw new Error('"address" must be a URL');
-  const caCert = field('caCert') === '' ? '' : resolve(directory, field('caCert'));
+  const saved = decodeValue(CONNECTION_FILE, text, { describe: ([name]) => `"${name}" must be a string` });
+  if (!/^https?:\/\//.test(saved.address) || !URL.canParse(saved.address)) throw new Error(NO_URL);
+  const caCert = saved.caCert === '' ? '' : resolve(directory, saved.caCert);
   if (caCert !== '' && !existsSync(caCert)) throw new Error(`its CA ${caCert} is missing`);
-  return { address, caCert, tlsServerName: field('tlsServerName'), token: field('token') };
+  return { ...saved, caCert };
 }

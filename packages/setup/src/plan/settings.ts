@@ -1,43 +1,49 @@
 import { isHost } from '@steppe/certificates/internal';
 import { parseGoDuration } from '@steppe/values';
 import { isIP } from 'node:net';
+import * as v from 'valibot';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { isPort } from './endpoint.js';
 
-export const DEFAULT_SETTINGS = {
-  region: 'global',
-  datacenter: 'dc1',
-  name: '',
-  address: '',
-  bind: '',
+const TEXTS = v.nullish(v.pipe(v.array(v.string()), v.readonly()), []);
+
+/** The record of an installation stores them, so each has a default. */
+export const SETTINGS = v.object({
+  region: v.nullish(v.string(), 'global'),
+  datacenter: v.nullish(v.string(), 'dc1'),
+  name: v.nullish(v.string(), ''),
+  address: v.nullish(v.string(), ''),
+  bind: v.nullish(v.string(), ''),
   /** The network interface of `bind`; empty if it has none. */
-  device: '',
-  httpPort: 4646,
-  rpcPort: 4647,
-  serfPort: 4648,
-  etcdPort: 4649,
-  dnsNames: [] as readonly string[],
-  ipAddresses: [] as readonly string[],
+  device: v.nullish(v.string(), ''),
+  httpPort: v.nullish(v.number(), 4646),
+  rpcPort: v.nullish(v.number(), 4647),
+  serfPort: v.nullish(v.number(), 4648),
+  etcdPort: v.nullish(v.number(), 4649),
+  dnsNames: TEXTS,
+  ipAddresses: TEXTS,
   /** The other servers: their gossip addresses for a server, and their RPC addresses for a client. */
-  servers: [] as readonly string[],
+  servers: TEXTS,
   /** Of a client; its join token decides. */
-  nodePool: 'default',
-  gossipKey: '',
-  certificateTtl: '2160h',
-  enforcement: 'strict',
+  nodePool: v.nullish(v.string(), 'default'),
+  gossipKey: v.nullish(v.string(), ''),
+  certificateTtl: v.nullish(v.string(), '2160h'),
+  enforcement: v.nullish(v.string(), 'strict'),
   /** A cluster that was configured by hand may lack these two. */
-  hasAcls: true,
-  hasStateSecret: true,
+  hasAcls: v.nullish(v.boolean(), true),
+  hasStateSecret: v.nullish(v.boolean(), true),
   /** Whether `init` has set up this server. */
-  isFirst: false,
-  isSingle: false,
+  isFirst: v.nullish(v.boolean(), false),
+  isSingle: v.nullish(v.boolean(), false),
   /** Empty if etcd is in a directory that every search path has. */
-  etcdProgram: '',
-};
+  etcdProgram: v.nullish(v.string(), ''),
+});
 
 /** What an agent's configuration is written from. */
-export type Settings = Readonly<typeof DEFAULT_SETTINGS>;
+export type Settings = Readonly<v.InferOutput<typeof SETTINGS>>;
+
+export const DEFAULT_SETTINGS: Settings = v.getDefaults(SETTINGS);
 
 const SETTING_OF_FLAG = {
   region: 'region',

@@ -1,10 +1,12 @@
 import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig } from '@steppe/config';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
+import * as v from 'valibot';
 import type { AgentApi } from '../cluster/agent-api.js';
 import type { NodeCredentials } from '../cluster/enroll.js';
 import { refusal } from '../errors.js';
@@ -22,7 +24,7 @@ import { parseEndpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { KEY_FILES } from '../plan/layout.js';
 import type { Settings } from '../plan/settings.js';
-import { DEFAULT_SETTINGS, localAddress } from '../plan/settings.js';
+import { localAddress, SETTINGS } from '../plan/settings.js';
 import { issueLocally } from './founding-keys.js';
 
 /** An agent whose keys exist. Its other files can be written from this at any time. */
@@ -36,6 +38,11 @@ export interface Installation {
 type Keys = { readonly [Name in keyof typeof KEY_FILES]?: string };
 
 const RECORD_VERSION = 1;
+const RECORD_FILE = v.pipe(
+  v.string(),
+  v.parseJson(undefined, 'it is not valid JSON'),
+  v.object({ version: v.literal(RECORD_VERSION), certificate: v.string(), settings: v.nullish(SETTINGS, {}) }),
+);
 
 /** The one step that sets a machine up: a run that ends before it has left nothing, and one that ends later can be finished. */
 export function createInstallation(installation: Installation, keys: Keys): Installation {
@@ -125,23 +132,9 @@ function reading<Result>(file: string, read: () => Result): Result {
 }
 
 function decodeRecord(text: string): Omit<Installation, 'layout'> {
-  let record: Readonly<Record<string, unknown>>;
-  try {
-    record = Object(JSON.parse(text)) as typeof record;
-  } catch {
-    // The parser's message could quote the cluster key.
-    throw new Error('it is not valid JSON');
-  }
-  const { version, certificate } = record;
-  if (version !== RECORD_VERSION || typeof certificate !== 'string') throw new Error('its format is unknown');
-  const stored = Object(record['settings']) as typeof record;
-  const settings = Object.entries(DEFAULT_SETTINGS).map(([key, fallback]) => {
-    const value = stored[key] ?? fallback;
-    const isList = Array.isArray(value) && value.every((item) => typeof item === 'string');
-    if (Array.isArray(fallback) ? !isList : typeof value !== typeof fallback) throw new Error(`${key} is invalid`);
-    return [key, value];
+  return decodeValue(RECORD_FILE, text, {
+    describe: ([, setting]) => (setting === undefined ? 'its format is unknown' : `${setting} is invalid`),
   });
-  return { settings: Object.fromEntries(settings) as Settings, certificate };
 }
 
 const configOf = (layout: Layout, { interfaces }: SetupHost): AgentConfig =>

@@ -1,12 +1,19 @@
+import { decodeValue, jsonMap } from '@steppe/domain/decoding/internal';
 import type { ProvidedSecret, SecretProvider } from '@steppe/extension';
 import { describeFailure } from '@steppe/extension/internal';
-import { isObject } from '@steppe/values/internal';
 import { basename } from 'node:path';
+import * as v from 'valibot';
 import { stringsIn } from '../calls/task-caller.js';
 import type { ProgramResult } from './run-program.js';
 import { runProgram } from './run-program.js';
 
-const VERSION = /^[\w.+-]{1,64}$/;
+const FINGERPRINT = v.object({ type: v.literal('secrets'), version: v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/)) });
+const FAILURE = v.object({ error: v.pipe(v.string(), v.nonEmpty()), result: v.optional(v.unknown()) });
+const SECRET = v.message(
+  v.object({ result: jsonMap(v.string('the values of "result" must be strings')) }),
+  'the output is not a JSON object with a "result" object',
+);
+
 /** The other variables of the agent may hold its credentials. */
 const INHERITED = ['PATH', 'HOME'];
 
@@ -18,9 +25,12 @@ export async function programProvider(file: string, signal: AbortSignal): Promis
   const env = { ...inherited(), CPI_OPERATION: 'fingerprint' };
   const { reply, failure } = await runProgram(file, ['fingerprint'], { env, signal });
   if (failure !== undefined) throw new Error(failure);
-  if (reply?.['type'] !== 'secrets') throw new Error('its fingerprint is not a JSON object with "type": "secrets"');
-  const { version } = reply;
-  if (typeof version !== 'string' || !VERSION.test(version)) throw new Error('its fingerprint has no valid "version"');
+  const { version } = decodeValue(FINGERPRINT, reply, {
+    describe: ([key]) =>
+      key === 'version'
+        ? 'its fingerprint has no valid "version"'
+        : 'its fingerprint is not a JSON object with "type": "secrets"',
+  });
   return {
     name: basename(file),
     version,
@@ -39,15 +49,10 @@ export async function programProvider(file: string, signal: AbortSignal): Promis
 }
 
 function secretIn({ reply, failure }: ProgramResult): ProvidedSecret {
-  const { result, error } = reply ?? {};
-  if (typeof error === 'string' && error !== '') {
+  if (v.is(FAILURE, reply)) {
+    const { error, result } = reply;
     throw new Error(`response contained error: "${describeFailure(new Error(error), stringsIn(result))}"`);
   }
   if (failure !== undefined) throw new Error(failure);
-  if (!isObject(result)) throw new Error('the output is not a JSON object with a "result" object');
-  const values = Object.entries(result).map(([key, value]) => {
-    if (typeof value !== 'string') throw new Error('the values of "result" must be strings');
-    return [key, value] as const;
-  });
-  return { values: Object.fromEntries(values) };
+  return { values: decodeValue(SECRET, reply).result };
 }

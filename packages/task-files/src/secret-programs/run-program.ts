@@ -1,5 +1,5 @@
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { withoutOomProtection } from '@steppe/runtime/internal';
-import { isObject } from '@steppe/values/internal';
 import { spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 
@@ -42,7 +42,7 @@ export async function runProgram(
   signal.addEventListener('abort', end, { once: true });
   try {
     const [failure, output] = await Promise.all([ended, outputOf(child.stdout ?? [])]);
-    return { failure, reply: objectIn(output) };
+    return { failure, reply: tryDecodeJson(JSON_OBJECT, output) };
   } catch (error) {
     signal.throwIfAborted();
     throw error;
@@ -61,15 +61,6 @@ async function outputOf(stream: AsyncIterable<Buffer> | readonly Buffer[]): Prom
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
-}
-
-function objectIn(text: string): ProgramResult['reply'] {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 function killGroup(pid: number | undefined): void {

@@ -1,17 +1,19 @@
-import type { Variables } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
+import { decodeJson, jsonMap } from '@steppe/domain/decoding/internal';
 import { hash, randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
+import * as v from 'valibot';
 import { readTaskFile, writeTaskFile } from '../files/task-file.js';
 import type { TaskPath } from '../files/task-path.js';
 
-/** What a restarted agent needs of the secrets that a running task was started with. */
-export interface SavedSecrets {
+const SAVED_SECRETS = v.object({
   /** The task's variables that contain secrets. */
-  readonly variables: Variables;
+  variables: jsonMap(v.string()),
   /** The secrets that its driver settings refer to. */
-  readonly references: Variables;
-}
+  references: jsonMap(v.string()),
+});
+/** What a restarted agent needs of the secrets that a running task was started with. */
+export type SavedSecrets = Readonly<v.InferOutput<typeof SAVED_SECRETS>>;
 
 // The values stay in the tmpfs, where the task can change them. Their digest is where it cannot.
 const valuesFile = (taskDir: string): TaskPath => ({ root: taskDir, path: 'secrets/.secret-env.json' });
@@ -34,5 +36,5 @@ export async function loadSecrets(taskDir: string): Promise<SavedSecrets | undef
   if (bytes === undefined || hash('sha256', bytes) !== digest.toString()) {
     throw new Error(`${file.path} was changed or removed, so commands in the task lack its secrets until it restarts`);
   }
-  return JSON.parse(bytes.toString()) as SavedSecrets;
+  return decodeJson(SAVED_SECRETS, bytes.toString(), { subject: file.path });
 }

@@ -1,6 +1,7 @@
+import { decodeJson, jsonMap } from '@steppe/domain/decoding/internal';
 import type { ProvidedSecret, SecretProvider, SecretRequest, TaskCall } from '@steppe/extension';
 import { collectByKey } from '@steppe/runtime';
-import { isObject } from '@steppe/values/internal';
+import * as v from 'valibot';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { boundedTtl, encodeResult, InvalidCall } from '../calls/task-caller.js';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';
@@ -37,13 +38,11 @@ export class SecretProviders {
   }
 }
 
+const VALUES = v.message(jsonMap(v.string()), 'the result must have "values", an object of strings');
+
 /** Copies a result, which the provider may change later. @throws an `Error` that quotes nothing of it */
 function checked(secret: Partial<Record<keyof ProvidedSecret, unknown>> | null | undefined): ProvidedSecret {
   if (secret === undefined) throw new Error('not found');
-  const values: unknown = JSON.parse(encodeResult(secret?.values ?? null));
-  if (!isStringMap(values)) throw new Error('the result must have "values", an object of strings');
+  const values = decodeJson(VALUES, encodeResult(secret?.values ?? null));
   return { values, ttlMs: boundedTtl(secret?.ttlMs) };
 }
-
-const isStringMap = (value: unknown): value is Readonly<Record<string, string>> =>
-  isObject(value) && Object.values(value).every((item) => typeof item === 'string');

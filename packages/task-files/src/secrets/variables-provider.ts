@@ -1,6 +1,7 @@
 import type { TaskApi } from '@steppe/client';
+import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { SecretProvider } from '@steppe/extension';
-import { urlOf } from '../templates/api-source.js';
+import { RESPONSE, urlOf, VARIABLE } from '../templates/api-source.js';
 
 /** The provider `nomad`, which reads variables with the task's identity. */
 export const variablesProvider = (api: Pick<TaskApi, 'get'>): SecretProvider => ({
@@ -11,7 +12,6 @@ export const variablesProvider = (api: Pick<TaskApi, 'get'>): SecretProvider => 
     const { status, body } = await api.get(url, { token, signal });
     if (status === 404) return undefined;
     if (status !== 200) throw new Error(body || `status ${status}`);
-    const { Items } = JSON.parse(body) as { readonly Items?: Readonly<Record<string, string>> | null };
-    return { values: Items ?? {} };
+    return { values: decodeJson(VARIABLE, body, RESPONSE).Items };
   },
 });

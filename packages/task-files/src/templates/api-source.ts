@@ -1,5 +1,7 @@
 import type { TaskApi } from '@steppe/client';
-import type { DataAnswer, DataReplies, DataRequest, NomadServiceData, VariableData } from '@steppe/template';
+import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
+import type { DataAnswer, DataReplies, DataRequest, VariableData } from '@steppe/template';
+import * as v from 'valibot';
 
 /** The API request that fetches a template dependency. */
 export interface ApiSource {
@@ -19,23 +21,42 @@ export const known = (value: DataReplies[keyof DataReplies]): DataAnswer<keyof D
 });
 export const PENDING = { state: 'pending' } as const;
 
-interface VariableWire {
-  readonly Namespace: string;
-  readonly Path: string;
-  readonly CreateIndex: number;
-  readonly ModifyIndex: number;
-  readonly Items?: Readonly<Record<string, string>> | null;
-}
+export const RESPONSE = { subject: 'the response' } as const;
 
-interface InstanceWire extends NomadServiceData {
-  readonly Namespace: string;
-  readonly Meta?: Readonly<Record<string, string>> | null;
-  readonly Status?: string;
-}
+const { number, text } = lenient;
+const TEXT_MAP = v.nullish(jsonMap(v.string()), {});
 
-interface ServicesWire {
-  readonly Services: readonly { readonly ServiceName: string; readonly Tags: readonly string[] | null }[];
-}
+/** Go writes `null` for an empty list, and a missing object has no body. */
+export const goList = <T>(item: v.GenericSchema<unknown, T>): v.GenericSchema<unknown, readonly T[]> =>
+  v.nullish(v.array(item), []);
+
+export const VARIABLE = v.object({
+  Namespace: text,
+  Path: text,
+  CreateIndex: number,
+  ModifyIndex: number,
+  Items: TEXT_MAP,
+});
+const VARIABLES = goList(VARIABLE);
+
+const INSTANCE = v.object({
+  ID: text,
+  ServiceName: text,
+  NodeID: text,
+  JobID: text,
+  AllocID: text,
+  Datacenter: text,
+  Address: text,
+  Port: number,
+  Tags: v.nullish(v.array(v.string()), null),
+  Meta: TEXT_MAP,
+  /** Empty without a reported result. */
+  Status: text,
+});
+type Instance = v.InferOutput<typeof INSTANCE>;
+const INSTANCES = goList(INSTANCE);
+
+const SERVICES = goList(v.object({ Services: goList(v.object({ ServiceName: text, Tags: goList(v.string()) })) }));
 
 /** Returns where data of the cluster comes from; `undefined` for other data. @param namespace - of the task */
 export function apiSource(request: DataRequest, namespace: string): ApiSource | undefined {
@@ -47,7 +68,7 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
         url: urlOf(`/v1/var/${path.split('/').map(encodeURIComponent).join('/')}`, place),
         convert: (body) => {
           if (body === undefined) return waits ? PENDING : known(undefined);
-          return known(variableOf(body as VariableWire));
+          return known(variableOf(decodeValue(VARIABLE, body, RESPONSE)));
         },
       };
     }
@@ -56,7 +77,7 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
       return {
         url: urlOf('/v1/vars', { prefix, namespace: at.namespace || namespace, region: at.region }),
         convert: (body) => {
-          const found = ((body ?? []) as readonly VariableWire[]).map(variableOf);
+          const found = decodeValue(VARIABLES, body, RESPONSE).map(variableOf);
           return waits && found.length === 0 ? PENDING : known(found);
         },
       };
@@ -66,7 +87,7 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
       const choose = choice === undefined ? '' : `${choice.count}|${choice.key}`;
       return {
         url: urlOf(`/v1/service/${encodeURIComponent(name)}`, { namespace, region, choose }),
-        convert: (body) => known(withTag((body ?? []) as readonly InstanceWire[], tag)),
+        convert: (body) => known(withTag(decodeValue(INSTANCES, body, RESPONSE), tag)),
       };
     }
     case 'nomad services':
@@ -75,9 +96,9 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
         url: urlOf('/v1/services', { namespace }),
         convert: (body) =>
           known(
-            ((body ?? []) as readonly ServicesWire[])
+            decodeValue(SERVICES, body, RESPONSE)
               .flatMap(({ Services }) => Services)
-              .map(({ ServiceName, Tags }) => ({ name: ServiceName, tags: Tags ?? [] })),
+              .map(({ ServiceName, Tags }) => ({ name: ServiceName, tags: Tags })),
           ),
       };
     case 'service': {
@@ -87,7 +108,7 @@ export function apiSource(request: DataRequest, namespace: string): ApiSource | 
       return {
         url: urlOf(`/v1/service/${encodeURIComponent(name)}`, { namespace, healthy }),
         convert: (body) => {
-          const instances = withTag((body ?? []) as readonly InstanceWire[], tag);
+          const instances = withTag(decodeValue(INSTANCES, body, RESPONSE), tag);
           return known(instances.filter((each) => passes(each, filters)).map(asConsul));
         },
       };
@@ -103,26 +124,32 @@ export function urlOf(path: string, query: Readonly<Record<string, string>>): st
   return `${path}?${new URLSearchParams(parameters).toString()}`;
 }
 
-const variableOf = ({ Namespace, Path, CreateIndex, ModifyIndex, Items }: VariableWire): VariableData => ({
+const variableOf = ({
+  Namespace,
+  Path,
+  CreateIndex,
+  ModifyIndex,
+  Items,
+}: v.InferOutput<typeof VARIABLE>): VariableData => ({
   namespace: Namespace,
   path: Path,
   createIndex: CreateIndex,
   modifyIndex: ModifyIndex,
-  items: Items ?? {},
+  items: Items,
 });
 
-const withTag = (instances: readonly InstanceWire[], tag: string): readonly InstanceWire[] =>
+const withTag = (instances: readonly Instance[], tag: string): readonly Instance[] =>
   tag === '' ? instances : instances.filter(({ Tags }) => Tags?.includes(tag) === true);
 
 /** Instances without a reported result count as passing. */
-const passes = ({ Status = '' }: InstanceWire, filters: readonly string[]): boolean =>
+const passes = ({ Status }: Instance, filters: readonly string[]): boolean =>
   filters.includes('any') || filters.includes(Status || 'passing');
 
 /** Converts an instance to Consul's format. */
-function asConsul({ ID, ServiceName, NodeID, Address, Port, Datacenter, Tags, Meta, Status = '' }: InstanceWire) {
+function asConsul({ ID, ServiceName, NodeID, Address, Port, Datacenter, Tags, Meta, Status }: Instance) {
   return {
     Node: { ID: NodeID, Node: NodeID, Address, Datacenter, TaggedAddresses: {}, Meta: {} },
-    Service: { ID, Service: ServiceName, Tags: Tags ?? [], Address, Port, Meta: Meta ?? {}, Weights: WEIGHTS },
+    Service: { ID, Service: ServiceName, Tags: Tags ?? [], Address, Port, Meta, Weights: WEIGHTS },
     Checks: Status === '' ? [] : [{ CheckID: ID, Name: ServiceName, Status, Output: '', ServiceID: ID }],
   };
 }

@@ -1,6 +1,7 @@
 import type { TaskApi } from '@steppe/client';
+import { decodeJson, decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { CatalogRequest } from '@steppe/template';
-import { isObject } from '@steppe/values/internal';
+import * as v from 'valibot';
 import type { ApiSource } from './api-source.js';
 import { known, urlOf } from './api-source.js';
 
@@ -9,6 +10,13 @@ const DATACENTERS_POLL_MS = 15_000;
 const OWN_NAME_POLL_MS = 300_000;
 const MAX_DATACENTERS = 256;
 
+// Consul sorts them by distance, which changes.
+const DATACENTERS = v.pipe(v.array(v.string()), v.maxLength(MAX_DATACENTERS), v.sortItems());
+const NODES = v.array(JSON_OBJECT);
+const NODE = v.nullable(v.looseObject({ Node: JSON_OBJECT }));
+/** Only the name: the description also has the agent's configuration. */
+const AGENT = v.object({ Config: v.object({ NodeName: v.pipe(v.string(), v.nonEmpty()) }) });
+
 /** Returns where Consul has the data of `node`, `nodes` and `datacenters`. */
 export function catalogSource(request: CatalogRequest): ApiSource {
   switch (request.query) {
@@ -16,31 +24,24 @@ export function catalogSource(request: CatalogRequest): ApiSource {
       return {
         url: urlOf('/v1/catalog/datacenters', {}),
         pollMs: DATACENTERS_POLL_MS,
-        convert: (body) => known(datacentersOf(body)),
+        convert: (body) => known(decodeValue(DATACENTERS, body, about('datacenters'))),
         ...(request.onlyReachable && { through: onlyReachable }),
       };
     case 'nodes':
       return {
         url: urlOf('/v1/catalog/nodes', { dc: request.datacenter, near: request.near }),
-        convert: (body) => known(Array.isArray(body) && body.every(isObject) ? body : malformed('nodes')),
+        convert: (body) => known(decodeValue(NODES, body, about('nodes'))),
       };
     case 'node':
       return {
         url: urlOf(`/v1/catalog/node/${encodeURIComponent(request.name)}`, { dc: request.datacenter }),
-        convert: (body) => {
-          if (body === null) return known({});
-          return known(isObject(body) && isObject(body['Node']) ? body : malformed('the node'));
-        },
+        convert: (body) => known(decodeValue(NODE, body, about('the node')) ?? {}),
       };
     case 'own name':
       return {
         url: urlOf('/v1/agent/self', {}),
         pollMs: OWN_NAME_POLL_MS,
-        convert: (body) => {
-          // Only the name: the description also has the agent's configuration.
-          const name = isObject(body) && isObject(body['Config']) ? body['Config']['NodeName'] : undefined;
-          return known(typeof name === 'string' && name !== '' ? name : malformed('its agent'));
-        },
+        convert: (body) => known(decodeValue(AGENT, body, about('its agent')).Config.NodeName),
       };
   }
 }
@@ -51,7 +52,7 @@ const onlyReachable = (api: Pick<TaskApi, 'get'>): Pick<TaskApi, 'get'> => ({
     const reply = await api.get(url, options);
     if (reply.status !== 200) return reply;
     const reachable: string[] = [];
-    for (const dc of datacentersOf(JSON.parse(reply.body))) {
+    for (const dc of decodeJson(DATACENTERS, reply.body, about('datacenters'))) {
       const probe = await api.get(urlOf('/v1/catalog/services', { dc }), options);
       if (probe.status === 200) reachable.push(dc);
     }
@@ -61,14 +62,4 @@ const onlyReachable = (api: Pick<TaskApi, 'get'>): Pick<TaskApi, 'get'> => ({
   },
 });
 
-function datacentersOf(body: unknown): readonly string[] {
-  const isValid = Array.isArray(body) && body.length <= MAX_DATACENTERS && body.every(isText);
-  // Consul sorts them by distance, which changes.
-  return isValid ? body.toSorted() : malformed('datacenters');
-}
-
-const isText = (value: unknown): value is string => typeof value === 'string';
-
-function malformed(subject: string): never {
-  throw new Error(`Consul's response about ${subject} is malformed`);
-}
+const about = (topic: string): { readonly subject: string } => ({ subject: `Consul's response about ${topic}` });

@@ -1,17 +1,21 @@
 import type { ConsulApi } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
+import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
 import type { CatalogRequest, DataRequest } from '@steppe/template';
 import { textFromBytes } from '@steppe/template';
+import * as v from 'valibot';
 import type { ApiSource } from './api-source.js';
-import { known, PENDING, urlOf } from './api-source.js';
+import { goList, known, PENDING, RESPONSE, urlOf } from './api-source.js';
 import { catalogSource } from './catalog-source.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 
-interface KeyWire {
-  readonly Key: string;
+const KEY = v.object({
+  Key: lenient.text,
   /** Base64; `null` for an empty value. */
-  readonly Value: string | null;
-}
+  Value: v.nullish(v.string()),
+});
+const KEYS = goList(KEY);
+const TAGS_BY_SERVICE = v.nullish(jsonMap(goList(v.string())), {});
 
 /** How templates query Consul. */
 export type ConsulAccess = Pick<WatchedSourceDeps, 'api' | 'token'> & {
@@ -36,7 +40,7 @@ export function consulSource(request: DataRequest | CatalogRequest): ApiSource |
       return {
         url: urlOf(pathOf(request.key), { dc: request.datacenter }),
         convert: (body) => {
-          const [found] = (body ?? []) as readonly KeyWire[];
+          const [found] = decodeValue(KEYS, body, RESPONSE);
           return found === undefined && request.waits ? PENDING : known(found && valueOf(found));
         },
       };
@@ -44,7 +48,7 @@ export function consulSource(request: DataRequest | CatalogRequest): ApiSource |
       return {
         url: urlOf(pathOf(request.prefix), { dc: request.datacenter, recurse: 'true' }),
         convert: (body) => {
-          const found = (body ?? []) as readonly KeyWire[];
+          const found = decodeValue(KEYS, body, RESPONSE);
           if (found.length === 0 && request.waits) return PENDING;
           return known(found.map((each) => ({ key: each.Key, value: valueOf(each) })));
         },
@@ -61,7 +65,7 @@ export function consulSource(request: DataRequest | CatalogRequest): ApiSource |
         url: urlOf('/v1/catalog/services', { dc: request.datacenter }),
         convert: (body) =>
           known(
-            Object.entries((body ?? {}) as Readonly<Record<string, readonly string[]>>).map(([name, tags]) => ({
+            Object.entries(decodeValue(TAGS_BY_SERVICE, body, RESPONSE)).map(([name, tags]) => ({
               name,
               tags,
             })),
@@ -74,4 +78,4 @@ export function consulSource(request: DataRequest | CatalogRequest): ApiSource |
 
 const pathOf = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
 
-const valueOf = ({ Value }: KeyWire): string => textFromBytes(Buffer.from(Value ?? '', 'base64'));
+const valueOf = ({ Value }: v.InferOutput<typeof KEY>): string => textFromBytes(Buffer.from(Value ?? '', 'base64'));

@@ -1,7 +1,9 @@
 import type { TaskHookContext } from '@steppe/client';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { SecretStore, StoredSecret, StoreFailure, StoreListener, StoreRequest } from '@steppe/extension/internal';
 import type { DataRequest } from '@steppe/template';
 import { requestName } from '@steppe/template';
+import * as v from 'valibot';
 import { SecretRecords } from '../secrets/secret-records.js';
 import { finalText, missingCause } from '../secrets/store-failure.js';
 import type { DataFailure } from './data-failure.js';
@@ -9,6 +11,11 @@ import { isWrite, requestKey } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 
 type VaultDependency = Extract<DataRequest, { readonly kind: 'secret' | 'secrets' }>;
+
+const DEPENDENCY = v.variant('kind', [
+  v.object({ kind: v.literal('secret'), path: v.string(), values: v.record(v.string(), v.string()) }),
+  v.object({ kind: v.literal('secrets'), path: v.string() }),
+]);
 
 export interface VaultSourceDeps {
   readonly store: SecretStore;
@@ -76,25 +83,14 @@ export class VaultSource {
   /** Never rejects. */
   async loadUsed(destination: string): Promise<readonly VaultDependency[]> {
     const text = await this.#records.of(`file ${destination}`).load();
-    try {
-      const requests: unknown = JSON.parse(text ?? '[]');
-      return Array.isArray(requests) ? requests.filter(isVaultDependency) : [];
-    } catch {
-      return [];
-    }
+    // The requests are kept as they were written, because their JSON is their key.
+    return tryDecodeJson(v.array(v.unknown()), text ?? '[]')?.filter((each) => v.is(DEPENDENCY, each)) ?? [];
   }
 
   /** Removes the record of a secret that no template uses any longer. @param key - of its request */
   forget(key: string): void {
     void this.#records.of(key).save(undefined);
   }
-}
-
-function isVaultDependency(value: unknown): value is VaultDependency {
-  const { kind, path, values }: Readonly<Record<string, unknown>> = { ...Object(value) };
-  if (typeof path !== 'string') return false;
-  if (kind !== 'secret' || typeof values !== 'object' || values === null) return kind === 'secrets';
-  return Object.values(values).every((each) => typeof each === 'string');
 }
 
 function storeRequest(request: VaultDependency): StoreRequest {

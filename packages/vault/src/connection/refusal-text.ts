@@ -1,4 +1,6 @@
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { REDACTION_MARK, redactValues } from '@steppe/runtime/internal';
+import * as v from 'valibot';
 import type { VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
 
@@ -9,6 +11,8 @@ const MAX_SEARCHED_LENGTH = 65_536;
 /** Tokens of Vault, and JWTs. */
 const TOKEN = /\bhv[sbr]\.[\w.-]{20,}|\beyJ[\w.-]{20,}/g;
 
+const ERRORS = lenient.list(v.pipe(v.string(), v.maxLength(MAX_SEARCHED_LENGTH)));
+
 interface ErrorResponse {
   /** Without credentials. */
   readonly url: string;
@@ -18,8 +22,7 @@ interface ErrorResponse {
 
 /** The error for a response with an error status, in the words of Vault's own client. */
 export function refusalOf(request: VaultRequest, { url, status, errors }: ErrorResponse): VaultRefusal {
-  const reasons = (Array.isArray(errors) ? errors : [])
-    .filter((error): error is string => typeof error === 'string' && error.length <= MAX_SEARCHED_LENGTH)
+  const reasons = decodeValue(ERRORS, errors)
     .slice(0, MAX_ERRORS)
     .map((error) => oneLine(withoutSecrets(error, request)).slice(0, MAX_ERROR_LENGTH));
   const list = reasons.map((reason) => `* ${reason}`).join('\n');

@@ -1,5 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 
+export type JsonObject = Readonly<Record<string, unknown>>;
+
 export interface VaultRequest {
   readonly method: 'GET' | 'PUT' | 'DELETE';
   /** Below `/v1/`, not yet encoded, such as `secret/data/app`. */
@@ -23,7 +25,7 @@ export interface VaultApi {
    * @returns the JSON object of the response; an empty one for a response without content
    * @throws VaultRefusal for an error status or a path that is not valid, and an `Error` if there is no valid response
    */
-  send(request: VaultRequest): Promise<Readonly<Record<string, unknown>>>;
+  send(request: VaultRequest): Promise<JsonObject>;
 }
 
 /** Vault has responded with an error status. */

@@ -1,16 +1,15 @@
 import type { VaultSettings } from '@steppe/config';
 import { vaultUrl } from '@steppe/config/internal';
 import { errorMessage } from '@steppe/domain';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';
 import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { apiPath } from './api-path.js';
-import type { JsonObject } from './json-object.js';
-import { parseJsonObject } from './json-object.js';
 import { oneLine, refusalOf } from './refusal-text.js';
-import type { VaultApi, VaultRequest } from './vault-api.js';
+import type { JsonObject, VaultApi, VaultRequest } from './vault-api.js';
 import { VaultRefusal } from './vault-api.js';
 import { readTls } from './vault-tls.js';
 
@@ -118,7 +117,7 @@ function redirected(from: Target, location: string | undefined): Target {
 async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
   const status = response.statusCode ?? 0;
   const text = (await readBody(response, MAX_RESPONSE_BYTES)).toString();
-  const content = status === 204 ? {} : parseJsonObject(text);
+  const content = status === 204 ? {} : tryDecodeJson(JSON_OBJECT, text);
   if (content === undefined) {
     // Not a refusal: a proxy may respond with 403 or 404 while Vault is down. Its page may repeat the request.
     const hint = text.includes('HTTP request to an HTTPS server') ? '; vault.address needs https' : '';

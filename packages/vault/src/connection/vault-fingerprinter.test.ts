@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Fingerprint } from '@steppe/client';
 import { SimClock } from '@steppe/testing';
-import type { JsonObject } from './json-object.js';
+import type { JsonObject } from './vault-api.js';
 import { VaultFingerprinter } from './vault-fingerprinter.js';
 
 test('a sealed Vault gives its version but fails the fingerprint, and an outage changes nothing', async () => {

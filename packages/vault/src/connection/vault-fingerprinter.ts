@@ -1,6 +1,8 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import * as v from 'valibot';
 import type { VaultApi } from './vault-api.js';
 import { causeOf } from './vault-api.js';
 import { SEAL_STATUS } from './vault-client.js';
@@ -10,8 +12,9 @@ const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_MS = 30_000;
 /** Vault may be upgraded. */
 const REFRESH_MS = 10 * 60_000;
-const ATTRIBUTES = ['version', 'cluster_id', 'cluster_name'];
-const VALUE = /^[^\p{Cc}]{1,256}$/u;
+
+const ATTRIBUTE = lenient.optional(v.pipe(v.string(), v.regex(/^[^\p{Cc}]{1,256}$/u)));
+const STATUS = v.object({ sealed: lenient.flag, version: ATTRIBUTE, cluster_id: ATTRIBUTE, cluster_name: ATTRIBUTE });
 
 /**
  * `vault.version` and other attributes, for the constraints of jobs. An outage removes none of them: it fails the
@@ -36,15 +39,13 @@ export class VaultFingerprinter implements Fingerprinter {
     const status = await this.#api
       .send({ method: 'GET', path: SEAL_STATUS, timeoutMs, signal, isUrgent: true })
       .catch((error: unknown) => Promise.reject(new Error(causeOf(error))));
+    const { sealed, ...found } = decodeValue(STATUS, status);
     const attributes: Record<string, string> = { 'vault.accessible': 'true' };
-    for (const key of ATTRIBUTES) {
-      const value = status[key];
-      if (typeof value === 'string' && VALUE.test(value)) attributes[`vault.${key}`] = value;
-    }
+    for (const [key, value] of Object.entries(found)) if (value !== undefined) attributes[`vault.${key}`] = value;
     if (attributes['vault.version'] === undefined) throw new Error('the seal status of Vault has no version');
     this.#report({ attributes });
     // A sealed Vault tells its version, which suffices to place tasks, but not its cluster.
-    if (status['sealed'] === true) throw new Error('Vault is sealed');
+    if (sealed) throw new Error('Vault is sealed');
     return { attributes };
   }
 

@@ -1,6 +1,10 @@
+import { JSON_OBJECT, tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { isObject } from '@steppe/values/internal';
-import { parseJsonObject } from '../connection/json-object.js';
+import * as v from 'valibot';
 import type { HeldSecret } from './held-secret.js';
+
+const RESPONSE = v.object({ data: JSON_OBJECT });
+const VERSIONED_DATA = v.object({ data: JSON_OBJECT, metadata: JSON_OBJECT });
 
 /**
  * The values of `${secret.NAME.KEY}`. The default engine, `kv_v2`, applies only to a response that has the form of that
@@ -8,11 +12,9 @@ import type { HeldSecret } from './held-secret.js';
  * @param engine - `config.engine` of the block
  */
 export function blockValues(held: HeldSecret, engine: string | undefined): Readonly<Record<string, string>> {
-  const { data } = parseJsonObject(held.json) ?? {};
-  if (!isObject(data)) return {};
-  const { data: inner, metadata } = data;
-  const isVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1' && isObject(metadata);
-  const values = isVersioned && isObject(inner) ? inner : data;
+  const data = tryDecodeJson(RESPONSE, held.json)?.data ?? {};
+  const mayBeVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1';
+  const values = mayBeVersioned ? (tryDecodeValue(VERSIONED_DATA, data)?.data ?? data) : data;
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value === null ? '' : goText(value)]));
 }
 

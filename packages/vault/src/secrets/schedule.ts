@@ -1,3 +1,5 @@
+import * as v from 'valibot';
+
 /** How long a response of Vault is good for. */
 export interface Life {
   /**
@@ -8,16 +10,19 @@ export interface Life {
   readonly termMs: number;
 }
 
-/** What happens to a secret next. Times are Unix milliseconds. */
-export interface Schedule {
-  readonly action: 'renew' | 'replace';
-  readonly dueMs: number;
+const MILLISECONDS = v.pipe(v.number(), v.finite());
+
+export const SCHEDULE = v.object({
+  action: v.picklist(['renew', 'replace']),
+  dueMs: MILLISECONDS,
   /** `undefined` if the secret does not expire. */
-  readonly expiresMs: number | undefined;
+  expiresMs: v.optional(MILLISECONDS),
   /** The duration of a full lease. */
-  readonly termMs: number;
-  readonly isRenewed: boolean;
-}
+  termMs: MILLISECONDS,
+  isRenewed: v.boolean(),
+});
+/** What happens to a secret next. Times are Unix milliseconds. */
+export type Schedule = Readonly<v.InferOutput<typeof SCHEDULE>>;
 
 export interface Moment {
   readonly nowMs: number;

@@ -1,14 +1,15 @@
+import { decodeValue, jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import type { StoreRequest } from '@steppe/extension/internal';
-import { isObject } from '@steppe/values/internal';
-import type { JsonObject } from '../connection/json-object.js';
-import type { VaultApi, VaultRequest } from '../connection/vault-api.js';
+import * as v from 'valibot';
+import type { JsonObject, VaultApi, VaultRequest } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import type { Life } from './schedule.js';
 import type { Lease, SecretResponse } from './secret-response.js';
-import { decodeRenewal, decodeResponse, malformed } from './secret-response.js';
+import { decodeRenewal, decodeResponse, noValid } from './secret-response.js';
 
+export const ENGINES = ['kv1', 'kv2', 'other'] as const;
 /** The secrets engine of a path; `other` also if Vault does not tell. */
-export type Engine = 'kv1' | 'kv2' | 'other';
+type Engine = (typeof ENGINES)[number];
 
 export interface Fetched {
   /** What templates get: the response, or the names of a list. */
@@ -31,6 +32,11 @@ interface Mount {
   readonly path: string;
 }
 
+const MOUNT_REPLY = v.object({
+  data: v.object({ path: v.string(), type: lenient.text, options: lenient.object({ version: lenient.text }) }),
+});
+const LIST_REPLY = v.object({ data: jsonObject({ keys: v.nullish(v.array(v.string()), []) }) });
+
 const UNKNOWN_MOUNT: Mount = { engine: 'other', path: '' };
 const NO_SECRET: SecretResponse = { data: undefined, lease: undefined, durationMs: 0 };
 
@@ -50,7 +56,7 @@ export async function fetchSecret(api: VaultApi, request: StoreRequest, access: 
     const json = await unlessAbsent(api.send({ ...access, method: 'GET', path, query }));
     if (json === undefined) throw new NoSuchSecret(request.path);
     const response = decodeResponse(json);
-    if (response.data === undefined && response.lease === undefined) throw malformed('data');
+    if (response.data === undefined && response.lease === undefined) throw new Error(noValid('data'));
     return { json, response, engine };
   }
   const isVersion = engine === 'kv2' && `${path}/`.startsWith(`${mount.path}data/`);
@@ -73,14 +79,13 @@ export async function renewLease(api: VaultApi, { kind, id }: Lease, access: Acc
 
 async function mountOf(api: VaultApi, path: string, access: Access): Promise<Mount> {
   try {
-    const { data } = await api.send({ ...access, method: 'GET', path: `sys/internal/ui/mounts/${path}` });
-    if (!isObject(data) || typeof data['path'] !== 'string') throw malformed('data');
-    if (data['type'] !== 'kv' && data['type'] !== 'generic') return UNKNOWN_MOUNT;
-    const version = isObject(data['options']) ? data['options']['version'] : undefined;
+    const reply = await api.send({ ...access, method: 'GET', path: `sys/internal/ui/mounts/${path}` });
+    const { data } = decodeValue(MOUNT_REPLY, reply, { describe: () => noValid('data') });
+    if (data.type !== 'kv' && data.type !== 'generic') return UNKNOWN_MOUNT;
     // The path may begin with a namespace, which the name of the mount lacks.
-    const at = `/${path}/`.indexOf(`/${data['path']}`);
+    const at = `/${path}/`.indexOf(`/${data.path}`);
     if (at === -1) return UNKNOWN_MOUNT;
-    return { engine: version === '2' ? 'kv2' : 'kv1', path: path.slice(0, at) + data['path'] };
+    return { engine: data.options.version === '2' ? 'kv2' : 'kv1', path: path.slice(0, at) + data.path };
   } catch (error) {
     if (isOutage(error)) throw error;
     // The request itself gets the more telling refusal.
@@ -102,8 +107,5 @@ const unlessAbsent = (sent: Promise<JsonObject>): Promise<JsonObject | undefined
     throw error;
   });
 
-function namesIn({ data }: JsonObject): readonly string[] {
-  const keys: unknown = isObject(data) ? (data['keys'] ?? []) : undefined;
-  if (!Array.isArray(keys) || !keys.every((key): key is string => typeof key === 'string')) throw malformed('keys');
-  return keys.toSorted();
-}
+const namesIn = (json: JsonObject): readonly string[] =>
+  decodeValue(LIST_REPLY, json, { describe: () => noValid('keys') }).data.keys.toSorted();

@@ -1,6 +1,7 @@
-import { isObject } from '@steppe/values/internal';
+import { decodeValue, JSON_OBJECT, jsonObject } from '@steppe/domain/decoding/internal';
 import { X509Certificate } from 'node:crypto';
-import type { JsonObject } from '../connection/json-object.js';
+import * as v from 'valibot';
+import type { JsonObject } from '../connection/vault-api.js';
 import type { Life } from './schedule.js';
 
 /** What can be renewed: a lease by its id, or a token that Vault has created. */
@@ -21,20 +22,33 @@ export interface SecretResponse {
 /** Keeps all arithmetic finite. */
 const MAX_SECONDS = 100 * 365 * 86_400;
 
+const SECONDS = v.pipe(v.number(), v.finite(), v.minValue(0));
+const TERM = v.object({ lease_duration: v.nullish(SECONDS, 0), renewable: v.nullish(v.boolean(), false) });
+const RENEWAL = v.object({ ...TERM.entries, lease_duration: SECONDS });
+
+const RESPONSE = v.object({
+  data: v.nullish(JSON_OBJECT),
+  auth: v.nullish(jsonObject({ client_token: v.nullish(v.string(), ''), ...TERM.entries })),
+  lease_id: v.nullish(v.string(), ''),
+  ...TERM.entries,
+});
+
+export const noValid = (key: string): string => `the response of Vault has no valid "${key}"`;
+const describe = (keys: readonly string[]): string => noValid(keys.at(-1) ?? 'auth');
+
 /** @throws an `Error` that names a field, and quotes no value */
 export function decodeResponse(json: JsonObject): SecretResponse {
-  const data = field(json, 'data', isObject);
-  const auth = field(json, 'auth', isObject);
-  const durationMs = millisecondsOf(field(json, 'lease_duration', isSeconds));
-  const lease = leaseIn(json, 'lease', 'lease_id') ?? (auth && leaseIn(auth, 'token', 'client_token'));
-  return { data, lease, durationMs };
+  const response = decodeValue(RESPONSE, json, { describe });
+  return {
+    data: response.data ?? undefined,
+    lease: leaseIn(response),
+    durationMs: millisecondsOf(response.lease_duration),
+  };
 }
 
 /** What a renewal has granted. @throws an `Error` if the response does not say */
 export function decodeRenewal(json: JsonObject, kind: Lease['kind']): Life {
-  const holder = kind === 'token' ? field(json, 'auth', isObject) : json;
-  if (!isSeconds(holder?.['lease_duration'])) throw malformed('lease_duration');
-  return lifeIn(holder);
+  return lifeIn(decodeValue(RENEWAL, kind === 'token' ? (json['auth'] ?? {}) : json, { describe }));
 }
 
 export interface LifeOptions {
@@ -50,8 +64,9 @@ export function lifeOf({ data = {}, lease, durationMs }: SecretResponse, options
   if (lease !== undefined && lease.life.termMs > 0) return lease.life;
   const { rotation_period: period, rotation_schedule: schedule, secret_id_ttl: idTtl, ttl } = data;
   // A second more, so that the next read finds the new password.
-  if ((period ?? schedule) !== undefined && isSeconds(ttl)) return { kind: 'rotated', termMs: millisecondsOf(ttl + 1) };
-  if ('secret_id' in data && isSeconds(idTtl) && idTtl > 0) return { kind: 'fixed', termMs: millisecondsOf(idTtl) };
+  if ((period ?? schedule) !== undefined && v.is(SECONDS, ttl))
+    return { kind: 'rotated', termMs: millisecondsOf(ttl + 1) };
+  if ('secret_id' in data && v.is(SECONDS, idTtl) && idTtl > 0) return { kind: 'fixed', termMs: millisecondsOf(idTtl) };
   // A certificate that seems expired would otherwise be issued in a loop.
   const leftMs = certificateEndMs(data) - options.nowMs;
   return leftMs > 0 ? { kind: 'fixed', termMs: leftMs } : lasting;
@@ -60,7 +75,7 @@ export function lifeOf({ data = {}, lease, durationMs }: SecretResponse, options
 /** When an issued certificate expires; 0 for other data, including the certificate of a CA that was only read. */
 function certificateEndMs({ certificate, expiration, serial_number: serial }: JsonObject): number {
   if (typeof certificate !== 'string') return 0;
-  if (isSeconds(expiration)) return expiration * 1_000;
+  if (v.is(SECONDS, expiration)) return expiration * 1_000;
   try {
     return serial === undefined ? 0 : Date.parse(new X509Certificate(certificate).validTo);
   } catch {
@@ -68,24 +83,14 @@ function certificateEndMs({ certificate, expiration, serial_number: serial }: Js
   }
 }
 
-function leaseIn(holder: JsonObject, kind: Lease['kind'], key: string): Lease | undefined {
-  const id = field(holder, key, (value) => typeof value === 'string') ?? '';
-  return id === '' ? undefined : { kind, id, life: lifeIn(holder) };
+function leaseIn({ lease_id: id, auth, ...term }: v.InferOutput<typeof RESPONSE>): Lease | undefined {
+  if (id !== '') return { kind: 'lease', id, life: lifeIn(term) };
+  return auth?.client_token ? { kind: 'token', id: auth.client_token, life: lifeIn(auth) } : undefined;
 }
 
-const lifeIn = (holder: JsonObject): Life => ({
-  kind: field(holder, 'renewable', (value) => typeof value === 'boolean') === true ? 'renewable' : 'fixed',
-  termMs: millisecondsOf(field(holder, 'lease_duration', isSeconds)),
+const lifeIn = (term: v.InferOutput<typeof TERM>): Life => ({
+  kind: term.renewable ? 'renewable' : 'fixed',
+  termMs: millisecondsOf(term.lease_duration),
 });
 
-function field<T>(json: JsonObject, key: string, is: (value: unknown) => value is T): T | undefined {
-  const value = json[key] ?? undefined;
-  if (value === undefined || is(value)) return value;
-  throw malformed(key);
-}
-
-const isSeconds = (value: unknown): value is number => Number.isFinite(value) && Number(value) >= 0;
-
-const millisecondsOf = (seconds = 0): number => Math.min(seconds, MAX_SECONDS) * 1_000;
-
-export const malformed = (key: string): Error => new Error(`the response of Vault has no valid "${key}"`);
+const millisecondsOf = (seconds: number): number => Math.min(seconds, MAX_SECONDS) * 1_000;

@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type {
   Staleness,
   StoredSecret,
@@ -9,7 +10,6 @@ import type {
 } from '@steppe/extension/internal';
 import { isObject } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { parseJsonObject } from '../connection/json-object.js';
 import type { VaultApi } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import { blockValues } from './block-values.js';
@@ -249,4 +249,5 @@ const isStoredValue = ({ operation }: StoreRequest, { engine }: HeldSecret): boo
 
 /** Each response has an id of its own, which must not count as a change. */
 const isSameResponse = (before: string, after: unknown): boolean =>
-  isObject(after) && isDeepStrictEqual({ ...parseJsonObject(before), request_id: '' }, { ...after, request_id: '' });
+  isObject(after) &&
+  isDeepStrictEqual({ ...tryDecodeJson(JSON_OBJECT, before), request_id: '' }, { ...after, request_id: '' });

@@ -9,11 +9,12 @@ import {
   using,
 } from '@steppe/client/files';
 import { PRIVATE_DIR } from '@steppe/client/internal';
+import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { parseJsonObject } from '../connection/json-object.js';
+import * as v from 'valibot';
 import { decrypt, encrypt, KEY_BYTES } from './record-cipher.js';
 import type { HeldToken } from './token-life.js';
 import { VALID_TOKEN } from './token-requests.js';
@@ -41,7 +42,16 @@ const RECORD_FILE = 'vault-token';
 const KEY_FILE = '.vault-token.key';
 const FORMAT = 1;
 const MAX_RECORD_BYTES = 65_536;
-const PLANS = ['renew', 'replace', 'keep', 'invalid'] as const;
+
+const RECORD = v.object({
+  format: v.literal(FORMAT),
+  value: VALID_TOKEN,
+  lifetimeMs: v.number(),
+  /** Unix milliseconds. JSON has `null` for a token that never expires. */
+  expiresAtMs: v.nullable(v.number(), Number.POSITIVE_INFINITY),
+  plan: v.picklist(['renew', 'replace', 'keep', 'invalid']),
+  isChangePending: lenient.flag,
+});
 
 /**
  * A token is only ever read from the record, which no job can write. The record is encrypted with a key in `private`, so
@@ -69,7 +79,6 @@ export class DiskTokenFiles implements TokenFiles {
   }
 
   async save({ token, isChangePending }: TokenRecord): Promise<void> {
-    // JSON has `null` for a token that never expires.
     const expiresAtMs = Math.round(token.expiresAtMs + this.#aheadMs);
     this.#key ??= randomBytes(KEY_BYTES);
     const content = encrypt(JSON.stringify({ format: FORMAT, ...token, expiresAtMs, isChangePending }), this.#key);
@@ -127,14 +136,10 @@ export class DiskTokenFiles implements TokenFiles {
   }
 
   #decode(text: string): TokenRecord {
-    const { format, value, lifetimeMs, expiresAtMs: endMs, isChangePending, ...rest } = parseJsonObject(text) ?? {};
-    const plan = PLANS.find((each) => each === rest['plan']);
-    const isToken = typeof value === 'string' && VALID_TOKEN.test(value);
-    const hasTimes = typeof lifetimeMs === 'number' && (typeof endMs === 'number' || endMs === null);
-    if (format !== FORMAT || plan === undefined || !isToken || !hasTimes)
-      throw new Error(`${RECORD_FILE} is not valid`);
-    const expiresAtMs = endMs === null ? Number.POSITIVE_INFINITY : endMs - this.#aheadMs;
-    return { token: { value, lifetimeMs, expiresAtMs, plan }, isChangePending: isChangePending === true };
+    const record = tryDecodeJson(RECORD, text);
+    if (record === undefined) throw new Error(`${RECORD_FILE} is not valid`);
+    const { value, lifetimeMs, expiresAtMs, plan, isChangePending } = record;
+    return { token: { value, lifetimeMs, expiresAtMs: expiresAtMs - this.#aheadMs, plan }, isChangePending };
   }
 }
 

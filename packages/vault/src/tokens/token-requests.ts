@@ -1,8 +1,8 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { VaultSettings } from '@steppe/config';
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import { isObject } from '@steppe/values/internal';
-import type { JsonObject } from '../connection/json-object.js';
+import { decodeValue } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 import type { VaultApi } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';
 import type { Grant, HeldToken } from './token-life.js';
@@ -18,13 +18,17 @@ const LOGIN_TIMEOUT_MS = 60_000;
 /** Short, because a login may have to wait for it. */
 const LOOKUP_TIMEOUT_MS = 2_000;
 /** It has to fit into a header and into the environment. */
-export const VALID_TOKEN = /^[!-~]{1,16384}$/;
+export const VALID_TOKEN = v.pipe(v.string(), v.regex(/^[!-~]{1,16384}$/));
 /** Vault responds with 400 if it cannot fetch the region's public keys. */
 const KEYS_UNAVAILABLE = /fetching keys|get keys failed|error configuring token validator/i;
 /** Refusals that a new JWT may overcome: this one has expired, or its signing key has been removed. */
 const STALE_IDENTITY = /signature|expired|not yet valid|issued in the future/i;
 /** The servers and Vault may need a moment to agree on a new signing key. */
 const MAX_STALE_REFUSALS = 3;
+
+const GRANT = v.object({ lease_duration: v.pipe(v.number(), v.safeInteger(), v.minValue(0)), renewable: v.boolean() });
+const LOGIN_REPLY = v.object({ auth: v.object({ client_token: VALID_TOKEN, ...GRANT.entries }) });
+const RENEWAL_REPLY = v.object({ auth: GRANT });
 
 /** A login that would fail again. */
 export class LoginRefused extends VaultRefusal {
@@ -53,16 +57,15 @@ export class TokenRequests {
       .send({ method: 'PUT', path, body, ...options })
       .catch((error: unknown) => Promise.reject(this.#classified(error)));
     this.#staleRefusals = 0;
-    const auth = authOf(response);
-    const value = auth['client_token'];
-    if (typeof value !== 'string' || !VALID_TOKEN.test(value)) throw malformed('auth.client_token');
-    return { value, ...grantOf(auth) };
+    const { auth } = decodeValue(LOGIN_REPLY, response, { describe });
+    return { value: auth.client_token, ...grantOf(auth) };
   }
 
   async renew({ value, lifetimeMs }: HeldToken, options: { signal: AbortSignal; timeoutMs: number }): Promise<Grant> {
     const body = { increment: Math.ceil(lifetimeMs / 1_000) };
     const request = { path: 'auth/token/renew-self', token: value, body, isUrgent: true, ...options };
-    return grantOf(authOf(await this.#deps.api.send({ method: 'PUT', ...request })));
+    const response = await this.#deps.api.send({ method: 'PUT', ...request });
+    return grantOf(decodeValue(RENEWAL_REPLY, response, { describe }).auth);
   }
 
   /** Resolves if Vault accepts the token. */
@@ -95,17 +98,9 @@ export class TokenRequests {
   }
 }
 
-function authOf({ auth }: JsonObject): JsonObject {
-  if (!isObject(auth)) throw malformed('auth');
-  return auth;
-}
+const grantOf = (auth: v.InferOutput<typeof GRANT>): Grant => ({
+  ttlMs: auth.lease_duration * 1_000,
+  isRenewable: auth.renewable,
+});
 
-function grantOf({ lease_duration: seconds, renewable }: JsonObject): Grant {
-  if (typeof seconds !== 'number' || !Number.isSafeInteger(seconds) || seconds < 0) {
-    throw malformed('auth.lease_duration');
-  }
-  if (typeof renewable !== 'boolean') throw malformed('auth.renewable');
-  return { ttlMs: seconds * 1_000, isRenewable: renewable };
-}
-
-const malformed = (field: string): Error => new Error(`the response of Vault has no valid ${field}`);
+const describe = (keys: readonly string[]): string => `the response of Vault has no valid ${keys.join('.')}`;

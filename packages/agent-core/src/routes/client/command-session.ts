@@ -1,15 +1,18 @@
 import type { RunningCommand } from '@steppe/client';
+import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import type { ByteSink } from '@steppe/http';
 import { EventEmitter, once } from 'node:events';
 import type { Readable } from 'node:stream';
+import * as v from 'valibot';
 
 /** A message from the caller. */
-interface Input {
-  readonly stdin?: { readonly data?: string; readonly close?: boolean } | null;
-  readonly tty_size?: { readonly height?: number; readonly width?: number } | null;
+const INPUT = lenient.object({
+  stdin: lenient.object({ data: lenient.optional(v.string()), close: lenient.flag }),
+  tty_size: lenient.optional(v.object({ height: v.number(), width: v.number() })),
   /** Total bytes of output that the caller has displayed. */
-  readonly shown?: number;
-}
+  shown: lenient.optional(v.number()),
+});
+type Input = v.InferOutput<typeof INPUT>;
 
 /** Flow control window. Without it, buffered output would keep scrolling for minutes after an interrupt. */
 const WINDOW_BYTES = 256 * 1_024;
@@ -70,19 +73,18 @@ export class CommandSession {
     for await (const chunk of input) {
       const lines = (rest + Buffer.from(chunk).toString('utf8')).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) if (line !== '') await this.#handleInput(JSON.parse(line) as Input);
+      for (const line of lines)
+        if (line !== '') await this.#handleInput(decodeJson(INPUT, line, { subject: 'the input' }));
     }
   }
 
   async #handleInput({ stdin, tty_size: size, shown }: Input): Promise<void> {
     if (shown !== undefined) this.#acknowledge(shown);
-    if (size?.height !== undefined && size.width !== undefined) {
-      await this.#command.resize({ height: size.height, width: size.width });
-    }
+    if (size !== undefined) await this.#command.resize(size);
     const target = this.#command.stdin;
-    if (stdin?.data !== undefined && target.writable && !target.write(Buffer.from(stdin.data, 'base64'))) {
+    if (stdin.data !== undefined && target.writable && !target.write(Buffer.from(stdin.data, 'base64'))) {
       await once(target, 'drain');
     }
-    if (stdin?.close === true) target.end();
+    if (stdin.close) target.end();
   }
 }

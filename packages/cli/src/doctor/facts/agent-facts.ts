@@ -1,12 +1,13 @@
 import type { ApiClient, RequestOptions } from '@steppe/api';
 import { reportIn } from '@steppe/api';
 import type { DiskSpace } from '@steppe/config/internal';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import { offsetOfReply } from '@steppe/runtime/internal';
-import { jsonField } from '../../shared/json-field.js';
+import * as v from 'valibot';
 import type { Fact } from './fact.js';
 import type { Expiring } from './tls-files.js';
-import { itemsAt, numberAt, textAt, valueAt } from './untrusted-json.js';
+import { untrusted } from './untrusted-json.js';
 
 /** What one agent says about itself. */
 export interface AgentFacts {
@@ -64,14 +65,49 @@ export interface CheckResult {
 
 export type AgentTarget = { readonly server_id?: string; readonly node_id?: string };
 
+const { flag, list, number, object, text } = untrusted;
+
+const ROLE_HEALTH = v.nullish(object({ ok: flag, message: text }));
+const HEALTH = object({ server: ROLE_HEALTH, client: ROLE_HEALTH });
+
+const TLS_STATS = object({ cert_file: text, cert_expires: text, ca_file: text, ca_expires: text, auto_renew: text });
+const STATE_STATS = object({
+  encrypted: text,
+  backup_interval: text,
+  backup_age: text,
+  backup_exists: text,
+  backup_error: text,
+});
+const SELF = object({
+  member: object({ Name: text }),
+  config: object({
+    Region: text,
+    DevMode: flag,
+    DataDir: text,
+    ACL: object({ Enabled: flag }),
+    TLSConfig: object({ EnableHTTP: flag, EnableRPC: flag }),
+    Vaults: list(object({ Name: text, Enabled: flag })),
+  }),
+  stats: object({
+    client: object({ node_id: text }),
+    serf: object({ encrypted: text }),
+    tls: TLS_STATS,
+    state: v.optional(STATE_STATS),
+  }),
+});
+
+const DIAGNOSTICS = object({
+  Time: text,
+  Checks: list(object({ Name: text, OK: flag, Message: text })),
+  Disks: list(object({ Path: text, SizeBytes: number, AvailableBytes: number, Inodes: number, FreeInodes: number })),
+});
+
 /** Needs no token, and describes only the agent at the address. */
 export async function readHealth(client: ApiClient, options: RequestOptions): Promise<readonly CheckResult[]> {
   const report = await client.get('/v1/agent/health', { stale: true }, options).catch(reportIn);
-  const roles = ['server', 'client'].flatMap((role) => jsonField(report, role) ?? []);
+  const roles = Object.values(decodeValue(HEALTH, report)).flatMap((role) => role ?? []);
   if (roles.length === 0) throw new Error('the response is not the health report of an agent');
-  return roles
-    .map((role) => ({ name: '', isFailed: jsonField(role, 'ok') !== true, message: textAt(role, 'message') }))
-    .filter(isProblem);
+  return roles.map((role) => ({ name: '', isFailed: !role.ok, message: role.message })).filter(isProblem);
 }
 
 export async function readSettings(
@@ -79,28 +115,25 @@ export async function readSettings(
   target: AgentTarget,
   options: RequestOptions,
 ): Promise<AgentSettings> {
-  const self = await client.get('/v1/agent/self', target, options);
-  const [memberName, nodeId] = [textAt(self, 'member.Name'), textAt(self, 'stats.client.node_id')];
+  const { member, config, stats } = decodeValue(SELF, await client.get('/v1/agent/self', target, options));
+  const [memberName, nodeId] = [member.Name, stats.client.node_id];
   // Nomad ignores the target, and a node must not pass for a server.
   if ((target.server_id ?? memberName) !== memberName || (target.node_id ?? nodeId) !== nodeId) {
     throw new Error('another agent answered instead');
   }
-  const state = valueAt(self, 'stats.state');
   return {
     memberName: target.node_id === undefined ? memberName : '',
     nodeId,
-    region: textAt(self, 'config.Region'),
-    isDev: valueAt(self, 'config.DevMode') === true,
-    hasDataDir: textAt(self, 'config.DataDir') !== '',
-    hasAcl: valueAt(self, 'config.ACL.Enabled') === true,
-    hasHttpTls: valueAt(self, 'config.TLSConfig.EnableHTTP') === true,
-    hasRpcTls: valueAt(self, 'config.TLSConfig.EnableRPC') === true,
-    isGossipEncrypted: textAt(self, 'stats.serf.encrypted') === 'true',
-    hasVault: itemsAt(self, 'config.Vaults').some(
-      (vault) => textAt(vault, 'Name') === 'default' && valueAt(vault, 'Enabled') === true,
-    ),
-    certificates: certificatesOf(valueAt(self, 'stats.tls')),
-    state: state === undefined ? undefined : stateOf(state),
+    region: config.Region,
+    isDev: config.DevMode,
+    hasDataDir: config.DataDir !== '',
+    hasAcl: config.ACL.Enabled,
+    hasHttpTls: config.TLSConfig.EnableHTTP,
+    hasRpcTls: config.TLSConfig.EnableRPC,
+    isGossipEncrypted: stats.serf.encrypted === 'true',
+    hasVault: config.Vaults.some((vault) => vault.Name === 'default' && vault.Enabled),
+    certificates: certificatesOf(stats.tls),
+    state: stats.state && stateOf(stats.state),
   };
 }
 
@@ -110,44 +143,42 @@ export async function readDiagnostics(
   options: RequestOptions,
 ): Promise<Diagnostics> {
   const sentMs = Date.now();
-  const reply = await client.get('/v1/agent/diagnostics', target, options);
-  const clock = offsetOfReply(Date.parse(textAt(reply, 'Time')), sentMs, Date.now());
+  const reply = decodeValue(DIAGNOSTICS, await client.get('/v1/agent/diagnostics', target, options));
+  const clock = offsetOfReply(Date.parse(reply.Time), sentMs, Date.now());
   if (clock === undefined) throw new Error('the response has no valid time');
   return {
     clock,
-    checks: itemsAt(reply, 'Checks')
-      .map((check) => ({
-        name: textAt(check, 'Name'),
-        isFailed: jsonField(check, 'OK') !== true,
-        message: textAt(check, 'Message'),
-      }))
-      .filter(isProblem),
-    disks: itemsAt(reply, 'Disks').map((disk) => ({
-      path: textAt(disk, 'Path'),
-      sizeBytes: numberAt(disk, 'SizeBytes'),
-      availableBytes: numberAt(disk, 'AvailableBytes'),
-      inodes: numberAt(disk, 'Inodes'),
-      freeInodes: numberAt(disk, 'FreeInodes'),
+    checks: reply.Checks.map((check) => ({
+      name: check.Name,
+      isFailed: !check.OK,
+      message: check.Message,
+    })).filter(isProblem),
+    disks: reply.Disks.map((disk) => ({
+      path: disk.Path,
+      sizeBytes: disk.SizeBytes,
+      availableBytes: disk.AvailableBytes,
+      inodes: disk.Inodes,
+      freeInodes: disk.FreeInodes,
     })),
   };
 }
 
 const isProblem = ({ isFailed, message }: CheckResult): boolean => isFailed || message !== 'ok';
 
-function certificatesOf(tls: unknown): readonly Expiring[] {
-  const read = (kind: Expiring['kind'], prefix: string): Expiring => ({
+function certificatesOf(tls: v.InferOutput<typeof TLS_STATS>): readonly Expiring[] {
+  const read = (kind: Expiring['kind'], prefix: 'cert' | 'ca'): Expiring => ({
     kind,
-    file: textAt(tls, `${prefix}_file`),
-    expiresMs: Date.parse(textAt(tls, `${prefix}_expires`)),
-    renewsItself: kind === 'certificate' && textAt(tls, 'auto_renew') === 'true',
+    file: tls[`${prefix}_file`],
+    expiresMs: Date.parse(tls[`${prefix}_expires`]),
+    renewsItself: kind === 'certificate' && tls.auto_renew === 'true',
   });
   return [read('certificate', 'cert'), read('CA', 'ca')].filter(({ expiresMs }) => !Number.isNaN(expiresMs));
 }
 
-const stateOf = (state: unknown): StateSettings => ({
-  isEncrypted: textAt(state, 'encrypted') === 'true',
-  backupInterval: textAt(state, 'backup_interval'),
-  backupAge: textAt(state, 'backup_age'),
-  hasBackup: textAt(state, 'backup_exists') === 'true',
-  backupError: textAt(state, 'backup_error'),
+const stateOf = (state: v.InferOutput<typeof STATE_STATS>): StateSettings => ({
+  isEncrypted: state.encrypted === 'true',
+  backupInterval: state.backup_interval,
+  backupAge: state.backup_age,
+  hasBackup: state.backup_exists === 'true',
+  backupError: state.backup_error,
 });

@@ -1,14 +1,16 @@
 import type { AgentMember, ApiClient, NodeListStub, OperatorHealthReply, Page, RequestOptions } from '@steppe/api';
 import { reportIn, UnexpectedResponse } from '@steppe/api';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import { offsetOfReply } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
+import * as v from 'valibot';
 import { jsonField } from '../../shared/json-field.js';
 import type { AgentFacts, AgentTarget } from './agent-facts.js';
 import { readDiagnostics, readSettings } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
-import { textAt } from './untrusted-json.js';
+import { untrusted } from './untrusted-json.js';
 
 export interface UnhealthyJob {
   readonly namespace: string;
@@ -29,6 +31,13 @@ const PAGE_SIZE = 1_000;
 /** No region has it, so only a rule for all namespaces allows it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
+const { object, text } = untrusted;
+const LEADER = v.string('the response is not an address');
+const JOBS = v.array(
+  object({ Namespace: text, ID: text, ParentID: text, Status: text, Reason: text, Task: text }),
+  'the response is not a list',
+);
+
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
 export class RegionReader {
   readonly #client: ApiClient;
@@ -46,8 +55,7 @@ export class RegionReader {
       const { header, body } = await this.#client.download('/v1/status/leader', { stale: true }, options);
       // The header has whole seconds.
       const date = offsetOfReply(Date.parse(header('date') ?? '') + 500, sentMs, Date.now());
-      const address = await json(body);
-      if (typeof address !== 'string') throw new Error('the response is not an address');
+      const address = decodeValue(LEADER, await json(body));
       return { address, clock: date && { ...date, errorMs: date.errorMs + 500 } };
     });
   }
@@ -78,18 +86,17 @@ export class RegionReader {
     return this.#pages('list-jobs and read-job', async (page, options) => {
       const query = { ...page, namespace: '*', status: 'failing,degraded,blocked,deploying' };
       const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
-      const jobs = await json(body);
-      if (!Array.isArray(jobs)) throw new Error('the response is not a list');
+      const jobs = decodeValue(JOBS, await json(body));
       // A parent has the health of its last run, and earlier runs no longer matter.
       const value = jobs
-        .filter((job) => textAt(job, 'ParentID') === '')
+        .filter((job) => job.ParentID === '')
         // A deployment names a task only if a check of it does not pass.
-        .filter((job) => textAt(job, 'Status') !== 'deploying' || textAt(job, 'Task') !== '')
+        .filter((job) => job.Status !== 'deploying' || job.Task !== '')
         .map((job) => ({
-          namespace: textAt(job, 'Namespace'),
-          id: textAt(job, 'ID'),
-          status: textAt(job, 'Status'),
-          reason: textAt(job, 'Reason'),
+          namespace: job.Namespace,
+          id: job.ID,
+          status: job.Status,
+          reason: job.Reason,
         }));
       return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
     });

@@ -1,25 +1,28 @@
-import { jsonField } from '../../shared/json-field.js';
+import { lenient } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
 
 /** A node writes its own replies, so nothing in them has its documented type or size for certain. */
 const MAX_ITEMS = 100;
 const MAX_TEXT = 2_000;
 
-/** @param path - names of fields, separated by dots */
-export const valueAt = (value: unknown, path: string): unknown => path.split('.').reduce<unknown>(jsonField, value);
-
-/** Empty unless the value is a string. */
-export function textAt(value: unknown, path: string): string {
-  const found = valueAt(value, path);
-  return typeof found === 'string' ? found.slice(0, MAX_TEXT) : '';
-}
-
-/** 0 unless the value is a number. */
-export function numberAt(value: unknown, path: string): number {
-  const found = valueAt(value, path);
-  return typeof found === 'number' && Number.isFinite(found) ? found : 0;
-}
-
-export function itemsAt(value: unknown, path: string): readonly unknown[] {
-  const found = valueAt(value, path);
-  return Array.isArray(found) ? found.slice(0, MAX_ITEMS) : [];
-}
+/** Lenient schemas that also limit sizes. */
+export const untrusted = {
+  ...lenient,
+  text: v.fallback(
+    v.pipe(
+      v.string(),
+      v.transform((text) => text.slice(0, MAX_TEXT)),
+    ),
+    '',
+  ),
+  number: v.fallback(v.pipe(v.number(), v.finite()), 0),
+  list: <T>(item: v.GenericSchema<unknown, T>): v.GenericSchema<unknown, readonly T[]> =>
+    v.fallback(
+      v.pipe(
+        v.array(v.unknown()),
+        v.transform((items) => items.slice(0, MAX_ITEMS)),
+        v.array(item),
+      ),
+      [],
+    ),
+};

@@ -1,17 +1,20 @@
 import { defaultAgentConfig } from '@steppe/config';
 import { vaultUrl } from '@steppe/config/internal';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
 import type { VaultApi, VaultRequest } from '@steppe/vault/internal';
 import { causeOf, VaultClient, VaultRefusal } from '@steppe/vault/internal';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import type { CliIo } from '../../shared/cli-io.js';
-import { jsonField } from '../../shared/json-field.js';
 
 type Environment = CliIo['environment'];
 
 const DEFAULT_ADDRESS = 'https://127.0.0.1:8200';
 const FIRST_TIMEOUT_MS = 10_000;
+
+const SEAL_STATUS = v.object({ sealed: v.boolean(), initialized: v.fallback(v.boolean(), true) });
 
 /** Vault, with the token of an administrator. */
 export class VaultConnection {
@@ -37,18 +40,20 @@ export class VaultConnection {
       .catch((error: unknown) => {
         throw new Error(`Cannot reach Vault: ${causeOf(error)}\nCheck VAULT_ADDR, and VAULT_CACERT for a private CA.`);
       });
-    if (typeof status['sealed'] !== 'boolean') throw new Error(`${address} is not a Vault. Check VAULT_ADDR.`);
-    if (status['initialized'] === false) {
+    const { sealed, initialized } = decodeValue(SEAL_STATUS, status, {
+      describe: () => `${address} is not a Vault. Check VAULT_ADDR.`,
+    });
+    if (!initialized) {
       throw new Error(`Vault at ${address} is not initialized. Run \`vault operator init\` first.`);
     }
-    if (status['sealed']) throw new Error(`Vault at ${address} is sealed. Run \`vault operator unseal\` first.`);
+    if (sealed) throw new Error(`Vault at ${address} is sealed. Run \`vault operator unseal\` first.`);
     return new VaultConnection(address, api, await tokenOf(environment));
   }
 
   /** The `data` of an object; `undefined` if it does not exist. */
   async read(path: string): Promise<unknown> {
     try {
-      return jsonField(await this.#api.send({ method: 'GET', path, token: this.#token }), 'data');
+      return (await this.#api.send({ method: 'GET', path, token: this.#token }))['data'];
     } catch (error) {
       if (error instanceof VaultRefusal && error.status === 404) return undefined;
       throw failure(`read ${path}`, error);

@@ -1,4 +1,4 @@
-import { jsonField } from '../../shared/json-field.js';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { KeySource } from './key-source.js';
 import type { VaultConnection } from './vault-connection.js';
 
@@ -58,16 +58,18 @@ export const ROLE: VaultObject = {
   },
 };
 
+const AUTH_MOUNTS = lenient.map(lenient.object({ type: lenient.text, accessor: lenient.text }));
+
 /** The accessor of the auth method; `undefined` if nothing is mounted. Rejects if the method is of another type. */
 export async function mountAccessor(vault: VaultConnection): Promise<string | undefined> {
-  const mount = jsonField(await vault.read('sys/auth'), `${MOUNT}/`);
+  const mount = decodeValue(AUTH_MOUNTS, await vault.read('sys/auth'))[`${MOUNT}/`];
   if (mount === undefined) return undefined;
-  const [type, accessor] = [jsonField(mount, 'type'), jsonField(mount, 'accessor')];
+  const { type, accessor } = mount;
   if (type !== 'jwt' && type !== 'oidc') {
     throw new Error(`Vault has an auth method "${MOUNT}" that is not of the type jwt. Nothing was changed.`);
   }
   // It becomes a part of the policy.
-  if (typeof accessor !== 'string' || !/^[\w-]+$/.test(accessor)) {
+  if (!/^[\w-]+$/.test(accessor)) {
     throw new Error(`Vault has returned no valid accessor for the auth method "${MOUNT}".`);
   }
   return accessor;

@@ -1,3 +1,6 @@
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
+import { decodeListing, NFT_LIST } from '../nft-listing.js';
 import type { Condition, Packet, Rule, RuleSet } from './rule-set.js';
 import { OTHER } from './rule-set.js';
 
@@ -31,25 +34,28 @@ const VERDICTS = new Map<string, Rule['verdict']>([
 ]);
 const WITHOUT_EFFECT = new Set(['counter', 'log', 'mangle', 'flow']);
 
+const ANY = v.optional(v.unknown());
+/** Statements and expressions are objects with one key, which names their kind. These are the fields of all kinds. */
+const STATEMENT = lenient.map(
+  lenient.object({ target: lenient.text, op: lenient.text, left: ANY, right: ANY, key: ANY, data: ANY }),
+);
+const EXPRESSION = lenient.map(lenient.object({ protocol: lenient.text, field: lenient.text, key: lenient.text }));
+const PREFIX = v.object({ prefix: v.object({ addr: v.string(), len: v.number() }) });
+const ANONYMOUS_SET = v.object({ set: v.unknown() });
+
 /** @param listing - output of `nft -j list chains` */
 export const baseChains = (listing: string, hook: 'forward' | 'input'): readonly BaseChain[] =>
-  objectsOf(listing, 'chain')
-    .filter((chain) => at(chain, 'hook') === hook && ['ip', 'inet'].includes(textAt(chain, 'family')))
-    .map((chain) => ({
-      family: textAt(chain, 'family'),
-      table: textAt(chain, 'table'),
-      name: textAt(chain, 'name'),
-      dropsByDefault: at(chain, 'policy') === 'drop',
-    }));
+  decodeListing(listing)
+    .flatMap(({ chain }) => chain ?? [])
+    .filter((chain) => chain.hook === hook && ['ip', 'inet'].includes(chain.family))
+    .map(({ family, table, name, policy }) => ({ family, table, name, dropsByDefault: policy === 'drop' }));
 
 /** @param listing - output of `nft -j list table` */
 export function nftRuleSet(listing: string, { name, dropsByDefault }: BaseChain): RuleSet {
-  const named = [...objectsOf(listing, 'set'), ...objectsOf(listing, 'map')];
-  const sets = new Map(named.map((set) => [`@${textAt(set, 'name')}`, listOf(at(set, 'elem'))]));
-  const chains = new Map(objectsOf(listing, 'chain').map((chain) => [textAt(chain, 'name'), [] as Rule[]]));
-  for (const rule of objectsOf(listing, 'rule')) {
-    chains.get(textAt(rule, 'chain'))?.push(...rulesOf(listOf(at(rule, 'expr')), sets));
-  }
+  const objects = decodeListing(listing);
+  const sets = new Map(objects.flatMap(({ set, map }) => set ?? map ?? []).map((set) => [`@${set.name}`, set.elem]));
+  const chains = new Map(objects.flatMap(({ chain }) => chain ?? []).map((chain) => [chain.name, [] as Rule[]]));
+  for (const { rule } of objects) if (rule !== undefined) chains.get(rule.chain)?.push(...rulesOf(rule.expr, sets));
   return { entry: name, dropsByDefault, chains };
 }
 
@@ -58,19 +64,17 @@ type Sets = ReadonlyMap<string, readonly unknown[]>;
 /** A verdict map becomes one rule for each of its entries. */
 function rulesOf(statements: readonly unknown[], sets: Sets, given: readonly Condition[] = []): readonly Rule[] {
   const conditions = [...given];
-  for (const statement of statements) {
-    const [kind = ''] = Object.keys(statement ?? {});
-    const body = at(statement, kind);
+  for (const [kind, body] of statements.flatMap((statement) => Object.entries(decodeValue(STATEMENT, statement)))) {
     const verdict = VERDICTS.get(kind);
-    if (verdict !== undefined) return [{ conditions, verdict, target: textAt(body, 'target') }];
+    if (verdict !== undefined) return [{ conditions, verdict, target: body.target }];
     if (kind === 'vmap') {
-      return elementsOf(at(body, 'data'), sets).flatMap((entry) => {
-        const [key, action] = listOf(entry);
-        return rulesOf([action], sets, [...conditions, ...conditionsOf(at(body, 'key'), '==', [key])]);
+      return elementsOf(body.data, sets).flatMap((entry) => {
+        const [key, action] = decodeValue(NFT_LIST, entry);
+        return rulesOf([action], sets, [...conditions, ...conditionsOf(body.key, '==', [key])]);
       });
     }
     if (kind === 'match') {
-      conditions.push(...conditionsOf(at(body, 'left'), textAt(body, 'op'), elementsOf(at(body, 'right'), sets)));
+      conditions.push(...conditionsOf(body.left, body.op, elementsOf(body.right, sets)));
     } else if (!WITHOUT_EFFECT.has(kind)) conditions.push(OTHER);
   }
   return [];
@@ -78,37 +82,21 @@ function rulesOf(statements: readonly unknown[], sets: Sets, given: readonly Con
 
 /** Empty for a condition that holds for all IPv4 packets. */
 function conditionsOf(left: unknown, operator: string, elements: readonly unknown[]): readonly Condition[] {
-  const [kind = ''] = Object.keys(left ?? {});
-  const subject = at(left, kind);
-  const name =
-    kind === 'payload'
-      ? `${textAt(subject, 'protocol')} ${textAt(subject, 'field')}`
-      : `${kind} ${textAt(subject, 'key')}`;
+  const [expression] = Object.entries(decodeValue(EXPRESSION, left));
+  if (expression === undefined) return [OTHER];
+  const [kind, subject] = expression;
+  const name = kind === 'payload' ? `${subject.protocol} ${subject.field}` : `${kind} ${subject.key}`;
   if (!['==', '!=', 'in'].includes(operator)) return [OTHER];
   const isNegated = operator === '!=';
-  const values = elements.map((element) => {
-    const prefix = at(element, 'prefix');
-    return prefix === undefined ? String(element) : `${textAt(prefix, 'addr')}/${Number(at(prefix, 'len'))}`;
-  });
+  const values = elements.map((element) =>
+    v.is(PREFIX, element) ? `${element.prefix.addr}/${element.prefix.len}` : String(element),
+  );
   if (name === 'meta nfproto') return values.includes('ipv4') === isNegated ? [OTHER] : [];
   const field = FIELDS.get(name);
   return [field === undefined ? OTHER : { field, values, isNegated }];
 }
 
 function elementsOf(value: unknown, sets: Sets): readonly unknown[] {
-  return (typeof value === 'string' ? sets.get(value) : undefined) ?? listOf(at(value, 'set') ?? value);
+  const named = typeof value === 'string' ? sets.get(value) : undefined;
+  return named ?? decodeValue(NFT_LIST, v.is(ANONYMOUS_SET, value) ? value.set : value);
 }
-
-const objectsOf = (listing: string, kind: string): readonly unknown[] =>
-  listOf(at(JSON.parse(listing), 'nftables')).flatMap((object) => at(object, kind) ?? []);
-
-const at = (value: unknown, key: string): unknown =>
-  typeof value === 'object' && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined;
-
-function textAt(value: unknown, key: string): string {
-  const found = at(value, key);
-  return typeof found === 'string' ? found : '';
-}
-
-const listOf = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? value : value === undefined ? [] : [value];

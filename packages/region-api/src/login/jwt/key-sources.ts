@@ -1,5 +1,7 @@
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { JsonWebKey, KeyObject } from 'node:crypto';
 import { createPublicKey } from 'node:crypto';
+import * as v from 'valibot';
 import type { ProviderLink } from '../provider/provider-request.js';
 import { fetchDocument } from '../provider/provider-request.js';
 
@@ -18,6 +20,7 @@ export interface KeySource {
 
 /** A token without a key ID is tried with each. */
 const MAX_KEYS = 100;
+const KEY_SET = v.message(v.object({ keys: v.array(v.unknown()) }), 'the response is not a key set');
 
 /** The keys of `JWTValidationPubKeys`, which may also be certificates. */
 export function configuredKeys(pems: readonly string[]): KeySource {
@@ -36,9 +39,8 @@ export function configuredKeys(pems: readonly string[]): KeySource {
 
 /** Fetches a JSON Web Key Set. Keys for encryption, and those of unknown types, are skipped. */
 export function fetchKeys(url: URL, link: ProviderLink): Promise<readonly PublicKey[]> {
-  return fetchDocument(url, link, (fields) => {
-    const listed = fields.get('keys');
-    if (!Array.isArray(listed)) throw new Error('the response is not a key set');
+  return fetchDocument(url, link, (document) => {
+    const listed = decodeValue(KEY_SET, document).keys;
     if (listed.length > MAX_KEYS) throw new Error(`the key set has more than ${MAX_KEYS} keys`);
     return listed.flatMap(decodeKey);
   });

@@ -1,8 +1,8 @@
 import { errorMessage } from '@steppe/domain';
+import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { clientTls, openHttpRequest, proxyTls, readBody } from '@steppe/runtime/http/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
-import { isObject } from '@steppe/values/internal';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { getProxyForUrl } from 'proxy-from-env';
@@ -44,17 +44,13 @@ export function sendToProvider(url: URL, request: ProviderRequest, link: Provide
 }
 
 /** Fetches a public JSON document. Errors name its URL, also those of `decode`. */
-export function fetchDocument<T>(
-  url: URL,
-  link: ProviderLink,
-  decode: (fields: ReadonlyMap<string, unknown>) => T,
-): Promise<T> {
+export function fetchDocument<T>(url: URL, link: ProviderLink, decode: (document: object) => T): Promise<T> {
   return inTime(url, link, async (timed) => {
     let next = url;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
       const request = { method: 'GET', headers: { accept: 'application/json, */*' } };
       const { status, headers, body } = await exchange(next, request, timed);
-      if (status === 200) return decode(jsonFields(body));
+      if (status === 200) return decode(parseDocument(body));
       if (!REDIRECTS.has(status)) throw new Error(`the response has the status ${status}`);
       next = linkedUrl('the redirect', headers.location, next);
     }
@@ -114,12 +110,8 @@ function proxyFor(url: URL, signal: AbortSignal): Agent | false {
   return proxy !== '' && new HttpsProxyAgent(proxy, { ...proxyTls(new URL(proxy)), signal });
 }
 
-function jsonFields(body: Buffer): ReadonlyMap<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(body));
-    if (isObject(value)) return new Map(Object.entries(value));
-  } catch {
-    // The parser's message would quote the body.
-  }
-  throw new Error('the response is not a JSON object');
+function parseDocument(body: Buffer): object {
+  const document = tryDecodeJson(JSON_OBJECT, new TextDecoder().decode(body));
+  if (document === undefined) throw new Error('the response is not a JSON object');
+  return document;
 }
