@@ -2,12 +2,9 @@ import { RpcAllocLink, RpcServerLink, RpcVolumeLink, UsageReporter } from '@step
 import { systemResolver } from '@steppe/client';
 import {
   AllocReporter,
-  createCaller,
-  createDiscovery,
-  createRebalancer,
-  createServerList,
-  createSession,
+  createServerParts,
   HostVolumeManager,
+  NodeSession,
   noRegionStore,
   RegionGuard,
 } from '@steppe/client/internal';
@@ -54,11 +51,10 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   const lifetime = { signal: new AbortController().signal };
   const rpc = new Http2RpcClient({}, { ...deps, self: () => self });
   const allocLink = new RpcAllocLink(rpc, logger);
-  const servers = createServerList(deps);
   const region = new RegionGuard({ store: noRegionStore, logger });
   const settings = { seeds: () => seeds, introToken: new Secret(introToken) };
-  const base = { ...deps, options: settings, identity, servers, link: new RpcServerLink(rpc) };
-  const caller = createCaller(base);
+  const base = { ...deps, identity, link: new RpcServerLink(rpc) };
+  const { servers, caller, discovery, rebalancer } = createServerParts(settings, { ...base, resolve: systemResolver });
   const reporter = new AllocReporter({
     ...deps,
     send: async (reports) => {
@@ -70,15 +66,15 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   });
   const allocations: SimulatedAllocations = new SimulatedAllocations(reporter, counts);
   const unchanging = async (): Promise<void> => undefined;
-  const session = createSession({
+  const session = new NodeSession(settings, {
     ...base,
     allocLink,
     caller,
     region,
     allocations,
     hooks: [],
-    discovery: createDiscovery({ ...base, resolve: systemResolver }),
-    rebalancer: createRebalancer(base),
+    discovery,
+    rebalancer,
     localNode: {
       refresh: () => registration,
       whyNotReady: undefined,

@@ -1,13 +1,10 @@
-import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, optional, provide } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { TaskCgroups as TaskCgroupsImpl } from '../cgroups/task-cgroups.js';
-import { DriverWatch } from '../drivers/driver-watch.js';
 import { ExecDriver as ExecDriverImpl } from '../drivers/exec/exec-driver.js';
 import { execOptions } from '../drivers/exec/exec-options.js';
 import { NodeDriver as NodeDriverImpl } from '../drivers/node-driver.js';
 import { RawExecDriver as RawExecDriverImpl } from '../drivers/raw-exec-driver.js';
-import { createDriverWatch, selectDrivers } from '../runtime/parts/node-parts.js';
-import { COMMON, EnabledDrivers } from './internal-tokens.js';
 import {
   ClientRuntimeOptions,
   DefaultExecDriver,
@@ -16,14 +13,13 @@ import {
   ExecDriver,
   ExecOptions,
   NodeDriver,
-  NodeIdentity,
   RawExecDriver,
   RawExecOptions,
   TaskCgroups,
   TaskDriver,
 } from './tokens.js';
 
-/** Binds the built-in task drivers, and the selection and fingerprinting of all drivers. */
+/** Binds the built-in task drivers. */
 export function bindDrivers(bind: Bind): void {
   provide(
     bind(TaskCgroups),
@@ -46,7 +42,4 @@ export function bindDrivers(bind: Bind): void {
   bind(RawExecDriver).toService(DefaultRawExecDriver);
   bind(NodeDriver).toService(DefaultNodeDriver);
   for (const driver of [RawExecDriver, NodeDriver, ExecDriver]) bind(TaskDriver).toService(driver);
-
-  provide(bind(EnabledDrivers), { options: ClientRuntimeOptions, drivers: many(TaskDriver) }, selectDrivers);
-  provide(bind(DriverWatch), { ...COMMON, identity: NodeIdentity, enabledDrivers: EnabledDrivers }, createDriverWatch);
 }

@@ -1,21 +1,39 @@
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable, token } from '@steppe/runtime/di';
+import type { Bind } from 'inversify';
 import { ContainerModule } from 'inversify';
-import { Allocations } from '../alloc/allocations.js';
-import { GarbageCollector } from '../gc/garbage-collector.js';
-import { RegionGuard } from '../region/region-guard.js';
+import { RunTimeLimit } from '../hooks/run-time-limit.js';
+import { loadNodeIdentity } from '../identity/node-identity.js';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
-import { LocalNode } from '../runtime/local-node.js';
-import { NodeSession } from '../runtime/node-session.js';
 import { NodeStorage } from '../runtime/node-storage.js';
-import { ServerList } from '../servers/server-list.js';
+import type { RuntimeParts } from '../runtime/parts/create-parts.js';
+import { createGroupNetworks, createHostMeter, createParts } from '../runtime/parts/create-parts.js';
+import { systemResolver } from '../servers/system-resolver.js';
 import { UsageSampler } from '../usage/usage-sampler.js';
-import { bindAllocations } from './allocations.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
-import { Shutdown } from './internal-tokens.js';
-import { bindNode } from './node.js';
-import { bindServers } from './servers.js';
-import { ClientRuntime, ClientRuntimeOptions, DefaultClientRuntime, HostMeter, NodeIdentity } from './tokens.js';
+import { ServerFinder } from './server-finder.js';
+import { TaskNameServer } from './task-name-server.js';
+import {
+  AllocationHook,
+  AllocLink,
+  ClientRuntime,
+  ClientRuntimeOptions,
+  DefaultClientRuntime,
+  DefaultGroupNetworks,
+  DefaultHostMeter,
+  Fingerprinter,
+  GroupNetworks,
+  HostMeter,
+  HostResolver,
+  NodeIdentity,
+  ServerLink,
+  TaskDriver,
+  VolumeLink,
+} from './tokens.js';
+
+const Parts = token<RuntimeParts>('@steppe/client/Parts');
+
+const COMMON = { options: ClientRuntimeOptions, clock: Clock, random: Random, logger: namedLogger('client') } as const;
 
 /**
  * Binds the client runtime, its parts, fingerprinters and drivers; the assembly binds `ClientRuntimeOptions`,
@@ -24,35 +42,39 @@ import { ClientRuntime, ClientRuntimeOptions, DefaultClientRuntime, HostMeter, N
 export const clientModule = new ContainerModule(({ bind }) => {
   bindFingerprinters(bind);
   bindDrivers(bind);
-  bindNode(bind);
-  bindServers(bind);
-  bindAllocations(bind);
+  bindDefaults(bind);
+  provide(bind(RunTimeLimit), { clock: Clock }, (deps) => new RunTimeLimit(deps));
+  bind(AllocationHook).toService(RunTimeLimit);
 
-  provide(bind(Shutdown), {}, () => new AbortController());
   provide(
-    bind(DefaultClientRuntime),
+    bind(Parts),
     {
-      options: ClientRuntimeOptions,
+      ...COMMON,
+      metrics: Metrics,
       identity: NodeIdentity,
       storage: NodeStorage,
-      servers: ServerList,
-      region: RegionGuard,
-      localNode: LocalNode,
+      fingerprinters: many(Fingerprinter),
+      drivers: many(TaskDriver),
+      hooks: many(AllocationHook),
+      finders: many(ServerFinder),
+      link: ServerLink,
+      allocLink: optional(AllocLink),
+      volumeLink: optional(VolumeLink),
       hostMeter: HostMeter,
-      allocations: Allocations,
-      collector: GarbageCollector,
-      session: NodeSession,
-      shutdown: Shutdown,
-      clock: Clock,
+      groupNetworks: GroupNetworks,
+      nameServer: optional(TaskNameServer),
+      resolve: HostResolver,
     },
-    (parts) => new ClientRuntimeImpl(parts),
+    ({ options, finders, ...deps }) =>
+      createParts(options, { ...deps, finders: finders.filter((each) => each !== undefined) }),
   );
+  provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);
   bind(Startable).toService(DefaultClientRuntime);
   provide(
     bind(UsageSampler),
-    { allocations: Allocations, localNode: LocalNode, clock: Clock, logger: namedLogger('client') },
-    ({ allocations, localNode, ...deps }) =>
+    { parts: Parts, clock: Clock, logger: namedLogger('client') },
+    ({ parts: { allocations, localNode }, ...deps }) =>
       new UsageSampler({
         ...deps,
         runners: () => allocations.runners(),
@@ -60,3 +82,18 @@ export const clientModule = new ContainerModule(({ bind }) => {
       }),
   );
 });
+
+/** Binds the parts that a module can replace. The storage is among them only because the host meter needs it. */
+function bindDefaults(bind: Bind): void {
+  provide(bind(NodeIdentity), COMMON, ({ options, random }) => loadNodeIdentity(options.stateFolder, { random }));
+  provide(
+    bind(NodeStorage),
+    { ...COMMON, identity: NodeIdentity },
+    ({ options, ...deps }) => new NodeStorage(options, deps),
+  );
+  provide(bind(DefaultHostMeter), { storage: NodeStorage, clock: Clock }, createHostMeter);
+  bind(HostMeter).toService(DefaultHostMeter);
+  provide(bind(DefaultGroupNetworks), { logger: COMMON.logger }, createGroupNetworks);
+  bind(GroupNetworks).toService(DefaultGroupNetworks);
+  bind(HostResolver).toConstantValue(systemResolver);
+}

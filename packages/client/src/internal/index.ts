@@ -9,13 +9,8 @@ export { ServerFinder } from '../di/server-finder.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';
 export type { NodeSessionDeps } from '../runtime/node-session.js';
-export {
-  createCaller,
-  createDiscovery,
-  createRebalancer,
-  createServerList,
-  createSession,
-} from '../runtime/parts/server-parts.js';
+export { NodeSession } from '../runtime/node-session.js';
+export { createServerParts } from '../runtime/parts/server-parts.js';
 export { HostVolumeManager } from '../volumes/host-volume-manager.js';
 export { UsageSampler } from '../usage/usage-sampler.js';
 export { TaskNameServer } from '../di/task-name-server.js';

@@ -15,8 +15,7 @@ import type { NodeRegion } from '../region/node-region.js';
 import type { HostedTask } from '../task/hosted-task.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
 import type { MetadataChanges } from './dynamic-metadata.js';
-import type { RuntimeParts } from './parts/client-parts.js';
-import type { ClientRuntimeDeps } from './parts/create-parts.js';
+import type { ClientRuntimeDeps, RuntimeParts } from './parts/create-parts.js';
 import { createParts } from './parts/create-parts.js';
 
 /** Time that a stop may take in addition to killing tasks. */
@@ -33,7 +32,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   #running: Promise<unknown> = Promise.resolve();
   #starting: Promise<void> | undefined;
 
-  /** @internal For `clientModule`, which resolves the parts from its container. */
+  /** @internal For `clientModule`, which shares the parts with other bindings. */
   constructor(parts: RuntimeParts);
   /** @throws CLIENT_IDENTITY_INVALID; an `Error` if two fingerprinters, drivers or hooks have the same name */
   constructor(options: ClientRuntimeOptions, deps: ClientRuntimeDeps);

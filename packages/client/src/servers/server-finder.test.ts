@@ -1,10 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
-import { createDiscovery } from '../runtime/parts/server-parts.js';
+import { createServerParts } from '../runtime/parts/server-parts.js';
 import { FakeServerLink } from '../testing/fake-server-link.js';
 import type { ServerFinder } from './server-finder.js';
-import { ServerList } from './server-list.js';
 
 const [A, B, C] = ['10.0.0.1:4647', '10.0.0.2:4647', '10.0.0.3:4647'] as const;
 const lifetime = { signal: new AbortController().signal };
@@ -15,18 +14,18 @@ function create(seeds: readonly string[], alive: readonly string[], find: Server
   link.onCall = ({ server }) => {
     if (!alive.includes(server)) throw new Error('connection refused');
   };
-  const servers = new ServerList({ random: new SeededRandom(1) });
-  const discovery = createDiscovery({
-    options: { seeds: () => seeds },
-    finders: [{ find }],
-    resolve: async (host) => host,
-    logger: new RecordingLogger(),
-    metrics: noMetrics,
-    servers,
-    link,
-    clock,
-  });
-  return { discovery, servers };
+  return createServerParts(
+    { seeds: () => seeds },
+    {
+      finders: [{ find }],
+      resolve: async (host) => host,
+      logger: new RecordingLogger(),
+      metrics: noMetrics,
+      random: new SeededRandom(1),
+      link,
+      clock,
+    },
+  );
 }
 
 test('a node without servers takes one from the first group that has a working one', async () => {

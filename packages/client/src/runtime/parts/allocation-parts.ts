@@ -1,5 +1,6 @@
 import type { NodeRegistration } from '@steppe/domain';
 import { collectByKey } from '@steppe/runtime';
+import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import type { NodeNetworks } from '../../alloc/alloc-network.js';
 import type { AllocationsDeps } from '../../alloc/allocations.js';
 import { Allocations } from '../../alloc/allocations.js';
@@ -7,34 +8,51 @@ import { currentBoot } from '../../alloc/boot.js';
 import { FileAllocStore, noAllocStore } from '../../alloc/file-alloc-store.js';
 import { parentCgroup } from '../../cgroups/task-cgroups.js';
 import type { GroupNetworks } from '../../drivers/group-networks.js';
-import type { GarbageCollectorOptions } from '../../gc/garbage-collector.js';
-import { GarbageCollector } from '../../gc/garbage-collector.js';
+import type { TaskDriver } from '../../drivers/task-driver.js';
+import type { AllocationHook } from '../../hooks/allocation-hook.js';
 import { DeniedUsers } from '../../hooks/denied-users.js';
 import { runProgram } from '../../host/run-program.js';
 import { listNames, readText } from '../../host/text-reader.js';
+import type { NodeIdentity } from '../../identity/node-identity.js';
 import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
 import { bridgesOf } from '../../networks/bridge-options.js';
 import { EngineForwarding } from '../../networks/engine-forwarding.js';
-import { NamespaceNetworks } from '../../networks/namespace-networks.js';
 import { NetworkWatch } from '../../networks/network-watch.js';
+import type { ClientRuntimeOptions } from '../../options.js';
+import type { RegionGuard } from '../../region/region-guard.js';
+import type { AllocLink } from '../../servers/alloc-link.js';
 import { diskServers } from '../../servers/disk-link.js';
+import type { ServerCaller } from '../../servers/server-caller.js';
+import type { ServerList } from '../../servers/server-list.js';
 import { slotServers } from '../../servers/slot-link.js';
+import type { LocalNode } from '../local-node.js';
+import type { NodeStorage } from '../node-storage.js';
 import { denylist, listOption } from '../permitted-names.js';
-import type { Parts } from './client-parts.js';
 
 const DEFAULT_MAX_KILL_TIMEOUT_MS = 30_000;
 const DEFAULT_MAX_ALLOCS = 50;
 const DEFAULT_UNREACHABLE_TIMEOUT_MS = 60_000;
-const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent: 80, maxInodePercent: 70 };
 
-type RpcParts = Parts<'allocLink' | 'identity' | 'servers' | 'caller' | 'region' | 'shutdown'>;
-type NodeParts = Parts<'options' | 'localNode' | 'storage' | 'enabledDrivers' | 'hooks' | 'groupNetworks'> &
-  Pick<NodeNetworks, 'nameServer'>;
+interface AllocationParts extends Pick<NodeNetworks, 'nameServer'> {
+  readonly options: ClientRuntimeOptions;
+  readonly allocLink: AllocLink | undefined;
+  readonly identity: NodeIdentity;
+  readonly servers: ServerList;
+  readonly caller: ServerCaller;
+  readonly region: RegionGuard;
+  readonly shutdown: AbortController;
+  readonly localNode: LocalNode;
+  readonly storage: NodeStorage;
+  readonly enabledDrivers: ReadonlyMap<string, TaskDriver>;
+  readonly hooks: readonly AllocationHook[];
+  readonly groupNetworks: GroupNetworks;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
 
-export const createGroupNetworks = ({ logger }: Parts<'logger'>): GroupNetworks =>
-  new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });
-
-function nodeNetworks(parts: NodeParts & Parts<'clock' | 'logger'>): NodeNetworks {
+function nodeNetworks(parts: AllocationParts): NodeNetworks {
   const { groupNetworks: own, nameServer, options, clock } = parts;
   const { bridge = {}, node } = options;
   const logger = parts.logger.named('network');
@@ -52,9 +70,7 @@ function nodeNetworks(parts: NodeParts & Parts<'clock' | 'logger'>): NodeNetwork
 }
 
 /** @throws an `Error` if two hooks have the same name */
-export function createAllocations(
-  parts: RpcParts & NodeParts & Parts<'clock' | 'random' | 'logger' | 'metrics'>,
-): Allocations {
+export function createAllocations(parts: AllocationParts): Allocations {
   const { options, localNode, storage, region, clock, random, logger } = parts;
   const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
   const { environment = {}, lists = {}, prefetchImages = true } = options;
@@ -87,24 +103,14 @@ export function createAllocations(
   );
 }
 
-export function createCollector(
-  parts: Parts<'options' | 'hostMeter' | 'allocations' | 'clock' | 'logger'>,
-): GarbageCollector {
-  const { options, hostMeter, allocations, clock, logger } = parts;
-  return new GarbageCollector(
-    { ...DEFAULT_GC, ...options.garbage },
-    { usage: () => hostMeter.allocDisk(), collectOldest: () => allocations.collectOldest(), clock, logger },
-  );
-}
-
-function restartSlots(parts: RpcParts & Parts<'options'>): AllocationsDeps['restartSlots'] {
+function restartSlots(parts: AllocationParts): AllocationsDeps['restartSlots'] {
   const { enabled = true, unreachableTimeoutMs = DEFAULT_UNREACHABLE_TIMEOUT_MS } = parts.options.rollingRestart ?? {};
   const link = enabled ? parts.allocLink?.restartSlots : undefined;
   return link && { servers: slotServers(link, parts.identity, parts.caller), unreachableTimeoutMs };
 }
 
 /** The calls that allocations make to the servers. */
-function allocRpcs(parts: RpcParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'diskServers'> {
+function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'diskServers'> {
   const { allocLink: link, identity, servers, caller, region } = parts;
   const { signal } = parts.shutdown;
   return {

@@ -1,26 +1,38 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { collectByKey } from '@steppe/runtime';
+import type { NodeNetworks } from '../../alloc/alloc-network.js';
+import type { Allocations } from '../../alloc/allocations.js';
+import { DriverWatch } from '../../drivers/driver-watch.js';
 import type { GroupNetworks } from '../../drivers/group-networks.js';
 import type { TaskDriver } from '../../drivers/task-driver.js';
 import type { Fingerprinter } from '../../fingerprint/fingerprinter.js';
+import type { GarbageCollectorOptions } from '../../gc/garbage-collector.js';
+import { GarbageCollector } from '../../gc/garbage-collector.js';
 import type { AllocationHook } from '../../hooks/allocation-hook.js';
+import type { HostMeter } from '../../host/host-meter.js';
+import { HostMeterImpl } from '../../host/host-meter.js';
+import { runProgram } from '../../host/run-program.js';
+import type { NodeIdentity } from '../../identity/node-identity.js';
+import { loadNodeIdentity } from '../../identity/node-identity.js';
+import { NamespaceNetworks } from '../../networks/namespace-networks.js';
 import type { ClientRuntimeOptions } from '../../options.js';
+import { DEFAULT_FINGERPRINT_TIMEOUT_MS } from '../../options.js';
+import { RegionGuard } from '../../region/region-guard.js';
+import { FileRegionStore, noRegionStore } from '../../region/region-record.js';
 import type { AllocLink } from '../../servers/alloc-link.js';
 import type { HostResolver } from '../../servers/server-address.js';
+import type { ServerFinder } from '../../servers/server-finder.js';
 import type { ServerLink } from '../../servers/server-link.js';
+import type { ServerList } from '../../servers/server-list.js';
 import type { VolumeLink } from '../../servers/volume-link.js';
-import { createAllocations, createCollector, createGroupNetworks } from './allocation-parts.js';
-import type { RuntimeParts } from './client-parts.js';
-import {
-  createDriverWatch,
-  createHostMeter,
-  createIdentity,
-  createLocalNode,
-  createRegionGuard,
-  createStorage,
-  createVolumeManager,
-  selectDrivers,
-} from './node-parts.js';
-import { createCaller, createDiscovery, createRebalancer, createServerList, createSession } from './server-parts.js';
+import { HostVolumeManager } from '../../volumes/host-volume-manager.js';
+import { MkdirPlugin } from '../../volumes/mkdir-plugin.js';
+import { LocalNode } from '../local-node.js';
+import { NodeSession } from '../node-session.js';
+import { NodeStorage } from '../node-storage.js';
+import { permittedNames } from '../permitted-names.js';
+import { createAllocations } from './allocation-parts.js';
+import { createServerParts } from './server-parts.js';
 
 export interface ClientRuntimeDeps {
   readonly link: ServerLink;
@@ -41,40 +53,109 @@ export interface ClientRuntimeDeps {
   readonly metrics: Metrics;
 }
 
+/** What `clientModule` passes in addition, because modules can replace or contribute it. */
+interface InjectedParts extends Pick<NodeNetworks, 'nameServer'> {
+  readonly identity?: NodeIdentity;
+  readonly storage?: NodeStorage;
+  readonly hostMeter?: HostMeter;
+  readonly finders?: readonly ServerFinder[];
+}
+
+/** The parts that the runtime itself calls. */
+export interface RuntimeParts {
+  readonly options: ClientRuntimeOptions;
+  readonly identity: NodeIdentity;
+  readonly storage: NodeStorage;
+  readonly servers: ServerList;
+  readonly region: RegionGuard;
+  readonly localNode: LocalNode;
+  readonly hostMeter: HostMeter;
+  readonly allocations: Allocations;
+  readonly collector: GarbageCollector;
+  readonly session: NodeSession;
+  /** Aborted when the client stops. */
+  readonly shutdown: AbortController;
+  readonly clock: Clock;
+}
+
+const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent: 80, maxInodePercent: 70 };
+
 /**
- * Creates the default parts for programs without a container. It calls the same factories as `clientModule`, and only
- * adds their order, which the compiler checks: each factory receives all parts above it.
+ * Wires a client, with or without a container.
+ * @throws CLIENT_IDENTITY_INVALID; an `Error` if two fingerprinters, drivers or hooks have the same name
  */
-export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDeps): RuntimeParts {
-  const { allocLink, volumeLink, drivers = [], hooks = [], groupNetworks = createGroupNetworks(deps) } = deps;
+export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDeps & InjectedParts): RuntimeParts {
+  const { allocLink, volumeLink, drivers = [], hooks = [], clock, logger } = deps;
+  const {
+    identity = loadNodeIdentity(options.stateFolder, deps),
+    storage = new NodeStorage(options, { identity, clock, logger }),
+    hostMeter = createHostMeter({ storage, clock }),
+    groupNetworks = createGroupNetworks({ logger }),
+  } = deps;
   const shutdown = new AbortController();
-  return chain({ ...deps, options, allocLink, volumeLink, drivers, hooks, groupNetworks, shutdown })
-    .add('servers', createServerList)
-    .add('caller', createCaller)
-    .add('rebalancer', createRebalancer)
-    .add('identity', createIdentity)
-    .add('storage', createStorage)
-    .add('discovery', createDiscovery)
-    .add('region', createRegionGuard)
-    .add('enabledDrivers', selectDrivers)
-    .add('driverWatch', createDriverWatch)
-    .add('volumes', createVolumeManager)
-    .add('localNode', createLocalNode)
-    .add('hostMeter', createHostMeter)
-    .add('allocations', createAllocations)
-    .add('collector', createCollector)
-    .add('session', createSession).parts;
-}
+  const region = createRegionGuard(storage, logger);
+  const { servers, caller, discovery, rebalancer } = createServerParts(options, { ...deps, storage });
+  const shared = { ...deps, allocLink, hooks, identity, storage, region, caller };
 
-interface Chain<Known> {
-  readonly parts: Known;
-  add<Name extends string, Part>(name: Name, create: (parts: Known) => Part): Chain<Known & Record<Name, Part>>;
-}
+  const enabledDrivers = selectDrivers(options, drivers);
+  const timeoutMs = options.fingerprintTimeoutMs ?? DEFAULT_FINGERPRINT_TIMEOUT_MS;
+  const driverWatch = new DriverWatch(enabledDrivers.values(), { nodeId: identity.id, timeoutMs }, deps);
+  const volumes =
+    volumeLink &&
+    new HostVolumeManager({
+      ...shared,
+      link: volumeLink,
+      plugins: [new MkdirPlugin(storage.volumesRoot)],
+      file: storage.statePath('volumes.json'),
+    });
+  const localNode = new LocalNode(options, { ...shared, drivers, enabledDrivers, driverWatch, volumes });
 
-function chain<Known>(parts: Known): Chain<Known> {
+  const allocations = createAllocations({
+    ...shared,
+    options,
+    servers,
+    shutdown,
+    localNode,
+    enabledDrivers,
+    groupNetworks,
+  });
+  const collector = new GarbageCollector(
+    { ...DEFAULT_GC, ...options.garbage },
+    { usage: () => hostMeter.allocDisk(), collectOldest: () => allocations.collectOldest(), clock, logger },
+  );
+  const session = new NodeSession(options, { ...shared, discovery, rebalancer, localNode, allocations, volumes });
   return {
-    parts,
-    add: <Name extends string, Part>(name: Name, create: (parts: Known) => Part) =>
-      chain({ ...parts, ...({ [name]: create(parts) } as Record<Name, Part>) }),
+    options,
+    identity,
+    storage,
+    servers,
+    region,
+    localNode,
+    hostMeter,
+    allocations,
+    collector,
+    session,
+    shutdown,
+    clock,
   };
+}
+
+export const createHostMeter = ({ storage, clock }: Pick<RuntimeParts, 'storage' | 'clock'>): HostMeter =>
+  new HostMeterImpl({ allocFolder: storage.allocRoot }, { clock });
+
+export const createGroupNetworks = ({ logger }: { readonly logger: Logger }): GroupNetworks =>
+  new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });
+
+function createRegionGuard(storage: NodeStorage, logger: Logger): RegionGuard {
+  const file = storage.statePath('region.json');
+  return new RegionGuard({ store: file === undefined ? noRegionStore : new FileRegionStore(file, { logger }), logger });
+}
+
+function selectDrivers(
+  { lists = {} }: ClientRuntimeOptions,
+  drivers: readonly TaskDriver[],
+): ReadonlyMap<string, TaskDriver> {
+  const isAllowed = permittedNames('driver', lists);
+  const allowed = drivers.filter(({ name }) => isAllowed(name));
+  return collectByKey('TaskDriver', allowed, ({ name }) => name);
 }

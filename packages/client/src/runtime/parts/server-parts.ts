@@ -1,39 +1,41 @@
+import type { Random } from '@steppe/runtime';
 import type { ClientRuntimeOptions } from '../../options.js';
 import { RememberedServers } from '../../servers/remembered-servers.js';
 import { ServerCaller } from '../../servers/server-caller.js';
 import type { ServerDiscoveryDeps } from '../../servers/server-discovery.js';
 import { ServerDiscovery } from '../../servers/server-discovery.js';
 import { ServerList } from '../../servers/server-list.js';
-import type { ServerRebalancerDeps } from '../../servers/server-rebalancer.js';
 import { ServerRebalancer } from '../../servers/server-rebalancer.js';
-import type { NodeSessionDeps } from '../node-session.js';
-import { NodeSession } from '../node-session.js';
-import type { Parts } from './client-parts.js';
+import type { NodeStorage } from '../node-storage.js';
 
 const DEFAULT_RPC_HOLD_TIMEOUT_MS = 5_000;
 
-/** The options that these parts read. */
-interface Configured {
-  readonly options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs' | 'devMode' | 'introToken' | 'stateFolder'>;
+interface ServerPartsDeps extends Omit<ServerDiscoveryDeps, 'servers' | 'remembered'> {
+  /** Without it, the list of servers does not survive a restart. */
+  readonly storage?: NodeStorage;
+  readonly random: Random;
 }
 
-export const createServerList = (parts: Parts<'random'>): ServerList => new ServerList(parts);
-
-export const createCaller = (parts: Configured & Parts<'servers' | 'clock' | 'random'>): ServerCaller =>
-  new ServerCaller({ holdTimeoutMs: parts.options.rpcHoldTimeoutMs ?? DEFAULT_RPC_HOLD_TIMEOUT_MS }, parts);
-
-export function createDiscovery(
-  parts: Configured & Partial<Parts<'storage'>> & Omit<ServerDiscoveryDeps, 'remembered'>,
-): ServerDiscovery {
-  const { options, storage } = parts;
-  const remembered = new RememberedServers(
-    { file: storage?.statePath('servers.json'), seeds: () => options.seeds() },
-    parts,
-  );
-  return new ServerDiscovery(options, { ...parts, remembered });
+interface ServerParts {
+  readonly servers: ServerList;
+  readonly caller: ServerCaller;
+  readonly discovery: ServerDiscovery;
+  readonly rebalancer: ServerRebalancer;
 }
 
-export const createRebalancer = (parts: ServerRebalancerDeps): ServerRebalancer => new ServerRebalancer(parts);
-
-export const createSession = (parts: Configured & NodeSessionDeps): NodeSession =>
-  new NodeSession(parts.options, parts);
+/** Creates the parts with which a node finds and calls its servers. */
+export function createServerParts(
+  options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs'>,
+  deps: ServerPartsDeps,
+): ServerParts {
+  const { rpcHoldTimeoutMs: holdTimeoutMs = DEFAULT_RPC_HOLD_TIMEOUT_MS } = options;
+  const servers = new ServerList(deps);
+  const file = deps.storage?.statePath('servers.json');
+  const remembered = new RememberedServers({ file, seeds: () => options.seeds() }, deps);
+  return {
+    servers,
+    caller: new ServerCaller({ holdTimeoutMs }, { ...deps, servers }),
+    discovery: new ServerDiscovery(options, { ...deps, servers, remembered }),
+    rebalancer: new ServerRebalancer({ ...deps, servers }),
+  };
+}
