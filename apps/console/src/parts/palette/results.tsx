@@ -5,6 +5,7 @@ import { useLocation } from 'wouter-preact';
 import { RECENT_KEY } from '../../data/session.js';
 import { counted } from '../../data/units.js';
 import { shownRegion } from '../../data/use-regions.js';
+import { enterOutcome } from './enter-outcome.js';
 import type { Item } from './item.js';
 import { keyOf } from './item.js';
 import { Option } from './option.js';
@@ -80,16 +81,15 @@ export function Results({ text, field, isEntered, onDeclined, onActive, close }:
     if (item.kind === 'Pages' || item.kind === 'Actions') return;
     localStorage.setItem(RECENT_KEY, withRecent(localStorage.getItem(RECENT_KEY), shownRegion, item));
   };
-  const hasWaited = useRef(isEntered);
+  const isNamed = active !== undefined && commands.includes(active) && rankOf(active, text) === RANK.exact;
+  const selection = { active, isPicked: pickedIndex >= 0, isNamed, isSearching, isSlow };
+  const isTypedAhead = useRef(isEntered);
   useLayoutEffect(() => {
-    if (!isEntered) return void (hasWaited.current = false);
-    const isNamed = active !== undefined && commands.includes(active) && rankOf(active, text) === RANK.exact;
-    const isSettled = pickedIndex >= 0 || isNamed || !isSearching || (isSlow && active !== undefined);
-    if (!isSettled) return void (hasWaited.current = true);
+    const outcome = enterOutcome(selection, isTypedAhead.current);
+    isTypedAhead.current = isEntered && (isTypedAhead.current || outcome === 'wait');
+    if (!isEntered || outcome === 'wait') return;
     onDeclined();
-    // A user who has typed ahead has not seen the result, which therefore runs no action that they have not named.
-    const isLink = active?.href !== undefined && active.button === undefined;
-    if (active !== undefined && (isNamed || !hasWaited.current || isLink)) choose(active);
+    if (outcome === 'choose' && active !== undefined) choose(active);
   });
 
   const summary = isSearching ? 'Searching…' : text === '' ? '' : counted(items.length, 'result');
