@@ -1,3 +1,4 @@
+import { JSON_OBJECT, jsonMap, jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import { isObject } from '@steppe/values/internal';
 import * as v from 'valibot';
 
@@ -33,7 +34,7 @@ export const lenient = {
   map: <T>(value: Schema<T>): Schema<Readonly<Record<string, T>>> => v.fallback(jsonMap(value), {}),
 
   /** Leaves out the items that do not match. */
-  list<T>(item: Schema<T>): Schema<readonly T[]> {
+  list: <T>(item: Schema<T>): Schema<readonly T[]> => {
     const matching = v.transform((items: (T | undefined)[]): readonly T[] =>
       items.filter((each) => each !== undefined),
     );
@@ -41,7 +42,7 @@ export const lenient = {
   },
 
   /** @param entries - must be lenient too */
-  object<const Entries extends v.ObjectEntries>(entries: Entries): Schema<Fields<Entries>> {
+  object: <const Entries extends v.ObjectEntries>(entries: Entries): Schema<Fields<Entries>> => {
     const schema: Schema<Fields<Entries>> = v.object(entries);
     return v.fallback(schema, () => v.parse(schema, {}));
   },

@@ -46,9 +46,9 @@ function inPackage(directory: string, subpath: string): Resolved {
   const manifestFile = join(directory, 'package.json');
   try {
     const manifest = decodeJson(MANIFEST, readFileSync(manifestFile, 'utf8'), { subject: 'package.json' });
-    const { name = directory, version } = manifest;
+    const { name = directory, version, ...rest } = manifest;
     // Without `exports`, the rules of `require` apply: `main`, `index.js`, and optional file extensions.
-    const entry = exportedFile({ ...manifest, name }, subpath) ?? (subpath === '.' ? './' : subpath);
+    const entry = exportedFile({ ...rest, name }, subpath) ?? (subpath === '.' ? './' : subpath);
     const module = createRequire(manifestFile).resolve(entry);
     return version === undefined ? { module } : { module, package: { name, version } };
   } catch (cause) {

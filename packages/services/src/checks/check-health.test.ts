@@ -23,7 +23,14 @@ function create() {
     health.record(Object.assign(check, { state, hasResult: true }), state === 'passing' ? run : undefined);
     return health.effectiveState(check);
   };
-  return { check, health, main, sidecar, result, afterRestart: () => new CheckHealth(allocation).of(fresh) };
+  return {
+    check,
+    health,
+    main,
+    sidecar,
+    result,
+    afterRestart: () => new CheckHealth(allocation).effectiveState(fresh),
+  };
 }
 
 test('a pass counts for the run of the main task that was probed', () => {

@@ -1,7 +1,7 @@
 import type { ApiClient, RequestOptions } from '@steppe/api';
 import { reportIn } from '@steppe/api';
 import type { DiskSpace } from '@steppe/config/internal';
-import { decodeValue } from '@steppe/domain/decoding/internal';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import { offsetOfReply } from '@steppe/runtime/internal';
 import * as v from 'valibot';
@@ -65,7 +65,8 @@ export interface CheckResult {
 
 export type AgentTarget = { readonly server_id?: string; readonly node_id?: string };
 
-const { flag, list, number, object, text } = untrusted;
+const { flag, object } = lenient;
+const { list, number, text } = untrusted;
 
 const ROLE_HEALTH = v.nullish(object({ ok: flag, message: text }));
 const HEALTH = object({ server: ROLE_HEALTH, client: ROLE_HEALTH });

@@ -1,6 +1,6 @@
 import type { AgentMember, ApiClient, NodeListStub, OperatorHealthReply, Page, RequestOptions } from '@steppe/api';
 import { reportIn, UnexpectedResponse } from '@steppe/api';
-import { decodeValue } from '@steppe/domain/decoding/internal';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import { offsetOfReply } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
@@ -31,10 +31,10 @@ const PAGE_SIZE = 1_000;
 /** No region has it, so only a rule for all namespaces allows it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
-const { object, text } = untrusted;
+const { text } = untrusted;
 const LEADER = v.string('the response is not an address');
 const JOBS = v.array(
-  object({ Namespace: text, ID: text, ParentID: text, Status: text, Reason: text, Task: text }),
+  lenient.object({ Namespace: text, ID: text, ParentID: text, Status: text, Reason: text, Task: text }),
   'the response is not a list',
 );
 

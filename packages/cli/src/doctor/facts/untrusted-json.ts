@@ -1,13 +1,11 @@
-import { lenient } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 
 /** A node writes its own replies, so nothing in them has its documented type or size for certain. */
 const MAX_ITEMS = 100;
 const MAX_TEXT = 2_000;
 
-/** Lenient schemas that also limit sizes. */
+/** Replacements for the lenient schemas, which also limit sizes. */
 export const untrusted = {
-  ...lenient,
   text: v.fallback(
     v.pipe(
       v.string(),
