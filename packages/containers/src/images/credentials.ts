@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import { jsonObject, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import * as v from 'valibot';
+import type * as v from 'valibot';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';

@@ -1,4 +1,3 @@
-import { JSON_OBJECT, jsonMap, jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import { isObject } from '@steppe/values/internal';
 import * as v from 'valibot';
 
@@ -14,11 +13,15 @@ export const jsonObject = <const Entries extends v.ObjectEntries>(entries: Entri
   v.pipe(v.custom<unknown>(isObject), v.object(entries));
 
 /** Unlike `v.record`, it refuses a list, and keeps keys such as `constructor`, which users may choose. */
-export const jsonMap = <T>(value: Schema<T>): Schema<Readonly<Record<string, T>>> =>
+export const jsonMap = <T>(
+  value: Schema<T>,
+  key: Schema<string> = v.string(),
+  message?: string,
+): Schema<Readonly<Record<string, T>>> =>
   v.pipe(
-    JSON_OBJECT,
-    v.transform((fields) => new Map(Object.entries(fields))),
-    v.map(v.string(), value),
+    v.custom<object, string | undefined>(isObject, message),
+    v.transform((fields) => new Map<unknown, unknown>(Object.entries(fields))),
+    v.map(key, value),
     v.transform((entries) => Object.fromEntries(entries)),
   );
 

@@ -1,5 +1,5 @@
-import { isObject } from '@steppe/values/internal';
 import * as v from 'valibot';
+import { jsonMap } from '../decoding/json-schemas.js';
 
 /** Names and ids. Above every limit that the configuration or a job has for them. */
 const MAX_NAME_LENGTH = 1_024;
@@ -52,16 +52,11 @@ export const time: Schema<number> = v.pipe(v.number(), v.minValue(0), v.maxValue
 export const list = <T>(item: Schema<T>, maxLength?: number): Schema<readonly T[]> =>
   maxLength === undefined ? v.array(item) : v.pipe(v.array(item), v.maxLength(maxLength));
 
-/** A map with any keys. Valibot's own `record` drops keys such as `constructor`, which is a valid name for a task. */
+/** A {@link jsonMap} whose keys are limited, and that can be stored. */
 export function record<T>(value: Schema<T>, key: Schema<string> = name): Schema<Readonly<Record<string, T>>> {
-  const schema = v.pipe(
-    v.custom<object>(isObject, 'Invalid type: Expected Object'),
-    v.transform((input: object): Map<unknown, unknown> => new Map(Object.entries(input))),
-    v.map(key, value),
-    v.transform((entries: Map<string, T>) => Object.fromEntries(entries)),
-  );
+  const schema = jsonMap(value, key, 'Invalid type: Expected Object');
   // These are the properties of Valibot's record that `decodeStored` reads.
-  return Object.assign(schema, { type: 'record' as string, value });
+  return Object.assign(schema, { type: 'record', value });
 }
 
 export const jsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));

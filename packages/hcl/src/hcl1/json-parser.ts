@@ -119,7 +119,7 @@ class JsonParser {
     const literal = this.#cursor.take(STRING);
     if (literal === undefined)
       throw this.#cursor.peek() === '"' ? syntaxError(at, 'literal not terminated') : this.#unexpected('a string');
-    return JSON.parse(literal) as string;
+    return String(JSON.parse(literal));
   }
 
   #skip(): void {

@@ -164,7 +164,7 @@ class JsonParser {
         'This string is not closed, or has a character or an escape that JSON does not permit.',
       );
     }
-    return { kind: 'text', text: JSON.parse(literal) as string, start, end: this.#at };
+    return { kind: 'text', text: String(JSON.parse(literal)), start, end: this.#at };
   }
 
   #problem(summary: string, detail: string): DiagnosticError {
