@@ -1,4 +1,4 @@
-/** Rules on module paths; the rules on packages are data in `layers.json`, enforced by `test/layers`. */
+/** Rules on module paths; the rules on packages are data in `layers.json`, enforced by `import-rules.mjs`. */
 module.exports = {
   forbidden: [
     { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },

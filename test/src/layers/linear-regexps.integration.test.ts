@@ -1,22 +1,18 @@
 import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Runs the check on a file, and returns the lines that it reports. */
 function check(lines: readonly string[]): { readonly status: number | null; readonly reported: readonly unknown[] } {
-  const cwd = mkdtempSync(join(tmpdir(), 'steppe-regexps-'));
-  try {
-    writeFileSync(join(cwd, 'sample.ts'), lines.join('\n'));
-    const args = [join(root, 'tooling/linear-regexps.mjs'), 'sample.ts'];
-    const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-    const reported = Array.from(stdout.matchAll(/^sample\.ts:(\d+):/gm), ([, line]) => lines[Number(line) - 1]);
-    return { status, reported };
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const cwd = createTempDirectory();
+  writeFileSync(join(cwd, 'sample.ts'), lines.join('\n'));
+  const args = [join(root, 'tooling/linear-regexps.mjs'), 'sample.ts'];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  const reported = Array.from(stdout.matchAll(/^sample\.ts:(\d+):/gm), ([, line]) => lines[Number(line) - 1]);
+  return { status, reported };
 }
 
 test('lint reports super-linear regular expressions and needless exceptions', () => {

@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
@@ -20,7 +20,7 @@ const BANNED = [
 ] as const;
 const fileFor = (source: string) => `packages/new/src/${BANNED.findIndex(([each]) => each === source)}.ts`;
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-lint-'));
+const directory = createTempDirectory();
 let lines: string[];
 beforeAll(() => {
   const files = {
@@ -38,7 +38,6 @@ beforeAll(() => {
     '\n',
   );
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const problemsIn = (file: string) => lines.filter((line) => line.includes(`${file}:`) && line.includes('steppe('));
 
