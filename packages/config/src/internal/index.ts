@@ -11,6 +11,5 @@ export { dataDiskSpace } from '../load/data-disk-space.js';
 export type { DiskSpace } from '../load/data-disk-space.js';
 export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 export { dnsServerSettings } from '../schema/discovery-settings.js';
-export type { DnsServerSettings } from '../schema/discovery-settings.js';
 export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';

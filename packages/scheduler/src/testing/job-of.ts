@@ -1,15 +1,11 @@
 import type { Job } from '@steppe/domain';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
+import { groupSpec } from '@steppe/testing';
 
-const TASK = { Name: 'main', Driver: 'raw_exec', Config: { command: 'sleep' }, Resources: { CPU: 500, MemoryMB: 256 } };
+const TASK = { Config: { command: 'sleep' }, Resources: { CPU: 500, MemoryMB: 256 } };
 
 /** The group `front` with one task that asks for 500 MHz and 256 MB. Changes use the field names of the API. */
-export const groupOf = (changes: object = {}, task: object = {}) => ({
-  Name: 'front',
-  Count: 1,
-  Tasks: [{ ...TASK, ...task }],
-  ...changes,
-});
+export const groupOf = (changes: object = {}, task: object = {}) => groupSpec(changes, { ...TASK, ...task });
 
 /** The canonical form of the job `web`, as if received by the API. Changes use the field names of the API. */
 export const jobOf = (changes: object = {}): Job =>
