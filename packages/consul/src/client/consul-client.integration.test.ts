@@ -2,13 +2,9 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { ConsulSettings } from '@steppe/config';
 import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import { FakeConsul, SimClock } from '@steppe/testing';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createTempDirectory, FakeConsul, MockServer, SimClock } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { exampleSettings } from '../testing/example-settings.js';
@@ -18,10 +14,8 @@ import { ConsulClient } from './consul-client.js';
 const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../agent/test-fixtures/tls/${name}`, import.meta.url));
 
-const open: { close(): unknown }[] = [];
 afterEach(() => {
   jest.restoreAllMocks();
-  for (const each of open.splice(0)) each.close();
 });
 
 const clientOf = (settings: Partial<ConsulSettings>): ConsulClient =>
@@ -35,7 +29,6 @@ describe('with TLS', () => {
       readFileSync(fixture(name)),
     );
     const consul = new FakeConsul({ ca, cert, key, requestCert: true, rejectUnauthorized: true });
-    open.push(consul);
     return consul.listen();
   };
 
@@ -69,9 +62,8 @@ describe('with TLS', () => {
 });
 
 test('Consul can listen on a socket', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-consul-'));
+  const directory = createTempDirectory();
   const consul = new FakeConsul();
-  open.push(consul, { close: () => rmSync(directory, { recursive: true }) });
   const client = clientOf({
     address: await consul.listen(join(directory, 'consul.sock')),
     token: new Secret('canary'),
@@ -82,10 +74,8 @@ test('Consul can listen on a socket', async () => {
 
 describe('with a broken Consul', () => {
   async function create(respond: (response: ServerResponse) => void) {
-    const server = createServer((_, response) => respond(response));
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    open.push({ close: () => server.close().closeAllConnections() });
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const server = await MockServer.start((_, response) => respond(response));
+    const address = `127.0.0.1:${server.port}`;
     const clock = new SimClock();
     return { client: new ConsulClient(exampleSettings({ address }).settings, { clock }), clock };
   }
