@@ -24,7 +24,7 @@ export const DNS_SETTINGS = {
   recursors: strings('replace'),
 };
 
-export type DnsServerSettings = ConfigOf<typeof DNS_SETTINGS>;
+type DnsServerSettings = ConfigOf<typeof DNS_SETTINGS>;
 
 /** The `dns` block, which a configuration that was built in code may lack. */
 export const dnsServerSettings = ({ dns }: { readonly dns?: DnsServerSettings | undefined }): DnsServerSettings => ({

@@ -4,7 +4,7 @@ import { CHECK_PASSING, checkOf, failingCheckText, openCheckEvents } from './che
 import { hasDisconnectStop } from './disconnect-stop.js';
 import type { TaskEvent, TaskState } from './task-state.js';
 
-export type CauseKind =
+type CauseKind =
   | 'exit'
   | 'oom'
   | 'check'

@@ -24,11 +24,7 @@ export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
 export { jsonSyntaxProblem } from '../specification/json-syntax.js';
 export { jobSizeProblem } from '../job/document/job-size.js';
-export {
-  jobContextProblems /** @deprecated Use `jobContextProblems`. */,
-  jobContextProblems as surroundingsProblems,
-} from '../job/checks/job-context.js';
-export type { JobContext } from '../job/checks/job-context.js';
+export { jobContextProblems } from '../job/checks/job-context.js';
 export { DISCONNECT_STOP_EVENT, hasDisconnectStop } from '../allocation/disconnect-stop.js';
 export {
   hasStickyDisk,
@@ -97,7 +93,7 @@ export {
 export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
 export { DRIVER_SETTINGS } from '../job/driver-settings.js';
 export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';
-export type { AllocationCause, CauseKind, CauseSource } from '../allocation/allocation-cause.js';
+export type { AllocationCause, CauseSource } from '../allocation/allocation-cause.js';
 export {
   CHECK_FAILING,
   CHECK_PASSING,
