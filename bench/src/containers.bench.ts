@@ -4,10 +4,12 @@ import { ContainerEngine, eventually } from '@steppe/testing';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent, Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
 import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { median } from './statistics.js';
 
 const SINGLE_ROUNDS = 7;

@@ -1,13 +1,14 @@
 // Measures how long an ephemeral disk takes from one node to another, beside Nomad and a pipe of two `tar` programs.
-import { eventually, removeDirectory } from '@steppe/testing';
+import { createTempDirectory, eventually, removeDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { ComparedAgent, Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { median, table } from './statistics.js';
 
 interface Case {
@@ -117,7 +118,7 @@ const peakMib = ({ pid }: ComparedAgent): number =>
 async function measure(product: Product, root: string): Promise<readonly (Migration & { peakMib: number })[]> {
   const agents: ComparedAgent[] = [];
   const start = async (name: string, server?: ComparedAgent): Promise<Node> => {
-    const folder = mkdtempSync(join(root, `${name}-`));
+    const folder = createTempDirectory(root);
     const allocations = join(folder, 'allocations');
     const node = { name, allocations, ...(server && { server: new URL(server.url).hostname }) };
     const agent = await startComparedAgent(product, {
@@ -143,10 +144,10 @@ async function measure(product: Product, root: string): Promise<readonly (Migrat
 }
 
 function timeTar(root: string, each: Case): number {
-  const source = mkdtempSync(join(root, 'tar-'));
+  const source = createTempDirectory(root);
   fill(source, each);
   const rounds = Array.from({ length: ROUNDS }, () => {
-    const target = mkdtempSync(join(root, 'tar-'));
+    const target = createTempDirectory(root);
     const begunMs = performance.now();
     execFileSync('sh', ['-c', 'tar -C "$0" -c . | tar -C "$1" -x && sync -f "$1"', source, target]);
     const seconds = (performance.now() - begunMs) / 1_000;
@@ -158,7 +159,7 @@ function timeTar(root: string, each: Case): number {
 }
 
 export async function run(): Promise<string> {
-  const root = mkdtempSync(join(tmpdir(), 'steppe-disks-'));
+  const root = createTempDirectory();
   try {
     const ours = await measure('Steppe', root);
     const theirs = hasNomad ? await measure('Nomad', root) : [];

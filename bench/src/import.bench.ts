@@ -1,10 +1,11 @@
 // Measures `steppe import nomad` and its repetition, compared with only reading the same objects from Nomad.
+import { steppePath } from '@steppe/test/kit';
 import { eventually, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import PQueue from 'p-queue';
-import { MAIN } from './agent-process.js';
 import type { ListServer } from './list-servers.js';
-import { hasNomad, register, startServer } from './list-servers.js';
+import { register, startServer } from './list-servers.js';
+import { hasNomad } from './products.js';
 import { table } from './statistics.js';
 
 const SIZES = [500, 5_000];
@@ -40,7 +41,7 @@ async function readAll({ url }: ListServer): Promise<void> {
 }
 
 async function importAll(nomad: ListServer, steppe: ListServer): Promise<void> {
-  const program = new Program(MAIN, ['import', 'nomad', `-nomad-address=${nomad.url}`, `-address=${steppe.url}`]);
+  const program = new Program(steppePath, ['import', 'nomad', `-nomad-address=${nomad.url}`, `-address=${steppe.url}`]);
   if ((await program.exit) !== 0) throw new Error(program.output);
 }
 

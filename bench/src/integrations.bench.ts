@@ -1,10 +1,10 @@
 // Measures the CPU time of tasks that use Vault, of logins, and of pushed metrics, compared with Nomad.
 import { hasVault } from '@steppe/testing';
-import type { Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD } from './compared-agents.js';
 import { loginCosts } from './integrations/logins.js';
 import { pushCosts } from './integrations/statsd-push.js';
 import { vaultTaskCosts } from './integrations/vault-tasks.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { table } from './statistics.js';
 
 type Costs = (product: Product, sizes: readonly number[]) => Promise<readonly number[]>;

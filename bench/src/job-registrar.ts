@@ -1,7 +1,6 @@
+import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
-import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'node:http';
-import type { BenchServer } from './server-regions.js';
 import { pause } from './server-regions.js';
 
 const WITHIN_MS = 300_000;
@@ -10,14 +9,15 @@ const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }'
 
 /** Registers jobs in a region without nodes, using a token with a policy. */
 export class JobRegistrar {
-  readonly servers: readonly BenchServer[];
+  readonly servers: readonly BuiltAgent[];
   /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
   readonly #agent = new Agent({ keepAlive: true });
-  #token: string = randomUUID();
+  #token: string;
   #registered = 0;
 
-  constructor(servers: readonly BenchServer[]) {
+  constructor(servers: readonly BuiltAgent[]) {
     this.servers = servers;
+    this.#token = servers[0]?.token ?? '';
   }
 
   /** Number of jobs whose registration has begun. */
@@ -25,8 +25,8 @@ export class JobRegistrar {
     return this.#registered;
   }
 
-  async bootstrapAcl(): Promise<void> {
-    await eventually(WITHIN_MS, () => this.#ask(0, '/v1/acl/bootstrap', { BootstrapSecret: this.#token }));
+  /** Replaces the management token with one that has a policy. */
+  async createToken(): Promise<void> {
     await eventually(WITHIN_MS, () => this.#ask(0, `/v1/acl/policy/${POLICY.Name}`, POLICY));
     const token = await this.#ask(0, '/v1/acl/token', { Type: 'client', Policies: [POLICY.Name] });
     this.#token = (token as { readonly SecretID: string }).SecretID;
@@ -66,7 +66,7 @@ export class JobRegistrar {
   }
 
   #ask(writer: number, path: string, body?: object): Promise<unknown> {
-    const { url } = this.servers[writer % this.servers.length] as BenchServer;
+    const { url } = this.servers[writer % this.servers.length] as BuiltAgent;
     const headers = { 'X-Nomad-Token': this.#token };
     const options = { method: body === undefined ? 'GET' : 'PUT', agent: this.#agent, headers };
     return new Promise((resolve, reject) => {

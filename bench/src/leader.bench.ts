@@ -1,13 +1,10 @@
 // Measures three servers that store the state of a region together, with default settings: writes per second, and the time from
 // the death of the leader's machine until another server has completed a write.
 import { HAS_ETCD } from '@steppe/state/testing';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD } from './compared-agents.js';
-import type { BenchServer } from './server-regions.js';
-import { agreedLeader, pause, startServers } from './server-regions.js';
+import type { BuiltAgent } from '@steppe/test/kit';
+import type { Product } from './products.js';
+import { createComparedCluster, hasNomad, NO_NOMAD } from './products.js';
+import { agreedLeader, pause, startServers, writeNamespace } from './server-regions.js';
 import { budgetCell, median, table } from './statistics.js';
 
 const KILLS = 6;
@@ -22,8 +19,9 @@ interface Result {
   readonly takeoversMs: readonly number[];
 }
 
-async function measure(product: Product, directory: string): Promise<Result> {
-  const servers = await startServers(product, directory);
+async function measure(product: Product): Promise<Result> {
+  const cluster = createComparedCluster(product);
+  const servers = await startServers(cluster, 3);
   try {
     const writesPerSecond = await writeAll(servers);
     const takeoversMs: number[] = [];
@@ -31,9 +29,9 @@ async function measure(product: Product, directory: string): Promise<Result> {
       const leader = await agreedLeader(servers);
       // The leader also dies at different times between two signs of life.
       await pause(SETTLE_MS + Math.random() * 1_000);
-      await leader.kill();
+      await leader.powerOff();
       const begun = performance.now();
-      const writes = servers.filter((server) => server !== leader).map((server) => server.write());
+      const writes = servers.filter((server) => server !== leader).map((server) => writeNamespace(server));
       await Promise.race(writes);
       takeoversMs.push(performance.now() - begun);
       await Promise.all(writes);
@@ -41,19 +39,19 @@ async function measure(product: Product, directory: string): Promise<Result> {
     }
     return { writesPerSecond, takeoversMs };
   } finally {
-    await Promise.all(servers.map((server) => server.kill()));
+    await cluster.stop();
   }
 }
 
 /** @returns the number of writes per second that all servers acknowledge together */
-async function writeAll(servers: readonly BenchServer[]): Promise<number> {
+async function writeAll(servers: readonly BuiltAgent[]): Promise<number> {
   const begun = performance.now();
   let written = 0;
   await Promise.all(
     Array.from({ length: WRITERS }, async (_, i) => {
-      const server = servers[i % servers.length] as BenchServer;
+      const server = servers[i % servers.length] as BuiltAgent;
       while (performance.now() - begun < WRITING_MS) {
-        await server.write(`bench-${i}`);
+        await writeNamespace(server, `bench-${i}`);
         written += 1;
       }
     }),
@@ -63,29 +61,25 @@ async function writeAll(servers: readonly BenchServer[]): Promise<number> {
 
 export async function run(): Promise<string> {
   if (!HAS_ETCD) return 'Not measured: `etcd` is not installed on this machine.';
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  try {
-    const steppe = await measure('Steppe', directory);
-    const nomad = hasNomad ? await measure('Nomad', directory) : undefined;
-    const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
-    const row = (name: string, of: (result: Result) => string, budget = '–'): string[] => [
-      name,
-      of(steppe),
-      nomad === undefined ? '–' : of(nomad),
-      budget,
-    ];
-    const medianMs = median(steppe.takeoversMs);
-    const rows = [
-      row(`acknowledged writes per second of ${WRITERS} writers`, ({ writesPerSecond }) => writesPerSecond.toFixed(0)),
-      row(
-        `time until the next leader has written, median of ${KILLS}`,
-        ({ takeoversMs }) => seconds(median(takeoversMs)),
-        budgetCell(`< ${MEDIAN_BUDGET_MS / 1_000} s`, medianMs < MEDIAN_BUDGET_MS),
-      ),
-      row('the same, slowest', ({ takeoversMs }) => seconds(Math.max(...takeoversMs))),
-    ];
-    return `${table(['three servers', 'Steppe', 'Nomad', 'budget'], rows)}${hasNomad ? '' : `\n\n${NO_NOMAD}`}`;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+
+  const steppe = await measure('Steppe');
+  const nomad = hasNomad ? await measure('Nomad') : undefined;
+  const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+  const row = (name: string, of: (result: Result) => string, budget = '–'): string[] => [
+    name,
+    of(steppe),
+    nomad === undefined ? '–' : of(nomad),
+    budget,
+  ];
+  const medianMs = median(steppe.takeoversMs);
+  const rows = [
+    row(`acknowledged writes per second of ${WRITERS} writers`, ({ writesPerSecond }) => writesPerSecond.toFixed(0)),
+    row(
+      `time until the next leader has written, median of ${KILLS}`,
+      ({ takeoversMs }) => seconds(median(takeoversMs)),
+      budgetCell(`< ${MEDIAN_BUDGET_MS / 1_000} s`, medianMs < MEDIAN_BUDGET_MS),
+    ),
+    row('the same, slowest', ({ takeoversMs }) => seconds(Math.max(...takeoversMs))),
+  ];
+  return `${table(['three servers', 'Steppe', 'Nomad', 'budget'], rows)}${hasNomad ? '' : `\n\n${NO_NOMAD}`}`;
 }

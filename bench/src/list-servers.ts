@@ -10,13 +10,13 @@ import {
   NODES as NODE_TABLE,
   saveState,
 } from '@steppe/state';
-import { eventually, ownLoopbackHost, Program, programOnPath } from '@steppe/testing';
-import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, jobSpec, removeDirectory } from '@steppe/testing';
+import { createWriteStream, readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MAIN } from './agent-process.js';
 import { node } from './large-region.js';
+import type { Product } from './products.js';
+import { createComparedCluster } from './products.js';
 
 /** A server that is measured. */
 export interface ListServer {
@@ -25,31 +25,17 @@ export interface ListServer {
   readonly stop: () => Promise<void>;
 }
 
-const READY_MS = 30_000;
 /** Connections that register jobs at the same time. */
 const WRITERS = 64;
 
-export const hasNomad = programOnPath('nomad') !== undefined;
-
 /** Starts a server without the client role. Both programs read the same configuration. */
 export async function startServer(
-  product: 'Steppe' | 'Nomad',
+  product: Product,
   { withAcls = false, withPrometheus = false, telemetry = '' } = {},
 ): Promise<ListServer> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const host = ownLoopbackHost();
-  const file = join(directory, 'server.hcl');
-  writeFileSync(
-    file,
-    `bind_addr = "${host}"
-     advertise {
-       http = "${host}"
-       rpc = "${host}"
-       serf = "${host}"
-     }
-     data_dir = "${directory}/data"
+  const cluster = createComparedCluster(product);
+  const config = `
      log_level = "INFO"
-     disable_update_check = true
      server {
        enabled = true
        bootstrap_expect = 1
@@ -63,46 +49,25 @@ export async function startServer(
      }
      limits {
        http_max_conns_per_client = 0
-     }
-     consul {
-       address = "unix://${directory}/no-consul.sock"
-       auto_advertise = false
-       server_auto_join = false
-     }`,
-  );
-  const args = ['agent', `-config=${file}`];
-  const program =
-    product === 'Steppe' ? new Program(MAIN, args) : new Program(programOnPath('nomad') ?? '', args, { runner: [] });
-  const url = `http://${host}:4646`;
+     }`;
+  const server = cluster.add({ config });
+  await cluster.start();
   const stop = async (): Promise<void> => {
-    program.kill('SIGTERM');
-    await program.exit;
-    rmSync(directory, { recursive: true, force: true });
+    await cluster.stop('SIGTERM');
+    removeDirectory(cluster.directory);
   };
-  try {
-    await program.waitFor('agent started!');
-    await eventually(READY_MS, async () => {
-      const leader = await (await fetch(`${url}/v1/status/leader`)).text();
-      if (!leader.includes(':')) throw new Error(`no leader: ${leader}`);
-    });
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  return { url, pid: program.pid, stop };
+  return { url: server.url, pid: server.pid, stop };
 }
 
 const idOf = (n: number): string => `job-${`${n}`.padStart(5, '0')}`;
 
 /** A job that only runs when it is dispatched, so that nothing is scheduled. */
-const job = (n: number) => ({
-  ID: idOf(n),
-  Name: idOf(n),
-  Type: 'batch',
-  Datacenters: ['dc1'],
-  ParameterizedJob: {},
-  TaskGroups: [{ Name: 'main', Count: 1, Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' } }] }],
-});
+const job = (n: number) =>
+  jobSpec(idOf(n), {
+    job: { Name: idOf(n), Type: 'batch', Datacenters: ['dc1'], ParameterizedJob: {} },
+    group: { Name: 'main' },
+    task: { Config: { command: 'true' } },
+  });
 
 /** A snapshot of a region, which fills a server of Steppe in a moment. */
 export async function snapshotWith({
@@ -126,12 +91,12 @@ export async function snapshotWith({
     // The server does not expect heartbeats of nodes that are down.
     for (let n = 0; n < nodes; n += 1) tx.put(NODE_TABLE, { ...node(n), status: 'down' });
   });
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = createTempDirectory();
   const file = join(directory, 'region.snap');
   await saveState(store, createWriteStream(file));
   await store.stop();
   const bytes = readFileSync(file);
-  rmSync(directory, { recursive: true });
+  removeDirectory(directory);
   return bytes;
 }
 

@@ -2,12 +2,8 @@
 // ten HTTP readers in another process, one of which is stalled.
 import { LogHubImpl, MonitorStream, RotatingLogFile } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
+import { createTempDirectory, MockServer, removeDirectory } from '@steppe/testing';
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import type { Server } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { destination, pino } from 'pino';
@@ -88,8 +84,8 @@ http.get({ port, agent: false }, (response) => { response.pause(); opened(); });
 process.stdin.on('data', () => process.stdout.write(JSON.stringify(counts) + '\\n'));
 `;
 
-async function listen(hub: LogHubImpl): Promise<Server> {
-  const server = createServer((_request, response) => {
+function listen(hub: LogHubImpl): Promise<MockServer> {
+  return MockServer.start((_request, response) => {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
     response.flushHeaders();
@@ -99,14 +95,12 @@ async function listen(hub: LogHubImpl): Promise<Server> {
     };
     void new MonitorStream({ level: 'info', plain: true }, { hub, clock }).run(sink, { signal: gone.signal });
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return server;
 }
 
 async function followed(): Promise<readonly string[]> {
   const hub = new LogHubImpl({ level: 'off' }, { clock });
   const server = await listen(hub);
-  const port = (server.address() as AddressInfo).port;
+  const { port } = server;
   const child = spawn(process.execPath, ['-e', READER, `${port}`, `${READERS}`], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -129,8 +123,7 @@ async function followed(): Promise<readonly string[]> {
   const grownMb = (process.memoryUsage.rss() - before) / 2 ** 20;
   const lost = counts.filter((count) => count.lost > 0).length;
   child.kill();
-  server.closeAllConnections();
-  await new Promise((resolve) => server.close(resolve));
+  await server.close();
   const delivered = (LINES * counts.length) / seconds;
   return [
     `lines/s delivered to ${counts.length} readers, with another one stalled`,
@@ -141,10 +134,10 @@ async function followed(): Promise<readonly string[]> {
 }
 
 export async function run(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'steppe-bench-log-'));
+  const directory = createTempDirectory();
   try {
     return table(['operation', 'log hub', 'pino', 'ratio'], [...(await unfollowed(directory)), await followed()]);
   } finally {
-    await rm(directory, { recursive: true });
+    removeDirectory(directory);
   }
 }

@@ -2,7 +2,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@steppe/testing';
 import type { ListServer } from './list-servers.js';
-import { hasNomad, register, restore, snapshotWith, startServer } from './list-servers.js';
+import { register, restore, snapshotWith, startServer } from './list-servers.js';
+import { hasNomad } from './products.js';
 import type { Load } from './request-load.js';
 import { compare } from './request-load.js';
 import { budgetCell, table } from './statistics.js';

@@ -1,7 +1,7 @@
 // Installs each package that programs use alone from its tarballs, and measures what that costs on disk and in an import.
+import { createTempDirectory, removeDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { table } from './statistics.js';
@@ -46,12 +46,12 @@ function measure(name: string, directory: string): readonly string[] {
 }
 
 export function run(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-packages-'));
+  const directory = createTempDirectory();
   try {
     output(ROOT, process.execPath, 'scripts/packaging/main.mjs', 'pack', join(directory, 'tarballs'));
     const rows = PACKAGES.map((name) => measure(name, directory));
     return table(['package', 'installed packages', 'size', 'files loaded by an import'], rows);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }

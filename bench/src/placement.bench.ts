@@ -10,17 +10,15 @@ import {
   NODES as NODE_TABLE,
   saveState,
 } from '@steppe/state';
-import { ownLoopbackHost, Program } from '@steppe/testing';
-import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, removeDirectory } from '@steppe/testing';
+import { createWriteStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { allocation, ALLOCATIONS, node, NODES } from './large-region.js';
+import { createSteppeCluster } from './products.js';
 import type { ResponseTimes } from './response-times.js';
 import { responseTimesDuring } from './response-times.js';
 import { budgetCell, table } from './statistics.js';
 
-const MAIN = fileURLToPath(new URL('../../apps/server/dist/bundle/main.mjs', import.meta.url));
 const JOBS = 60;
 const COUNT = 100;
 const P99_BUDGET_MS = 20;
@@ -52,24 +50,17 @@ interface Measured {
 }
 
 async function measure(snapshot: Buffer, inThreads: boolean): Promise<Measured> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const host = ownLoopbackHost();
-  const config = join(directory, 'server.hcl');
-  writeFileSync(
-    config,
-    `bind_addr = "${host}"
-     advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-     data_dir = "${directory}"
+  const cluster = createSteppeCluster();
+  const config = `
      log_level = "WARN"
-     server { enabled = true bootstrap_expect = 1 num_schedulers = 1 scheduler_threads = ${inThreads} }`,
-  );
-  const program = new Program(MAIN, ['agent', `-config=${config}`]);
+     server { enabled = true bootstrap_expect = 1 num_schedulers = 1 scheduler_threads = ${inThreads} }`;
+  const server = cluster.add({ config });
   try {
-    await program.waitFor('==> Steppe agent started!');
+    await cluster.start();
     const ask = async (path: string, options: { readonly method?: string; readonly body?: string | Buffer } = {}) => {
       // Compression is not part of the measurement.
       const headers = { 'accept-encoding': 'identity' };
-      const reply = await fetch(`http://${host}:4646${path}`, { ...options, headers });
+      const reply = await fetch(server.url + path, { ...options, headers });
       const text = await reply.text();
       if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${text}`);
       return text;
@@ -84,9 +75,8 @@ async function measure(snapshot: Buffer, inThreads: boolean): Promise<Measured> 
     const seconds = (performance.now() - begun) / 1_000;
     return { perSecond: (JOBS * COUNT) / seconds, atRest, meanwhile };
   } finally {
-    program.kill('SIGTERM');
-    await program.exit;
-    rmSync(directory, { recursive: true, force: true });
+    await cluster.stop();
+    removeDirectory(cluster.directory);
   }
 }
 
@@ -122,7 +112,7 @@ async function placed(ask: Ask, ids: readonly string[], count: number): Promise<
 }
 
 export async function run(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = createTempDirectory();
   try {
     const snapshot = readFileSync(await snapshotFile(directory));
     const onLoop = await measure(snapshot, false);
@@ -157,6 +147,6 @@ export async function run(): Promise<string> {
       ],
     );
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }

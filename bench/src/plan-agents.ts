@@ -1,13 +1,11 @@
-import { eventually, ownLoopbackHost, Program, programOnPath } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { MAIN } from './agent-process.js';
-import { hasNomad } from './compared-agents.js';
-import { cpuMsOf } from './process-tree.js';
+import { ApiClient } from '@steppe/test/kit';
+import { createTempDirectory, jobSpec, removeDirectory } from '@steppe/testing';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
+import type { Product } from './products.js';
+import { hasNomad } from './products.js';
 import { budgetCell, median, table } from './statistics.js';
 
-const READY_MS = 60_000;
 const ROUNDS = 5;
 const PLACED = 1_000;
 
@@ -41,8 +39,8 @@ const JOBS: Readonly<Record<string, object>> = {
  */
 export async function comparePlans(): Promise<string> {
   if (!hasNomad) return 'There is no comparison with Nomad, because the program `nomad` is missing.';
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const agents: PlanAgent[] = [];
+  const directory = createTempDirectory();
+  const agents: ComparedAgent[] = [];
   try {
     for (const product of ['Steppe', 'Nomad'] as const) agents.push(await startPlanAgent(product, directory));
     const rows: string[][] = [];
@@ -50,7 +48,7 @@ export async function comparePlans(): Promise<string> {
       const rounds: number[][] = [];
       for (let i = 0; i < ROUNDS; i += 1) {
         const round: number[] = [];
-        for (const agent of agents) round.push(await agent.plan({ ...GROUP, ...changes }));
+        for (const agent of agents) round.push(await measurePlan(agent, { ...GROUP, ...changes }));
         rounds.push(round);
       }
       const [steppe = Number.NaN, nomad = Number.NaN] = agents.map((_, i) =>
@@ -62,93 +60,24 @@ export async function comparePlans(): Promise<string> {
     return table(['job', 'Steppe', 'Nomad', 'ratio', 'budget'], rows);
   } finally {
     await Promise.all(agents.map((agent) => agent.stop()));
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }
 
-/** An agent that is server and client, and plans jobs without running them. */
-interface PlanAgent {
-  /** Plans a new job with one group. @returns the CPU time of the agent in milliseconds */
-  plan(group: object): Promise<number>;
-  stop(): Promise<void>;
+function startPlanAgent(product: Product, folder: string): Promise<ComparedAgent> {
+  const client = 'cpu_total_compute = 100000\nmemory_total_mb = 100000';
+  return startComparedAgent(product, { folder, driver: 'raw_exec', driverConfig: 'enabled = true', client });
 }
 
-/** Both programs read the same configuration. */
-async function startPlanAgent(product: 'Steppe' | 'Nomad', parent: string): Promise<PlanAgent> {
-  const host = ownLoopbackHost();
-  const directory = join(parent, product);
-  mkdirSync(directory);
-  const file = join(directory, 'agent.hcl');
-  writeFileSync(file, configuration(host, directory));
-  const args = ['agent', `-config=${file}`];
-  const program =
-    product === 'Steppe' ? new Program(MAIN, args) : new Program(programOnPath('nomad') ?? '', args, { runner: [] });
-  const ask = async (path: string, body?: object): Promise<unknown> => {
-    const request = body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) };
-    const reply = await fetch(`http://${host}:4646${path}`, request);
-    if (!reply.ok) throw new Error(`${product}: ${path}: ${reply.status} ${await reply.text()}`);
-    return reply.json();
-  };
-  const stop = async (): Promise<void> => {
-    program.kill('SIGTERM');
-    await program.exit;
-  };
-  const plan = async (group: object): Promise<number> => {
-    const job = { ID: 'planned', Name: 'planned', Type: 'service', Datacenters: ['*'], TaskGroups: [group] };
-    const before = cpuMsOf(program.pid);
-    const planned = (await ask('/v1/job/planned/plan', { Job: job, Diff: false })) as { FailedTGAllocs: object | null };
-    const cpuMs = cpuMsOf(program.pid) - before;
-    if (planned.FailedTGAllocs !== null) {
-      throw new Error(`${product}: no room: ${JSON.stringify(planned.FailedTGAllocs)}`);
-    }
-    return cpuMs;
-  };
-  try {
-    await program.waitFor('agent started!');
-    await eventually(READY_MS, async () => {
-      const nodes = (await ask('/v1/nodes')) as readonly { readonly Status: string }[];
-      if (nodes[0]?.Status !== 'ready') throw new Error(program.output);
-    });
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  return { plan, stop };
+/** Plans a new job with one group. @returns the CPU time of the agent in milliseconds */
+async function measurePlan(agent: ComparedAgent, group: object): Promise<number> {
+  const Job = jobSpec('planned', { job: { Name: 'planned', Type: 'service', Datacenters: ['*'] }, group });
+  const before = agent.cpuMs();
+  const planned = await new ApiClient(agent.url).put<{ FailedTGAllocs: object | null }>('/v1/job/planned/plan', {
+    Job,
+    Diff: false,
+  });
+  const cpuMs = agent.cpuMs() - before;
+  if (planned.FailedTGAllocs !== null) throw new Error(`no room: ${JSON.stringify(planned.FailedTGAllocs)}`);
+  return cpuMs;
 }
-
-/** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, directory: string): string => `
-  bind_addr = "${host}"
-  advertise {
-    http = "${host}"
-    rpc = "${host}"
-    serf = "${host}"
-  }
-  data_dir = "${directory}/data"
-  disable_update_check = true
-  server {
-    enabled = true
-    bootstrap_expect = 1
-  }
-  client {
-    enabled = true
-    network_interface = "lo"
-    cpu_total_compute = 100000
-    memory_total_mb = 100000
-    options = {
-      "driver.allowlist" = "raw_exec"
-      "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce"
-    }
-  }
-  consul {
-    address = "unix://${directory}/no-consul.sock"
-    auto_advertise = false
-    client_auto_join = false
-    server_auto_join = false
-  }
-  plugin "raw_exec" {
-    config {
-      enabled = true
-    }
-  }
-`;

@@ -51,3 +51,10 @@ function textOf(file: string): string {
     return '';
   }
 }
+
+/** User and system time of a process, in hundredths of a second. */
+export function cpuTicks(pid: number): number {
+  // After the process name, the times are the twelfth and thirteenth fields.
+  const fields = statOf(pid) ?? [];
+  return Number(fields[11]) + Number(fields[12]);
+}

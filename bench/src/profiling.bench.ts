@@ -1,9 +1,10 @@
 // Measures how captures affect a server under load: requests per second and CPU time per request with and without a capture, in turns.
 // Also measures the size of the profiles and the time to encode them.
 import { decodePprof, formatProfile } from '@steppe/profiling';
+import type { BuiltAgent } from '@steppe/test/kit';
 import autocannon from 'autocannon';
-import type { AgentProcess } from './agent-process.js';
-import { cpuTicks, startAgent } from './agent-process.js';
+import { cpuTicks } from './process-tree.js';
+import { createSteppeCluster } from './products.js';
 import { budgetCell, median, table } from './statistics.js';
 
 const ROUNDS = 5;
@@ -31,7 +32,7 @@ interface Load {
   readonly cpu: number;
 }
 
-async function load({ url, pid }: AgentProcess, meanwhile?: () => Promise<void>): Promise<Load> {
+async function load({ url, pid }: BuiltAgent, meanwhile?: () => Promise<void>): Promise<Load> {
   const before = cpuTicks(pid);
   const [{ requests, errors, non2xx }] = await Promise.all([
     autocannon({ url: `${url}/v1/agent/members`, connections: CONNECTIONS, duration: SECONDS }),
@@ -41,14 +42,14 @@ async function load({ url, pid }: AgentProcess, meanwhile?: () => Promise<void>)
   return { rate: requests.average, cpu: (cpuTicks(pid) - before) / requests.total };
 }
 
-async function capture({ url }: AgentProcess, path: string): Promise<Buffer> {
+async function capture({ url }: BuiltAgent, path: string): Promise<Buffer> {
   const reply = await fetch(`${url}/v1/agent/pprof/${path}`);
   if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${await reply.text()}`);
   return Buffer.from(await reply.arrayBuffer());
 }
 
 /** Takes profiles during the whole load. */
-async function captureAll(agent: AgentProcess, path: string): Promise<void> {
+async function captureAll(agent: BuiltAgent, path: string): Promise<void> {
   const times = path.includes('seconds=') ? 1 : SECONDS;
   for (let i = 0; i < times; i += 1) {
     const next = new Promise((resolve) => setTimeout(resolve, 1_000));
@@ -57,7 +58,7 @@ async function captureAll(agent: AgentProcess, path: string): Promise<void> {
   }
 }
 
-async function overheadRows(agent: AgentProcess): Promise<readonly (readonly string[])[]> {
+async function overheadRows(agent: BuiltAgent): Promise<readonly (readonly string[])[]> {
   const rows: string[][] = [];
   for (const [name, path] of CAPTURES) {
     const samples: { readonly without: Load; readonly during: Load }[] = [];
@@ -89,7 +90,7 @@ async function overheadRows(agent: AgentProcess): Promise<readonly (readonly str
   return rows;
 }
 
-async function encodingRows(agent: AgentProcess): Promise<readonly (readonly string[])[]> {
+async function encodingRows(agent: BuiltAgent): Promise<readonly (readonly string[])[]> {
   const rows: string[][] = [];
   for (const [name, path] of [
     ['CPU, 5 s of load', 'profile?seconds=5'],
@@ -123,7 +124,9 @@ async function encodingRows(agent: AgentProcess): Promise<readonly (readonly str
 }
 
 export async function run(): Promise<string> {
-  const agent = await startAgent('-log-level=INFO');
+  const agent = await createSteppeCluster()
+    .add({ isDev: true, flags: ['-log-level=INFO'] })
+    .start();
   try {
     await load(agent);
     const overhead = table(

@@ -2,14 +2,12 @@
 // The jobs have a count of 0, so each is evaluated once and needs no node.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { removeDirectory } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD } from './compared-agents.js';
 import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
 import { JobRegistrar } from './job-registrar.js';
+import { cpuMsOf } from './process-tree.js';
+import type { Product } from './products.js';
+import { createComparedCluster, hasNomad, NO_NOMAD } from './products.js';
 import { pause, startServers } from './server-regions.js';
 import { median } from './statistics.js';
 
@@ -37,17 +35,17 @@ async function inRegion<T>(
   { size, jobs }: { readonly size: number; readonly jobs: readonly number[] },
   step: (registrar: JobRegistrar, jobs: number) => Promise<T>,
 ): Promise<readonly T[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const registrar = new JobRegistrar(await startServers(product, directory, { size, hasAcl: true }));
+  const cluster = createComparedCluster(product, { hasAcl: true });
+  const registrar = new JobRegistrar(await startServers(cluster, size));
   try {
-    await registrar.bootstrapAcl();
+    await registrar.createToken();
     const results: T[] = [];
     for (const count of jobs) results.push(await step(registrar, count));
     return results;
   } finally {
     registrar.close();
-    await Promise.all(registrar.servers.map((server) => server.kill()));
-    removeDirectory(directory);
+    await cluster.stop();
+    removeDirectory(cluster.directory);
   }
 }
 
@@ -65,7 +63,7 @@ async function responseMs(registrar: JobRegistrar, jobs: number): Promise<number
 }
 
 async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
-  const cpuMs = (): number => registrar.servers.reduce((sum, server) => sum + server.cpuMs(), 0);
+  const cpuMs = (): number => registrar.servers.reduce((sum, server) => sum + cpuMsOf(server.pid), 0);
   const added = jobs - registrar.registered;
   const cpuMsBefore = cpuMs();
   const begunMs = performance.now();

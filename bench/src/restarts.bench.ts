@@ -1,11 +1,12 @@
 // Measures what the users of a service notice when its secret changes: Steppe, and Nomad if it is installed, with the same job.
-import { eventually, removeDirectory, ServiceLoad } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, jobSpec, removeDirectory, ServiceLoad } from '@steppe/testing';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent, Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { table } from './statistics.js';
 import { ask, WITHIN_MS } from './task-jobs.js';
 
@@ -37,7 +38,7 @@ interface Outcome {
   readonly rolloutMs: number;
 }
 
-function jobOf(id: string, { count, maxParallel }: Scenario, marks: string): object {
+function secretServiceJob(id: string, { count, maxParallel }: Scenario, marks: string): object {
   const template = {
     EmbeddedTmpl: `SECRET={{ with nomadVar "nomad/jobs/${id}" }}{{ .secret }}{{ end }}`,
     DestPath: 'secrets/env',
@@ -45,8 +46,6 @@ function jobOf(id: string, { count, maxParallel }: Scenario, marks: string): obj
     Wait: { Min: 1e8, Max: 4e8 },
   };
   const task = {
-    Name: 'main',
-    Driver: 'raw_exec',
     Config: { command: process.execPath, args: ['-e', PROGRAM] },
     Env: { MARKS: marks },
     Resources: { CPU: 10, MemoryMB: 96 },
@@ -62,9 +61,8 @@ function jobOf(id: string, { count, maxParallel }: Scenario, marks: string): obj
     EphemeralDisk: { SizeMB: 10 },
     Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
     Services: [{ Name: id, Provider: 'nomad', PortLabel: 'http', Checks: [check] }],
-    Tasks: [task],
   };
-  return { ID: id, Name: id, Datacenters: ['*'], TaskGroups: [group] };
+  return jobSpec(id, { job: { Name: id, Datacenters: ['*'] }, group, task });
 }
 
 /** Polls slowly, to leave the machine to the agent. */
@@ -77,12 +75,12 @@ const until = (what: string, isMet: () => boolean | Promise<boolean>): Promise<v
 
 async function changeSecret(agent: ComparedAgent, scenario: Scenario, folder: string): Promise<Outcome> {
   const id = `web-${scenario.count}`;
-  const marks = mkdtempSync(join(folder, 'marks-'));
+  const marks = createTempDirectory(folder);
   const put = (path: string, body: object): Promise<unknown> =>
     ask(agent, path, { method: 'PUT', body: JSON.stringify(body) });
   const setSecret = (secret: string): Promise<unknown> => put(`/v1/var/nomad/jobs/${id}`, { Items: { secret } });
   await setSecret('old');
-  await put('/v1/jobs', { Job: jobOf(id, scenario, marks) });
+  await put('/v1/jobs', { Job: secretServiceJob(id, scenario, marks) });
   try {
     await until('the job is healthy', async () => {
       const deployment = await ask<{ Status: string } | null>(agent, `/v1/job/${id}/deployment`);
@@ -136,7 +134,7 @@ const NOTE =
   'Downtime is the lost share of the requests times the duration. Each figure is of one change; `splay` is random.';
 
 export async function run(): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-restarts-'));
+  const folder = createTempDirectory();
   try {
     const ours = await measure('Steppe', folder);
     const theirs = hasNomad ? await measure('Nomad', folder) : [];

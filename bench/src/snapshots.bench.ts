@@ -14,12 +14,13 @@ import {
   NODES,
   saveState,
 } from '@steppe/state';
-import { ownLoopbackHost, Program } from '@steppe/testing';
-import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import type { BuiltAgent } from '@steppe/test/kit';
+import { removeDirectory } from '@steppe/testing';
+import { createWriteStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cpuTicks, MAIN } from './agent-process.js';
 import { allocation, node } from './large-region.js';
+import { cpuTicks } from './process-tree.js';
+import { createSteppeCluster } from './products.js';
 import type { ResponseTimes } from './response-times.js';
 import { responseTimesDuring } from './response-times.js';
 import { budgetCell, table } from './statistics.js';
@@ -110,50 +111,19 @@ async function largeSnapshot(directory: string): Promise<Buffer> {
   return readFileSync(file);
 }
 
-class Server {
-  readonly #url: string;
-  readonly #program: Program;
+const CONFIG = `
+  log_level = "WARN"
+  server { enabled = true bootstrap_expect = 1 }
+  limits { http_max_conns_per_client = 0 }`;
 
-  constructor(directory: string, host: string) {
-    const config = join(directory, 'server.hcl');
-    writeFileSync(
-      config,
-      `bind_addr = "${host}"
-       advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-       data_dir = "${directory}/data"
-       log_level = "WARN"
-       server { enabled = true bootstrap_expect = 1 }
-       limits { http_max_conns_per_client = 0 }`,
-    );
-    this.#url = `http://${host}:4646`;
-    this.#program = new Program(MAIN, ['agent', `-config=${config}`]);
-  }
-
-  async ask(path: string, method = 'GET', body?: Buffer): Promise<Buffer> {
-    const reply = await fetch(`${this.#url}${path}`, { method, ...(body !== undefined && { body }) });
-    const bytes = Buffer.from(await reply.arrayBuffer());
-    if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${bytes.toString()}`);
-    return bytes;
-  }
-
-  /** CPU time that the process has used, in seconds. */
-  get cpuSeconds(): number {
-    return cpuTicks(this.#program.pid) / 100;
-  }
-
-  started(): Promise<void> {
-    return this.#program.waitFor('==> Steppe agent started!');
-  }
-
-  async stop(): Promise<void> {
-    this.#program.kill('SIGTERM');
-    await this.#program.exit;
-  }
-
-  async hasNodes(): Promise<boolean> {
-    return (await this.ask('/v1/nodes?per_page=1')).toString() !== '[]';
-  }
+async function ask({ url }: BuiltAgent, path: string, method = 'GET', body?: Buffer): Promise<Buffer> {
+  const reply = await fetch(`${url}${path}`, { method, ...(body !== undefined && { body }) });
+  const bytes = Buffer.from(await reply.arrayBuffer());
+  if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${bytes.toString()}`);
+  return bytes;
 }
+
+const cpuSecondsOf = ({ pid }: BuiltAgent): number => cpuTicks(pid) / 100;
 
 interface Measured extends ResponseTimes {
   readonly seconds: number;
@@ -161,25 +131,25 @@ interface Measured extends ResponseTimes {
   readonly cpuSeconds: number;
 }
 
-async function during(server: Server, work: () => Promise<unknown>): Promise<Measured> {
+async function during(server: BuiltAgent, work: () => Promise<unknown>): Promise<Measured> {
   const begun = performance.now();
-  const cpuBefore = server.cpuSeconds;
+  const cpuBefore = cpuSecondsOf(server);
   let seconds = 0;
   const times = await responseTimesDuring(
-    () => server.ask('/v1/agent/health'),
+    () => ask(server, '/v1/agent/health'),
     async () => {
       await work();
       seconds = (performance.now() - begun) / 1_000;
     },
   );
-  return { ...times, seconds, cpuSeconds: server.cpuSeconds - cpuBefore };
+  return { ...times, seconds, cpuSeconds: cpuSecondsOf(server) - cpuBefore };
 }
 
 const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-async function deleteEverything(server: Server): Promise<void> {
-  await server.ask('/v1/system/gc', 'PUT');
-  while (await server.hasNodes()) await rest(100);
+async function deleteEverything(server: BuiltAgent): Promise<void> {
+  await ask(server, '/v1/system/gc', 'PUT');
+  while ((await ask(server, '/v1/nodes?per_page=1')).toString() !== '[]') await rest(100);
 }
 
 /** The round with the median duration. */
@@ -189,24 +159,26 @@ function middle(rounds: readonly Measured[]): Measured {
 }
 
 export async function run(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const host = ownLoopbackHost();
-  let server = new Server(directory, host);
+  const cluster = createSteppeCluster();
+  const { directory } = cluster;
+  const server = cluster.add({ config: CONFIG });
   try {
-    await server.started();
+    await server.start();
     const snapshot = await largeSnapshot(directory);
     const idle = await during(server, () => rest(REST_MS));
     const restored: Measured[] = [];
     const saved: Measured[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      restored.push(await during(server, () => server.ask('/v1/operator/snapshot', 'PUT', snapshot)));
-      saved.push(await during(server, () => server.ask('/v1/operator/snapshot')));
+      restored.push(await during(server, () => ask(server, '/v1/operator/snapshot', 'PUT', snapshot)));
+      saved.push(await during(server, () => ask(server, '/v1/operator/snapshot')));
     }
-    await server.stop();
+    await server.stop('SIGTERM');
     const begun = performance.now();
-    server = new Server(directory, host);
-    await server.started();
-    const startTimes = [`${((performance.now() - begun) / 1_000).toFixed(2)} s`, `${server.cpuSeconds.toFixed(2)} s`];
+    await server.start();
+    const startTimes = [
+      `${((performance.now() - begun) / 1_000).toFixed(2)} s`,
+      `${cpuSecondsOf(server).toFixed(2)} s`,
+    ];
     // The first requests to a new process take longer.
     await during(server, () => rest(REST_MS));
     const collected = await during(server, () => deleteEverything(server));
@@ -236,7 +208,7 @@ export async function run(): Promise<string> {
       ],
     );
   } finally {
-    await server.stop();
-    rmSync(directory, { recursive: true, force: true });
+    await cluster.stop();
+    removeDirectory(directory);
   }
 }

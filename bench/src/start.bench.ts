@@ -1,15 +1,14 @@
 // Measures the start and the idle memory of a development agent, and the time of a command, compared with Nomad.
-import { programOnPath, removeDirectory } from '@steppe/testing';
+import { steppePath } from '@steppe/test/kit';
+import { createTempDirectory, programOnPath, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAIN } from './agent-process.js';
-import type { Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
 import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { median } from './statistics.js';
 
 const ROUNDS = 5;
@@ -25,13 +24,13 @@ interface Sample {
 function commandMs(product: Product, address: string): number {
   const args = ['node', 'status', `-address=${address}`];
   const begun = performance.now();
-  if (product === 'Steppe') spawnSync(process.execPath, [MAIN, ...args]);
+  if (product === 'Steppe') spawnSync(process.execPath, [steppePath, ...args]);
   else spawnSync(programOnPath('nomad') ?? '', args);
   return performance.now() - begun;
 }
 
 async function measure(product: Product): Promise<Sample> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-start-'));
+  const folder = createTempDirectory();
   const begun = performance.now();
   const agent = await startComparedAgent(product, {
     folder,

@@ -2,8 +2,8 @@
 // restart with all objects takes.
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { BUILT_IN_TABLES, EngineStateStore, LmdbEngine, NODE_SECRETS } from '@steppe/state';
-import { mkdtemp, open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, removeDirectory } from '@steppe/testing';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { budgetCell, table } from './statistics.js';
 
@@ -61,7 +61,7 @@ async function bareRate(directory: string): Promise<number> {
 }
 
 export async function run(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'steppe-bench-state-'));
+  const directory = createTempDirectory();
   try {
     const bare = await bareRate(directory);
     const store = await openState(directory);
@@ -85,6 +85,6 @@ export async function run(): Promise<string> {
       ],
     );
   } finally {
-    await rm(directory, { recursive: true });
+    removeDirectory(directory);
   }
 }

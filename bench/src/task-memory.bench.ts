@@ -1,12 +1,11 @@
 // Measures the memory that an agent and its helper processes need for each running task: Steppe, and Nomad if it is installed.
-import { eventually, removeDirectory } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createTempDirectory, eventually, removeDirectory } from '@steppe/testing';
 import { setTimeout as pause } from 'node:timers/promises';
-import { hasNomad, NO_NOMAD, type Product, startComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
 import { type ComparedValue, comparisonTable } from './comparison-table.js';
 import { memoryOf, processTree } from './process-tree.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { ask, reached, register, WITHIN_MS } from './task-jobs.js';
 
 const TASKS = 50;
@@ -66,7 +65,7 @@ const METHOD =
   'Other processes of the same program, such as the Node.js of the benchmark, take a share of its pages, so compare the growth rather than the totals.';
 
 export async function run(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-task-memory-'));
+  const directory = createTempDirectory();
   try {
     const ours = await measure('Steppe', directory);
     const theirs = hasNomad ? await measure('Nomad', directory) : undefined;

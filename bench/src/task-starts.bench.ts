@@ -1,10 +1,8 @@
 // Measures what the isolation of tasks costs: the time for many short tasks, beside another build of Steppe.
-import { removeDirectory } from '@steppe/testing';
+import { steppePath } from '@steppe/test/kit';
+import { createTempDirectory, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MAIN } from './agent-process.js';
 import type { ComparedAgent } from './compared-agents.js';
 import { startComparedAgent } from './compared-agents.js';
 import { median, table } from './statistics.js';
@@ -39,11 +37,11 @@ const timeCell = (seconds: number): string =>
 
 /** @returns the median time of each build, in seconds */
 async function measure({ driver, tasks, rounds }: Case, builds: readonly string[]): Promise<readonly number[]> {
-  const root = mkdtempSync(join(tmpdir(), 'steppe-starts-'));
+  const root = createTempDirectory();
   const runs: { readonly agent: ComparedAgent; readonly seconds: number[] }[] = [];
   try {
     for (const main of builds) {
-      const options = { folder: mkdtempSync(join(root, 'agent-')), driver, main };
+      const options = { folder: createTempDirectory(root), driver, main };
       const driverConfig = driver === 'raw_exec' ? 'enabled = true' : '';
       const agent = await startComparedAgent('Steppe', { ...options, driverConfig });
       runs.push({ agent, seconds: [] });
@@ -63,7 +61,7 @@ async function measure({ driver, tasks, rounds }: Case, builds: readonly string[
 }
 
 export async function run(): Promise<string> {
-  const builds = [MAIN, ...(baseline === undefined ? [] : [join(baseline, 'apps/server/dist/bundle/main.mjs')])];
+  const builds = [steppePath, ...(baseline === undefined ? [] : [join(baseline, 'apps/server/dist/bundle/main.mjs')])];
   const rows: string[][] = [];
   for (const each of CASES.filter(({ driver }) => driver !== 'exec' || process.getuid?.() === 0)) {
     const [ours = 0, theirs] = await measure(each, builds);

@@ -1,13 +1,14 @@
 // Measures how fast agents register jobs, and start and finish their tasks: Steppe, and Nomad if it is installed, in turn.
-import { eventually, removeDirectory } from '@steppe/testing';
-import { existsSync, mkdtempSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, removeDirectory } from '@steppe/testing';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent, Product } from './compared-agents.js';
-import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
 import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
+import type { Product } from './products.js';
+import { hasNomad, NO_NOMAD } from './products.js';
 import { median } from './statistics.js';
 import type { Batch } from './task-jobs.js';
 import { ask, CALM_MS, reached, register, runBatch, WITHIN_MS } from './task-jobs.js';
@@ -131,7 +132,7 @@ const COLD =
   'The first registrations are slow because V8 has not compiled their code yet. After about 200 of them, one takes 3 ms of CPU time.';
 
 export async function run(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-tasks-'));
+  const directory = createTempDirectory();
   try {
     const timings = await measure(directory);
     const ours = timings.get('Steppe') as Timings;

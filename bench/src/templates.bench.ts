@@ -1,10 +1,9 @@
 // Measures what one change of a service or a variable costs when a node has many templates and services, and compares it with few.
-import { ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { removeDirectory } from '@steppe/testing';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { MAIN } from './agent-process.js';
+import { createSteppeCluster } from './products.js';
 import { budgetCell, median, table } from './statistics.js';
 
 const FEW = 10;
@@ -31,54 +30,31 @@ interface Costs {
   readonly variable: Cost;
 }
 
-const common = (name: string, host: string, directory: string): string => `
-  name = "${name}"
-  bind_addr = "${host}"
-  advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-  data_dir = "${join(directory, name)}"
+const COMMON = `
   log_level = "WARN"
   telemetry { prometheus_metrics = true }`;
 
 async function measure(count: number): Promise<Costs> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const [host, other] = [ownLoopbackHost(), ownLoopbackHost()];
-  const start = async (name: string, configuration: string): Promise<Program> => {
-    const file = join(directory, `${name}.hcl`);
-    writeFileSync(file, configuration);
-    const program = new Program(MAIN, ['agent', `-config=${file}`]);
-    await program.waitFor('==> Steppe agent started!');
-    return program;
-  };
-  const api = async <T>(path: string, method = 'GET', body?: object): Promise<T> => {
-    const reply = await fetch(`http://${host}:4646${path}`, {
-      method,
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    });
-    const text = await reply.text();
-    if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${text}`);
-    return JSON.parse(text) as T;
-  };
-  const programs: Program[] = [];
-  try {
-    const server = await start(
-      'server',
-      `${common('server', host, directory)} server { enabled = true bootstrap_expect = 1 heartbeat_grace = "1m" }`,
-    );
-    programs.push(server);
-    const client = await start(
-      'client',
-      `${common('client', other, directory)}
+  const cluster = createSteppeCluster({ defaults: { config: COMMON } });
+  const server = cluster.add({
+    name: 'server',
+    config: 'server { enabled = true bootstrap_expect = 1 heartbeat_grace = "1m" }',
+  });
+  const config = `
        client {
          enabled = true
-         servers = ["${host}:4647"]
+         servers = ["${server.host}:4647"]
          template {
            wait { min = "1ms" max = "1s" }
            wait_bounds { min = "1ms" max = "1s" }
          }
        }
-       plugin "raw_exec" { config { enabled = true } }`,
-    );
-    programs.push(client);
+       plugin "raw_exec" { config { enabled = true } }`;
+  const client = cluster.add({ name: 'client', config });
+  const api = <T>(path: string, method = 'GET', body?: object): Promise<T> => server.json(path, { method, body });
+  try {
+    await server.start();
+    await client.start();
     const setVariable = (i: number, text: string) => api(`/v1/var/bench/${i}`, 'PUT', { Items: { text } });
     for (let i = 0; i < count; i += TASKS) {
       await Promise.all(Array.from({ length: TASKS }, (_, task) => setVariable(i + task, 'first')));
@@ -92,7 +68,7 @@ async function measure(count: number): Promise<Costs> {
       Array.from({ length: CHANGES }, async (_, i) => (await api<{ ID: string }[]>(`/v1/service/bench-${i}`))[0]?.ID),
     );
     const files = (task: number): string =>
-      join(directory, 'client', 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
+      join(client.dataDir, 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
     const all = (): ReadonlyMap<string, number> =>
       new Map(
         Array.from({ length: TASKS }, (_, task) =>
@@ -103,7 +79,7 @@ async function measure(count: number): Promise<Costs> {
         ).flat(),
       );
     const requests = async (): Promise<number> => {
-      const text = await (await fetch(`http://${host}:4646/v1/metrics?format=prometheus`)).text();
+      const text = await (await fetch(`${server.url}/v1/metrics?format=prometheus`)).text();
       return Number(/^nomad_nomad_rpc_request\S* (\d+)/m.exec(text)?.[1] ?? Number.NaN);
     };
     const used = async () => ({
@@ -155,11 +131,8 @@ async function measure(count: number): Promise<Costs> {
     });
     return { service, variable };
   } finally {
-    for (const program of programs.toReversed()) {
-      program.kill('SIGTERM');
-      await program.exit;
-    }
-    removeDirectory(directory);
+    await cluster.stop('SIGTERM');
+    removeDirectory(cluster.directory);
   }
 }
 

@@ -102,7 +102,7 @@ export const measureWatchedFill = ({ nodes, allocations }: RegionSize): Promise<
     }
     try {
       const slowestHealthMs = await slowestHealthDuring(region, fill(region, allocations));
-      const expiredNodes = region.first.log.match(/node TTL expired/g)?.length ?? 0;
+      const expiredNodes = region.first.program.output.match(/node TTL expired/g)?.length ?? 0;
       const { failures: failedWatchers, streamedBytes } = watchers;
       return { slowestHealthMs, expiredNodes, failedWatchers, streamedBytes };
     } finally {

@@ -1,10 +1,9 @@
+import { steppePath } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { MAIN } from '../agent-process.js';
 import { cpuUs, endedChildrenCpuUs, mainThreadCpuUs } from '../cpu-time.js';
 import { median } from '../statistics.js';
 import { ApiWatchers } from './api-watchers.js';
@@ -68,7 +67,8 @@ async function joinNodes(region: FleetRegion, nodes: number): Promise<Costs> {
   };
   await fleet.growTo(nodes - 2 * JOINING, JWT);
   const withToken = await perNodeMs(nodes - JOINING, JWT);
-  if (first.log.includes('without introduction token')) throw new Error('the nodes have not sent their token');
+  if (first.program.output.includes('without introduction token'))
+    throw new Error('the nodes have not sent their token');
   return new Map([
     ['without an introduction token (baseline)', await perNodeMs(nodes)],
     ['with an introduction token', withToken],
@@ -158,12 +158,12 @@ async function commandCosts(region: FleetRegion): Promise<Costs> {
   const costs = new Map<string, number>();
   const commands = [
     { name: 'node status', flags: [], expected: 'node-1' },
-    { name: 'doctor', flags: [`-config=${join(region.first.directory, 'agent.hcl')}`], expected: 'jobs.blocked' },
+    { name: 'doctor', flags: [`-config=${region.first.configFile}`], expected: 'jobs.blocked' },
   ];
-  const env = { NOMAD_ADDR: region.first.url, NOMAD_TOKEN: region.managementToken, HOME: region.first.directory };
+  const env = { NOMAD_ADDR: region.first.url, NOMAD_TOKEN: region.managementToken, HOME: region.cluster.directory };
   for (const { name, flags, expected } of commands) {
     const runCommand = async (): Promise<void> => {
-      const child = spawn(process.execPath, [MAIN, ...name.split(' '), ...flags], {
+      const child = spawn(process.execPath, [steppePath, ...name.split(' '), ...flags], {
         env,
         stdio: ['ignore', 'pipe', 'inherit'],
       });

@@ -1,8 +1,8 @@
 import { eventually } from '@steppe/testing';
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
-import type { Product } from '../compared-agents.js';
 import { cpuUs } from '../cpu-time.js';
 import { startServer } from '../list-servers.js';
+import type { Product } from '../products.js';
 
 const LOGINS = 400;
 const CLIENTS = 4;

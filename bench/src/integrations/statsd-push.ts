@@ -1,9 +1,9 @@
 import { ownLoopbackHost } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Product } from '../compared-agents.js';
 import { cpuUs } from '../cpu-time.js';
 import { register, startServer } from '../list-servers.js';
+import type { Product } from '../products.js';
 
 const SETTLE_MS = 3_000;
 const SECONDS = 10;

@@ -1,9 +1,6 @@
-import { removeDirectory, trustWorkloads, VaultServer } from '@steppe/testing';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Product } from '../compared-agents.js';
+import { createTempDirectory, removeDirectory, trustWorkloads, VaultServer } from '@steppe/testing';
 import { startComparedAgent } from '../compared-agents.js';
+import type { Product } from '../products.js';
 import { runBatch } from '../task-jobs.js';
 
 const WITH_SECRET = {
@@ -14,7 +11,7 @@ const PER_JOB = 10;
 
 /** CPU time of an agent for each short task that logs in to Vault and renders a secret, in milliseconds, for each count. */
 export async function vaultTaskCosts(product: Product, counts: readonly number[]): Promise<readonly number[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const folder = createTempDirectory();
   const vault = await VaultServer.start();
   const options = { folder, driver: 'raw_exec', driverConfig: 'enabled = true', vault: vault.address };
   const agent = await startComparedAgent(product, options).catch(async (error: unknown) => {

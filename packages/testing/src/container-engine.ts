@@ -4,9 +4,11 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { deferCleanup } from './cleanup.js';
 import type { EngineProgram, ProgramSettings } from './engine-programs.js';
 import { docker, podman, rootlessPodman } from './engine-programs.js';
 import { eventually } from './eventually.js';
+import { killProcessesIn } from './processes.js';
 import { programOnPath } from './program-on-path.js';
 import { createTempDirectory } from './temp-directory.js';
 
@@ -37,6 +39,8 @@ export class ContainerEngine {
     ...settings
   }: EngineOptions = {}) {
     this.#program = PROGRAMS[kind](this, settings);
+    // Jest skips the hook that stops the engine if it runs none of the suite's tests.
+    deferCleanup(() => killProcessesIn(this.folder));
   }
 
   /** Starts an engine. @returns the reason if this machine cannot run containers */
@@ -114,6 +118,8 @@ export class ContainerEngine {
     }
     await this.kill();
     await ended(this.#helper, 'SIGTERM');
+    // Containers outlive a killed service, and Podman cleans up after each in a process of its own.
+    killProcessesIn(this.folder);
     try {
       this.#program.cleanUp?.();
     } catch {

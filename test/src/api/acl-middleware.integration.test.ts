@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { createAcl } from '@steppe/acl';
+import { MockServer } from '@steppe/testing';
 import type { Request } from 'express';
 import express from 'express';
-import { once } from 'node:events';
 import type { IncomingMessage, RequestListener } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 
 const acl = createAcl({ invoice: { capabilities: ['view', 'approve'] } });
 const CLERK = [{ name: 'clerk', rules: 'invoice "acme-*" { capabilities = ["approve"] }' }];
@@ -46,10 +44,9 @@ const LISTENERS: Readonly<Record<string, RequestListener>> = {
 };
 
 describe.each(Object.keys(LISTENERS))('the middleware in %s', (kind) => {
-  const server = createServer(LISTENERS[kind]);
-  beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
-  afterAll(() => {
-    server.close().closeAllConnections();
+  let server: MockServer;
+  beforeAll(async () => {
+    server = await MockServer.start(LISTENERS[kind]);
   });
 
   test.each([
@@ -66,7 +63,7 @@ describe.each(Object.keys(LISTENERS))('the middleware in %s', (kind) => {
   ])('answers %s for ?%s with %d', async (authorization, query, status, text) => {
     errors.length = 0;
     handled.length = 0;
-    const { port } = server.address() as AddressInfo;
+    const { port } = server;
     const response = await fetch(`http://127.0.0.1:${port}/?${query}`, { headers: { authorization } });
     expect([response.status, await response.text()]).toEqual([status, text]);
     expect(response.headers.get('www-authenticate')).toBe(status === 401 ? 'Bearer' : null);

@@ -2,10 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ArtifactsHook, DownloadProgram, Downloads, downloadSettings } from '@steppe/artifacts';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, Logger } from '@steppe/runtime/di';
-import { eventually } from '@steppe/testing';
+import { eventually, MockServer } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { realTasksModule } from '../kit/real-tasks.js';
@@ -13,7 +11,7 @@ import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 /** Downloads with the built program, because only this process compiles sources on the fly. */
 const realDownloadsModule = new ContainerModule(({ rebind }) => {
@@ -37,23 +35,18 @@ const realDownloadsModule = new ContainerModule(({ rebind }) => {
 });
 
 const requests: string[] = [];
-const files = createServer(({ url = '' }, response) => {
+const files = await MockServer.start(({ url = '' }, response) => {
   requests.push(url);
   const isFirst = requests.filter((each) => each === url).length === 1;
   if (url.startsWith('/missing') || (url === '/late' && isFirst)) response.writeHead(404).end();
   else response.end(gzipSync(`content of ${url}`));
 });
-let address: string;
+const address = files.url;
 let agent: TestAgent;
 beforeAll(async () => {
-  await new Promise<void>((resolve) => files.listen(0, '127.0.0.1', resolve));
-  address = `http://127.0.0.1:${(files.address() as AddressInfo).port}`;
   agent = await startDevAgent({ modules: [realTasksModule, realDownloadsModule] });
 });
-afterAll(async () => {
-  await agent.stop();
-  files.close();
-});
+afterAll(() => agent.stop());
 
 const get = (path: string) => agent.request(path, { token: 'root' });
 
@@ -87,7 +80,7 @@ test('a task without its artifact does not start, and its event hides secrets', 
     Artifacts: [{ GetterSource }],
     RestartPolicy: { Attempts: 0, Mode: 'fail' },
   });
-  const Job = jobOf('lost', {
+  const Job = sampleJob('lost', {
     TaskGroups: [{ Name: 'g', ReschedulePolicy: { Attempts: 0, Unlimited: false }, Tasks: [task] }],
   });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body: JSON.stringify({ Job }) });

@@ -3,11 +3,10 @@ import { Secret } from '@steppe/domain';
 import { secretsOf } from '@steppe/domain/internal';
 import { LoginTokens } from '@steppe/region/internal';
 import { provide, Startable } from '@steppe/runtime/di';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { finished, steppe } from '../kit/programs.js';
@@ -28,7 +27,7 @@ const OIDC = {
 };
 const METHOD = { Type: 'OIDC', TokenLocality: 'local', MaxTokenTTL: '10m', Config: OIDC };
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-auth-methods-'));
+const directory = createTempDirectory();
 const auditPath = join(directory, 'audit.log');
 const logins = new Map<string, LoginTokens>();
 let north: TestAgent;
@@ -75,7 +74,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await Promise.all([north.stop(), south.stop()]);
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const send = (method: string, path: string, body?: object, agent = north) =>

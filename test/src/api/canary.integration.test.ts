@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { diskFiles, loadAgentConfig } from '@steppe/config';
+import { createTempDirectory } from '@steppe/testing';
 import { secretOf, SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 const CANARY = 'cAnArY-5eCr3t';
@@ -125,7 +125,7 @@ test('shows no secret of a configuration that contains all of them', async () =>
 });
 
 test('token secrets and policy texts appear only in the API routes that return them to authorized callers', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-canary-'));
+  const directory = createTempDirectory();
   const path = join(directory, 'audit.log');
   const agent = await startDevAgent({
     tokens: { ...SPEC_TOKENS, hidden: `# ${CANARY}\nagent { policy = "write" }` },

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { appendFileSync, mkdtempSync, rmSync, truncateSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { appendFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { realTasksModule } from '../kit/real-tasks.js';
 import type { TestAgent } from '../kit/test-agent.js';
@@ -15,7 +15,7 @@ const TOKENS = {
   logs: 'namespace "default" { capabilities = ["read-logs"] }',
 };
 
-const allocDir = mkdtempSync(join(tmpdir(), 'steppe-files-'));
+const allocDir = createTempDirectory();
 let agent: TestAgent;
 let id = '';
 beforeAll(async () => {
@@ -27,10 +27,7 @@ beforeAll(async () => {
   const alloc = await runJob(agent, 'files', [shellTask('main', 'echo begun > local/begun; exec sleep 600')]);
   id = alloc.ID;
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(allocDir, { recursive: true, force: true });
-});
+afterAll(() => agent.stop());
 
 const write = (name: string, text: string): void => appendFileSync(join(allocDir, id, 'main/local', name), text);
 const stream = (name: string, rest = '') => `/v1/client/fs/stream/${id}?path=main/local/${name}${rest}`;

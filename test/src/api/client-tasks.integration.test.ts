@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { existsSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { realTasksModule } from '../kit/real-tasks.js';
 import type { TestAgent } from '../kit/test-agent.js';
@@ -20,7 +20,7 @@ const TOKENS = {
 /** Reports when it has started, and when it receives a hang-up signal. */
 const LISTENS = 'trap "echo hang-up" HUP; echo begun; while :; do sleep 0.05; done';
 
-const allocDir = mkdtempSync(join(tmpdir(), 'steppe-tasks-'));
+const allocDir = createTempDirectory();
 let server: TestAgent;
 let worker: TestAgent;
 let alloc: RunningAlloc;
@@ -46,7 +46,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await worker.stop();
   await server.stop();
-  rmSync(allocDir, { recursive: true, force: true });
 });
 
 const put = (operation: string, body: unknown, { token = 'keeper', id = alloc.ID } = {}) =>

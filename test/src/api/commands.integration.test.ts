@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { AddressInfo } from 'node:net';
+import { MockServer } from '@steppe/testing';
 import { on, once } from 'node:events';
-import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { realTasksModule } from '../kit/real-tasks.js';
@@ -185,20 +184,19 @@ describe('a command is refused', () => {
 });
 
 test('the server of another application can pass WebSockets on', async () => {
-  const server = createServer(agent.agent.requestHandler);
+  const server = await MockServer.start(agent.agent.requestHandler);
   const handler = agent.agent.upgradeHandlerAt('/cluster');
   const taken: boolean[] = [];
-  server.on('upgrade', (request, socket: Duplex, head: Buffer) => {
+  server.raw.on('upgrade', (request, socket: Duplex, head: Buffer) => {
     const isTaken = handler(request, socket, head);
     taken.push(isTaken);
     if (!isTaken) socket.destroy();
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = server.url;
   expect(await run(shell('echo hi'), { url: `${url}/cluster` })).toMatchObject({ stdout: 'hi\n' });
   await expect(run(shell('echo hi'), { url: `${url}/clusters` })).rejects.toThrow('socket hang up');
   expect(taken).toEqual([true, false]);
-  server.close();
+  await server.close();
 });
 
 test('a browser sends its token first', async () => {

@@ -3,7 +3,7 @@ import type { Deployment, GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const WRITES = [
   ['promote', 'promote-deployment'],
@@ -26,7 +26,7 @@ beforeAll(async () => {
     tokens: TOKENS,
     settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 0 } },
   });
-  await agent.put('/v1/jobs', { Job: jobOf('web') }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('web') }, 'root');
   jobCreateIndex = (await agent.get<{ readonly CreateIndex: number }>('/v1/job/web', 'root')).CreateIndex;
 });
 afterAll(() => agent.stop());
@@ -91,7 +91,7 @@ describe('writes to a deployment', () => {
 
   test('fail it without a body, and name the version to which the job returns', async () => {
     await agent.put('/v1/job/web/stable', { JobID: 'web', JobVersion: 0, Stable: true }, 'root');
-    const changed = await agent.put('/v1/jobs', { Job: jobOf('web', { Priority: 70 }) }, 'root');
+    const changed = await agent.put('/v1/jobs', { Job: sampleJob('web', { Priority: 70 }) }, 'root');
     const { JobModifyIndex: jobModifyIndex } = changed.json() as { readonly JobModifyIndex: number };
     await deploy({ jobVersion: 1, jobModifyIndex, taskGroups: { front: { ...GROUP, autoRevert: true } } });
     const reply = await agent.put(`/v1/deployment/fail/${ID}`, undefined, 'root');

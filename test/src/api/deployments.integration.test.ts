@@ -3,7 +3,7 @@ import type { Deployment, GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
@@ -56,7 +56,7 @@ beforeAll(async () => {
     settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 0 } },
   });
   await agent.put('/v1/namespace', { Name: 'team' }, 'root');
-  await agent.put('/v1/jobs', { Job: jobOf('web') }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('web') }, 'root');
   jobCreateIndex = (await agent.get<{ readonly CreateIndex: number }>('/v1/job/web', 'root')).CreateIndex;
   await place(3, { status: 'successful', jobCreateIndex: 1 });
   await place(2, { status: 'cancelled' });
@@ -176,7 +176,7 @@ describe('the deployments of a job', () => {
   });
 
   test('wake a blocking query for the newest one when it begins', async () => {
-    await agent.put('/v1/jobs', { Job: jobOf('fresh') }, 'root');
+    await agent.put('/v1/jobs', { Job: sampleJob('fresh') }, 'root');
     const { CreateIndex } = await agent.get<{ readonly CreateIndex: number }>('/v1/job/fresh', 'root');
     const before = await agent.request('/v1/job/fresh/deployment', { token: 'root' });
     expect(before.json()).toBeNull();

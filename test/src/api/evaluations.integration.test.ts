@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ALLOCATION_WIRE, DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
 import { EVALUATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 let agent: SchedulingAgent;
 beforeAll(async () => {
@@ -171,8 +171,8 @@ describe('allocations', () => {
   });
 
   test('include their job version and the older resource formats in detail', async () => {
-    const written = (await agent.put('/v1/jobs', { Job: jobOf('full') })).json() as { JobModifyIndex: number };
-    await agent.put('/v1/jobs', { Job: jobOf('full', { Priority: 70 }) });
+    const written = (await agent.put('/v1/jobs', { Job: sampleJob('full') })).json() as { JobModifyIndex: number };
+    await agent.put('/v1/jobs', { Job: sampleJob('full', { Priority: 70 }) });
     await agent.placeAllocation({
       id: uuidOf(20),
       jobId: 'full',
@@ -197,7 +197,7 @@ describe('allocations', () => {
   });
 
   test('are stopped by an evaluation that replaces them', async () => {
-    const job = (await agent.put('/v1/jobs', { Job: jobOf('stops', { Type: 'batch' }) })).json() as {
+    const job = (await agent.put('/v1/jobs', { Job: sampleJob('stops', { Type: 'batch' }) })).json() as {
       JobModifyIndex: number;
     };
     const before = await agent.placeAllocation({

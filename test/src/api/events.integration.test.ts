@@ -4,7 +4,7 @@ import { NODES } from '@steppe/state';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
@@ -36,8 +36,10 @@ interface EventsWire {
 
 test('streams events of jobs and their evaluations in the order of the writes', async () => {
   const stream = await openStream(agent, `${PATH}?topic=Job:web&topic=Evaluation:web&topic=Node`, { token: 'both' });
-  await agent.put('/v1/jobs', { Job: jobOf('other') }, 'root');
-  const registered = (await agent.put('/v1/jobs', { Job: jobOf('web') }, 'root')).json() as { JobModifyIndex: number };
+  await agent.put('/v1/jobs', { Job: sampleJob('other') }, 'root');
+  const registered = (await agent.put('/v1/jobs', { Job: sampleJob('web') }, 'root')).json() as {
+    JobModifyIndex: number;
+  };
   await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(1))));
   await agent.request('/v1/job/web?purge=true', { method: 'DELETE', token: 'root' });
   await stream.readUntil((text) => text.split('\n').length > 4);
@@ -95,7 +97,7 @@ test('publishes a job when its status changes', async () => {
   const working = await startSchedulingAgent({ settings: { server: { enabled: true, bootstrapExpect: 1 } } });
   await working.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(1))));
   const stream = await openStream(working, `${PATH}?topic=Job:web`);
-  await working.put('/v1/jobs', { Job: jobOf('web') });
+  await working.put('/v1/jobs', { Job: sampleJob('web') });
   const text = await stream.readUntil('"PlanResult"');
   stream.leave();
   const jobs = text

@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { ExpressApp, ExpressContribution } from '@steppe/agent/di';
 import { provide, Startable } from '@steppe/runtime/di';
+import { MockServer } from '@steppe/testing';
 import express from 'express';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
 import type { IncomingMessage, RequestListener, RequestOptions } from 'node:http';
-import { createServer, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
@@ -23,10 +23,7 @@ async function stoppedAfterTest(starting: Promise<TestAgent>): Promise<TestAgent
 }
 
 async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  cleanups.push(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return (await MockServer.start(listener)).url;
 }
 
 /** Sends the path as it is, which `fetch` would normalize. */

@@ -7,7 +7,7 @@ import { realTasksModule } from '../kit/real-tasks.js';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startDevAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf, uuidOf } from './scheduling-agent.js';
+import { sampleJob, uuidOf } from './scheduling-agent.js';
 
 const everythingIn = (name: string): string => `
   namespace "${name}" {
@@ -49,7 +49,7 @@ afterAll(() => agent.stop());
 
 /** One case for each route that leaves its checks to the handler. Those that end something come last. */
 function cases(): Readonly<Record<string, Case>> {
-  const job = { Job: jobOf('other', { Datacenters: ['nowhere'] }) };
+  const job = { Job: sampleJob('other', { Datacenters: ['nowhere'] }) };
   const file = 'path=alloc/logs/main.stdout.0';
   const change = (name: string, body: object, status = 200): Readonly<Record<string, Case>> => ({
     [`PUT /v1/deployment/${name}/:id`]: {

@@ -5,7 +5,7 @@ import { HttpRouteContribution } from '@steppe/agent/di';
 import { ContainerModule } from 'inversify';
 import { startServerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
 
 const INVALID = { 'X-Name': 'задача' };
 const UNWRITABLE: Readonly<Record<string, Reply>> = {
@@ -27,7 +27,7 @@ afterAll(() => agent.stop());
 
 test.each(['/v1/jobs', '/v1/jobs/statuses'])('the pages of %s lead through jobs with any names', async (path) => {
   const ids = ['a', 'a%41', 'b64.x', 'café', 'line\nbreak', 'tab\t', 'x\u001b[2J', 'задача', '🙂'];
-  for (const id of ids) expect((await agent.put('/v1/jobs', { Job: jobOf(id) })).status).toBe(200);
+  for (const id of ids) expect((await agent.put('/v1/jobs', { Job: sampleJob(id) })).status).toBe(200);
   const seen: string[] = [];
   for (let token: string | null = ''; token !== null && seen.length <= ids.length; ) {
     const page = await agent.request(`${path}?per_page=1&next_token=${encodeURIComponent(token)}`);

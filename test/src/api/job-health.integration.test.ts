@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 interface Row {
   readonly ID: string;
@@ -13,9 +13,9 @@ const tokens = {
   lister: 'namespace "default" { capabilities = ["list-jobs"] }',
   author: 'namespace "default" { policy = "write" }',
 };
-const group = (changes: object) => ({ TaskGroups: [{ ...jobOf('').TaskGroups[0], Count: 1, ...changes }] });
+const group = (changes: object) => ({ TaskGroups: [{ ...SAMPLE_GROUP, Count: 1, ...changes }] });
 const PORT = group({ Networks: [{ ReservedPorts: [{ Label: 'db', Value: 5432 }] }] });
-const PICKY = jobOf('picky', { Constraints: [{ LTarget: '${meta.rack}', Operand: '=', RTarget: 'none' }] });
+const PICKY = sampleJob('picky', { Constraints: [{ LTarget: '${meta.rack}', Operand: '=', RTarget: 'none' }] });
 
 let agent: SchedulingAgent;
 const list = (query = '', token = 'root') => agent.get<readonly Row[]>(`/v1/jobs/health?${query}`, token);
@@ -28,9 +28,9 @@ beforeAll(async () => {
   });
   await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { meta: { rack: 'hidden-rack' } })));
   await agent.put('/v1/namespace/other', { Name: 'other' }, 'root');
-  await agent.put('/v1/jobs', { Job: jobOf('hidden-job', { Namespace: 'other', ...PORT }) }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('hidden-job', { Namespace: 'other', ...PORT }) }, 'root');
   await eventually(async () => expect(await agent.get('/v1/allocations?namespace=other', 'root')).toHaveLength(1));
-  for (const Job of [jobOf('clash', PORT), PICKY]) await agent.put('/v1/jobs', { Job }, 'root');
+  for (const Job of [sampleJob('clash', PORT), PICKY]) await agent.put('/v1/jobs', { Job }, 'root');
   await eventually(async () => expect(await ids('status=blocked')).toEqual(['clash', 'picky']));
 });
 afterAll(() => agent.stop());
@@ -102,7 +102,7 @@ test('causes name other jobs and the values of nodes only to their readers', asy
 });
 
 test('the plan of a system job without nodes has a warning', async () => {
-  const Job = jobOf('far', { Type: 'system', Datacenters: ['far'], ...group({}) });
+  const Job = sampleJob('far', { Type: 'system', Datacenters: ['far'], ...group({}) });
   const plan: { readonly Warnings: string } = (await agent.put('/v1/job/far/plan', { Job }, 'root')).json();
   expect(plan.Warnings).toContain('datacenter "far"');
 });
@@ -116,7 +116,7 @@ test('a blocking query returns when the health changes', async () => {
 
 test('names the next launch of a periodic job in its time zone, until it is stopped', async () => {
   const Periodic = { Enabled: true, SpecType: 'cron', Spec: '0 30 4 1 1 * 2099', TimeZone: 'Asia/Tokyo' };
-  await agent.put('/v1/jobs', { Job: jobOf('yearly', { Type: 'batch', Periodic }) }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('yearly', { Type: 'batch', Periodic }) }, 'root');
   expect(await agent.get('/v1/job/yearly/health', 'root')).toMatchObject({ NextLaunch: '2099-01-01T04:30:00+09:00' });
   await agent.request('/v1/job/yearly', { method: 'DELETE', token: 'root' });
   expect(await agent.get('/v1/job/yearly/health', 'root')).not.toHaveProperty('NextLaunch');

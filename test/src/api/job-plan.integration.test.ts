@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ALLOCATION_WIRE } from '@steppe/domain';
 import { NODES } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, SAMPLE_TASK, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 interface Plan {
   readonly Annotations: {
@@ -15,9 +15,8 @@ interface Plan {
   readonly Diff: { readonly Type: string; readonly TaskGroups: readonly object[] } | null;
 }
 
-const TASK = jobOf('x').TaskGroups[0]?.Tasks[0];
 const withCount = (id: string, Count: number, task: object = {}) =>
-  jobOf(id, { TaskGroups: [{ Name: 'front', Count, Tasks: [{ ...TASK, ...task }] }] });
+  sampleJob(id, { TaskGroups: [{ Name: 'front', Count, Tasks: [{ ...SAMPLE_TASK, ...task }] }] });
 
 let agent: SchedulingAgent;
 beforeAll(async () => {
@@ -104,8 +103,8 @@ describe('job plan', () => {
   test('shows no difference when a job is registered again, as written or as stored', async () => {
     const Scaling = { Type: 'horizontal', Min: 1, Max: 5, Enabled: true, Policy: { cooldown: '1m' } };
     const ScalingPolicies = [{ Type: 'vertical_cpu', Max: 500, Policy: {} }];
-    const written = jobOf('scaled', {
-      TaskGroups: [{ Name: 'front', Count: 1, Scaling, Tasks: [{ ...TASK, ScalingPolicies }] }],
+    const written = sampleJob('scaled', {
+      TaskGroups: [{ Name: 'front', Count: 1, Scaling, Tasks: [{ ...SAMPLE_TASK, ScalingPolicies }] }],
     });
     expect((await agent.put('/v1/jobs', { Job: written })).status).toBe(200);
     const kept = await agent.get<typeof written>('/v1/job/scaled');
@@ -115,41 +114,41 @@ describe('job plan', () => {
   });
 
   test('counts the nodes of a system job', async () => {
-    const job = jobOf('everywhere', { Type: 'system', TaskGroups: [{ Name: 'front', Tasks: [TASK] }] });
+    const job = sampleJob('everywhere', { Type: 'system', TaskGroups: [{ Name: 'front', Tasks: [SAMPLE_TASK] }] });
     expect(updatesOf(await planOf(job))).toEqual({ Place: 1 });
   });
 
   test('rejects the same jobs as registration', async () => {
-    const bad = await agent.put('/v1/job/web/plan', { Job: jobOf('web', { Type: 'cron' }) });
+    const bad = await agent.put('/v1/job/web/plan', { Job: sampleJob('web', { Type: 'cron' }) });
     expect([bad.status, bad.text]).toEqual([500, '1 error occurred:\n\t* Invalid job type: "cron"\n\n']);
-    expect((await agent.put('/v1/job/web/plan', { Job: jobOf('else') })).text).toBe('Job ID does not match');
+    expect((await agent.put('/v1/job/web/plan', { Job: sampleJob('else') })).text).toBe('Job ID does not match');
   });
 });
 
 test('a plan names the allocations that a more important job would evict', async () => {
   const Datacenters = ['small'];
   await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(9), { datacenter: 'small' })));
-  const low = (await agent.put('/v1/jobs', { Job: jobOf('low', { Priority: 20, Datacenters }) })).json() as {
+  const low = (await agent.put('/v1/jobs', { Job: sampleJob('low', { Priority: 20, Datacenters }) })).json() as {
     JobModifyIndex: number;
   };
   const resources = { Tasks: { main: { Cpu: { CpuShares: 3_000 }, Memory: { MemoryMB: 300 } } } };
   const { allocatedResources } = ALLOCATION_WIRE.decode({ AllocatedResources: resources }, 'Allocation');
   const there = { id: uuidOf(90), name: 'low.front[0]', nodeId: uuidOf(9), jobId: 'low', taskGroup: 'front' };
   await agent.placeAllocation({ ...there, jobModifyIndex: low.JobModifyIndex, allocatedResources });
-  const Tasks = [{ ...TASK, Resources: { CPU: 2_000, MemoryMB: 300 } }];
+  const Tasks = [{ ...SAMPLE_TASK, Resources: { CPU: 2_000, MemoryMB: 300 } }];
   const system = { Type: 'system', Priority: 50, Datacenters, TaskGroups: [{ Name: 'front', Tasks }] };
-  const plan = await planOf(jobOf('important', system));
+  const plan = await planOf(sampleJob('important', system));
   expect(updatesOf(plan)).toEqual({ Place: 1, Preemptions: 1 });
   expect(plan.Annotations.PreemptedAllocs).toMatchObject([
     { ID: uuidOf(90), JobID: 'low', Name: 'low.front[0]', TaskGroup: 'front', PreemptedByAllocation: '' },
   ]);
-  expect((await planOf(jobOf('modest', { ...system, Priority: 29 }))).Annotations.PreemptedAllocs).toBeNull();
+  expect((await planOf(sampleJob('modest', { ...system, Priority: 29 }))).Annotations.PreemptedAllocs).toBeNull();
 });
 
 test('validating a job reports all errors', async () => {
-  const good = await agent.put('/v1/validate/job', { Job: jobOf('good') });
+  const good = await agent.put('/v1/validate/job', { Job: sampleJob('good') });
   expect(good.json()).toEqual({ DriverConfigValidated: true, ValidationErrors: null, Error: '', Warnings: '' });
-  const bad = await agent.put('/v1/validate/job', { Job: jobOf('bad job', { Priority: 500 }) });
+  const bad = await agent.put('/v1/validate/job', { Job: sampleJob('bad job', { Priority: 500 }) });
   expect(bad.json()).toMatchObject({
     ValidationErrors: ['Job ID contains a space', 'job priority must be between [1, 100]'],
     Error: '2 errors occurred:\n\t* Job ID contains a space\n\t* job priority must be between [1, 100]\n\n',
@@ -157,24 +156,26 @@ test('validating a job reports all errors', async () => {
 });
 
 test('validating a job reports everything for which it could not be registered', async () => {
-  await agent.put('/v1/jobs', { Job: jobOf('taken') });
+  await agent.put('/v1/jobs', { Job: sampleJob('taken') });
   const Scaling = { Type: 'horizontal', Min: 1, Max: 5, Enabled: true, Policy: {} };
   const errorsOf = async (job: object) =>
     ((await agent.put('/v1/validate/job', { Job: job })).json() as { ValidationErrors: unknown }).ValidationErrors;
-  expect(await errorsOf(jobOf('far', { Region: 'mars' }))).toEqual([
+  expect(await errorsOf(sampleJob('far', { Region: 'mars' }))).toEqual([
     'job "far" is for region "mars", but this server is in "global"',
   ]);
-  expect(await errorsOf(jobOf('taken', { Type: 'batch' }))).toEqual([
+  expect(await errorsOf(sampleJob('taken', { Type: 'batch' }))).toEqual([
     'cannot update job from type "service" to "batch"',
   ]);
   expect(
-    await errorsOf(jobOf('wide', { Type: 'system', TaskGroups: [{ Name: 'front', Scaling, Tasks: [TASK] }] })),
+    await errorsOf(
+      sampleJob('wide', { Type: 'system', TaskGroups: [{ Name: 'front', Scaling, Tasks: [SAMPLE_TASK] }] }),
+    ),
   ).toEqual(['Task groups with job type system do not support scaling blocks']);
 });
 
 test('answers for a job with as many groups as allowed, and refuses more', async () => {
   const withGroups = (length: number) =>
-    jobOf('wide', { TaskGroups: Array.from({ length }, (_, i) => ({ Name: `g${i}`, Tasks: [TASK] })) });
+    sampleJob('wide', { TaskGroups: Array.from({ length }, (_, i) => ({ Name: `g${i}`, Tasks: [SAMPLE_TASK] })) });
   const { Diff } = await planOf(withGroups(1_000));
   expect(Diff?.TaskGroups).toHaveLength(1_000);
   expect(Diff?.TaskGroups[0]).toMatchObject({ Name: 'g0', Type: 'Added', Tasks: [{ Name: 'main', Type: 'Added' }] });
@@ -192,7 +193,7 @@ test.each([
   [260_000, 'its JSON has more than 500000 values'],
 ])('refuses a group of %i tasks on every path', async (length, problem) => {
   const Tasks = Array.from({ length }, () => ({ Name: 't', Driver: 'x' }));
-  const Job = jobOf('tall', { TaskGroups: [{ Name: 'g', Tasks }] });
+  const Job = sampleJob('tall', { TaskGroups: [{ Name: 'g', Tasks }] });
   for (const path of ['/v1/job/tall/plan', '/v1/job/tall', '/v1/jobs']) {
     expect(await agent.put(path, { Job })).toMatchObject({ status: 400, text: `the job is too large: ${problem}` });
   }
@@ -209,7 +210,7 @@ test('refuses a job file that generates too many tasks', async () => {
 
 test('refuses a job that no node could receive', async () => {
   const Templates = [{ DestPath: 'a', EmbeddedTmpl: 'a'.repeat(4 * 1_024 * 1_024) }];
-  const Job = jobOf('bulky', { TaskGroups: [{ Name: 'g', Tasks: [{ ...TASK, Templates }] }] });
+  const Job = sampleJob('bulky', { TaskGroups: [{ Name: 'g', Tasks: [{ ...SAMPLE_TASK, Templates }] }] });
   expect((await agent.put('/v1/jobs', { Job })).text).toContain(
     'exceeds 4194304 bytes, the most that a node can receive',
   );

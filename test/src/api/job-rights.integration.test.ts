@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
@@ -21,7 +21,7 @@ beforeAll(async () => {
   });
   await agent.put('/v1/namespace', { Name: 'team' }, 'root');
   for (const namespace of ['default', 'team']) {
-    const job = jobOf('web', { Namespace: namespace });
+    const job = sampleJob('web', { Namespace: namespace });
     expect((await agent.put('/v1/jobs', { Job: job }, 'root')).status).toBe(200);
   }
   await agent.placeAllocation({ id: uuidOf(1), jobId: 'web', nodeId: uuidOf(9), clientStatus: 'running' });
@@ -93,10 +93,12 @@ test.each<[Token, string, number]>([
   ['lister', 'team', 403],
   ['', 'default', 403],
 ])('"%s" registers a job in %s: %i', async (token, Namespace, status) => {
-  const body = JSON.stringify({ Job: jobOf('mine', { Namespace }) });
+  const body = JSON.stringify({ Job: sampleJob('mine', { Namespace }) });
   expect(await statusOf(token, '/v1/jobs', { method: 'PUT', body })).toBe(status);
   // The namespace of the request takes precedence over that of the job.
-  const elsewhere = JSON.stringify({ Job: jobOf('mine', { Namespace: Namespace === 'team' ? 'default' : 'team' }) });
+  const elsewhere = JSON.stringify({
+    Job: sampleJob('mine', { Namespace: Namespace === 'team' ? 'default' : 'team' }),
+  });
   const path = `/v1/job/mine?namespace=${Namespace}`;
   expect(await statusOf(token, path, { method: 'PUT', body: elsewhere })).toBe(status);
   const planned = await statusOf(token, `/v1/job/mine/plan?namespace=${Namespace}`, { method: 'PUT', body: elsewhere });

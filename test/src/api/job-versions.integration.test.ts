@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
@@ -24,7 +24,7 @@ beforeAll(async () => {
     tokens: TOKENS,
     settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 0 } },
   });
-  for (const Priority of [40, 50]) await agent.put('/v1/jobs', { Job: jobOf('web', { Priority }) }, 'root');
+  for (const Priority of [40, 50]) await agent.put('/v1/jobs', { Job: sampleJob('web', { Priority }) }, 'root');
 });
 afterAll(() => agent.stop());
 

@@ -2,8 +2,9 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
+import { jobSpec } from '@steppe/testing';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { SAMPLE_GROUP, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const WRITER = 'namespace "*" { policy = "write" }';
 const TOKENS = { writer: WRITER, mounter: `${WRITER} host_volume "private" { policy = "write" }` };
@@ -40,8 +41,7 @@ class Stage {
   }
 
   job(group: object, rest: object = {}): object {
-    const job = jobOf('web', rest);
-    return { Job: { ...job, TaskGroups: job.TaskGroups.map((each) => ({ ...each, ...group })) } };
+    return { Job: jobSpec('web', { job: rest, group: { ...SAMPLE_GROUP, ...group } }) };
   }
 
   async register(...versions: readonly object[]): Promise<void> {

@@ -3,7 +3,7 @@ import type { JobDiff } from '@steppe/domain';
 import { DEFAULT_SCHEDULER_CONFIGURATION, JOB_WIRE } from '@steppe/domain';
 import { JOB_VERSIONS, JOBS, SCHEDULER_CONFIGURATION } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { SAMPLE_GROUP, SAMPLE_TASK, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 interface Written {
   readonly EvalID: string;
@@ -43,7 +43,7 @@ const evalOf = ({ EvalID }: Written): Promise<Eval> => agent.get(`/v1/evaluation
 
 describe('registering a job', () => {
   test('stores the job with all defaults, and its evaluation, in the same write', async () => {
-    const reply = await agent.put('/v1/jobs', { Job: jobOf('web') });
+    const reply = await agent.put('/v1/jobs', { Job: sampleJob('web') });
     const written = reply.json() as Written;
     expect(reply.headers.get('x-nomad-index')).toBe(`${written.JobModifyIndex}`);
     expect(written.EvalCreateIndex).toBe(written.JobModifyIndex);
@@ -72,13 +72,13 @@ describe('registering a job', () => {
   });
 
   test('without changes creates an evaluation but no new version', async () => {
-    const first = await register(jobOf('same'));
-    const second = await register(jobOf('same'));
+    const first = await register(sampleJob('same'));
+    const second = await register(sampleJob('same'));
     expect(second.JobModifyIndex).toBe(first.JobModifyIndex);
     expect(second.EvalID).not.toBe(first.EvalID);
     expect(second.EvalCreateIndex).toBeGreaterThan(first.EvalCreateIndex);
     expect(await agent.get<JobShape>('/v1/job/same')).toMatchObject({ Version: 0 });
-    const third = await register(jobOf('same', { Priority: 70 }), { EvalPriority: 80 });
+    const third = await register(sampleJob('same', { Priority: 70 }), { EvalPriority: 80 });
     expect(third.JobModifyIndex).toBeGreaterThan(first.JobModifyIndex);
     expect(await evalOf(third)).toMatchObject({ Priority: 80 });
     const { Versions } = await agent.get<{ Versions: readonly JobShape[] }>('/v1/job/same/versions');
@@ -87,11 +87,10 @@ describe('registering a job', () => {
   });
 
   test('stores parts that Steppe does not support, and warns about their effect', async () => {
-    const [group] = jobOf('x').TaskGroups;
-    const tasks = [{ ...group?.Tasks[0], Consul: { Cluster: 'default' } }];
+    const tasks = [{ ...SAMPLE_TASK, Consul: { Cluster: 'default' } }];
     const volumes = { data: { Name: 'data', Type: 'host', Source: 'shared' } };
-    const Job = jobOf('ahead', {
-      TaskGroups: [{ ...group, Volumes: volumes, Tasks: tasks }],
+    const Job = sampleJob('ahead', {
+      TaskGroups: [{ ...SAMPLE_GROUP, Volumes: volumes, Tasks: tasks }],
       UI: { Description: 'b' },
     });
     const Warnings =
@@ -111,7 +110,7 @@ describe('registering a job', () => {
     ['periodic', { Periodic: { Specs: ['@daily'] } }],
     ['parameterized', { ParameterizedJob: { Payload: 'required' } }],
   ])('stores a %s job, and starts only what is launched from it', async (kind, launches) => {
-    const Job = jobOf(kind, { Type: 'batch', ...launches });
+    const Job = sampleJob(kind, { Type: 'batch', ...launches });
     const reply = await agent.put('/v1/jobs', { Job });
     expect(reply.json()).toMatchObject({ EvalID: '', EvalCreateIndex: 0, Warnings: '' });
     expect(await agent.get(`/v1/job/${kind}`)).toMatchObject({ Status: 'running', ...launches });
@@ -125,9 +124,10 @@ describe('registering a job', () => {
 
   test('with the JSON returned by the API creates no new version', async () => {
     const Networks = [{ Mode: 'host', DynamicPorts: [{ Label: 'http' }] }];
-    const [group] = jobOf('x').TaskGroups;
-    const tasks = [{ ...group?.Tasks[0], KillSignal: 'SIGINT', Services: [{ Provider: 'nomad', PortLabel: 'http' }] }];
-    await register(jobOf('back', { TaskGroups: [{ ...group, Networks, Tasks: tasks, Scaling: { Max: 5 } }] }));
+    const tasks = [{ ...SAMPLE_TASK, KillSignal: 'SIGINT', Services: [{ Provider: 'nomad', PortLabel: 'http' }] }];
+    await register(
+      sampleJob('back', { TaskGroups: [{ ...SAMPLE_GROUP, Networks, Tasks: tasks, Scaling: { Max: 5 } }] }),
+    );
     const read = await agent.get<JobShape>('/v1/job/back');
     await register(read);
     expect(await agent.get<JobShape>('/v1/job/back')).toEqual(read);
@@ -135,12 +135,12 @@ describe('registering a job', () => {
 
   test('creates no new version of a job stored by an earlier version of Steppe', async () => {
     const key = { namespace: 'default', id: 'kept' };
-    const { TaskGroups } = jobOf('kept');
+    const TaskGroups = [SAMPLE_GROUP];
     const [group] = TaskGroups;
     // Without the fields that were added since.
     const job = JOB_WIRE.decode(
       {
-        ...jobOf('kept', { Name: 'kept', Type: 'service', Region: 'global', Namespace: 'default', Priority: 50 }),
+        ...sampleJob('kept', { Name: 'kept', Type: 'service', Region: 'global', Namespace: 'default', Priority: 50 }),
         Datacenters: ['*'],
         NodePool: 'default',
         TaskGroups: [{ ...group, Networks: [{ Mode: 'host', DynamicPorts: [{ Label: 'http' }] }] }],
@@ -151,13 +151,15 @@ describe('registering a job', () => {
       tx.put(JOB_VERSIONS, job);
       tx.put(JOBS, { ...key, version: 0, status: 'pending' });
     });
-    await register(jobOf('kept', { TaskGroups: [{ ...group, Networks: [{ DynamicPorts: [{ Label: 'http' }] }] }] }));
+    await register(
+      sampleJob('kept', { TaskGroups: [{ ...group, Networks: [{ DynamicPorts: [{ Label: 'http' }] }] }] }),
+    );
     expect(await agent.get<JobShape>('/v1/job/kept')).toMatchObject({ Version: 0 });
   });
 
   test('can require the current modify index', async () => {
     const enforce = (index: number, id = 'enforced') =>
-      agent.put('/v1/jobs', { Job: jobOf(id), EnforceIndex: true, JobModifyIndex: index });
+      agent.put('/v1/jobs', { Job: sampleJob(id), EnforceIndex: true, JobModifyIndex: index });
     expect((await enforce(7)).text).toBe('Enforcing job modify index 7: job does not exist');
     const created = await enforce(0);
     const { JobModifyIndex: index } = created.json() as Written;
@@ -171,16 +173,15 @@ describe('registering a job', () => {
   });
 
   test('can preserve the counts of groups', async () => {
-    await register(jobOf('counted', { TaskGroups: [{ ...jobOf('x').TaskGroups[0], Count: 5 }] }));
-    await register(jobOf('counted', { Priority: 60 }), { PreserveCounts: true });
+    await register(sampleJob('counted', { TaskGroups: [{ ...SAMPLE_GROUP, Count: 5 }] }));
+    await register(sampleJob('counted', { Priority: 60 }), { PreserveCounts: true });
     expect(await agent.get<JobShape>('/v1/job/counted')).toMatchObject({ Version: 1, TaskGroups: [{ Count: 5 }] });
   });
 
   test('can preserve the resources of tasks', async () => {
-    const [group] = jobOf('x').TaskGroups;
     const withCpu = (CPU: number) =>
-      jobOf('sized', {
-        TaskGroups: [{ ...group, Count: 1, Tasks: [{ ...group?.Tasks[0], Resources: { CPU, MemoryMB: 20 } }] }],
+      sampleJob('sized', {
+        TaskGroups: [{ ...SAMPLE_GROUP, Count: 1, Tasks: [{ ...SAMPLE_TASK, Resources: { CPU, MemoryMB: 20 } }] }],
       });
     await register(withCpu(200));
     await register(withCpu(400), { PreserveResources: true });
@@ -198,35 +199,40 @@ describe('registering a job', () => {
   test.each([
     [{}, 400, 'Job must be specified'],
     [{ Job: { Name: 'x' } }, 400, "Job ID hasn't been provided"],
-    [{ Job: jobOf('bad', { Type: 'cron' }) }, 500, '1 error occurred:\n\t* Invalid job type: "cron"\n\n'],
-    [{ Job: jobOf('bad', { Priority: 'high' }) }, 400, 'Job.Priority must be an integer, got "high"'],
-    [{ Job: jobOf('bad', { TaskGroups: [null] }) }, 400, 'Job.TaskGroups[0] must be an object, got null'],
+    [{ Job: sampleJob('bad', { Type: 'cron' }) }, 500, '1 error occurred:\n\t* Invalid job type: "cron"\n\n'],
+    [{ Job: sampleJob('bad', { Priority: 'high' }) }, 400, 'Job.Priority must be an integer, got "high"'],
+    [{ Job: sampleJob('bad', { TaskGroups: [null] }) }, 400, 'Job.TaskGroups[0] must be an object, got null'],
     [
-      { Job: jobOf('bad', { Type: 'system', TaskGroups: [{ ...jobOf('x').TaskGroups[0], Scaling: { Max: 1 } }] }) },
+      {
+        Job: sampleJob('bad', {
+          Type: 'system',
+          TaskGroups: [{ ...SAMPLE_GROUP, Scaling: { Max: 1 } }],
+        }),
+      },
       400,
       'Task groups with job type system do not support scaling blocks',
     ],
     [
-      { Job: jobOf('bad', { Namespace: 'nowhere' }) },
+      { Job: sampleJob('bad', { Namespace: 'nowhere' }) },
       500,
       '1 error occurred:\n\t* job "bad" is in nonexistent namespace "nowhere"\n\n',
     ],
     [
-      { Job: jobOf('bad', { NodePool: 'gpu' }) },
+      { Job: sampleJob('bad', { NodePool: 'gpu' }) },
       500,
       '1 error occurred:\n\t* job "bad" is in nonexistent node pool "gpu"\n\n',
     ],
     [
-      { Job: jobOf('bad', { Region: 'mars' }) },
+      { Job: sampleJob('bad', { Region: 'mars' }) },
       500,
       '1 error occurred:\n\t* job "bad" is for region "mars", but this server is in "global"\n\n',
     ],
     [
-      { Job: jobOf('bad', { TaskGroups: [{ ...jobOf('x').TaskGroups[0], Count: 50_001 }] }) },
+      { Job: sampleJob('bad', { TaskGroups: [{ ...SAMPLE_GROUP, Count: 50_001 }] }) },
       500,
       '1 error occurred:\n\t* total count was greater than configured job_max_count: 50001 > 50000\n\n',
     ],
-    [{ Job: jobOf('bad'), EvalPriority: 101 }, 400, 'Eval priority must be between 1 and 100 inclusively'],
+    [{ Job: sampleJob('bad'), EvalPriority: 101 }, 400, 'Eval priority must be between 1 and 100 inclusively'],
   ])('rejects an invalid job with the reason: %#', async (body, status, text) => {
     const reply = await agent.put('/v1/jobs', body);
     expect([reply.status, reply.text]).toEqual([status, text]);
@@ -234,9 +240,9 @@ describe('registering a job', () => {
   });
 
   test('requires the id in the path, which may contain slashes, encoded or not', async () => {
-    expect((await agent.put('/v1/job/other', { Job: jobOf('team/api') })).text).toBe('Job ID does not match name');
+    expect((await agent.put('/v1/job/other', { Job: sampleJob('team/api') })).text).toBe('Job ID does not match name');
     for (const path of ['/v1/job/team/api', '/v1/job/team%2Fapi']) {
-      expect((await agent.put(path, { Job: jobOf('team/api') })).status).toBe(200);
+      expect((await agent.put(path, { Job: sampleJob('team/api') })).status).toBe(200);
       expect(await agent.get<JobShape>(path)).toMatchObject({ ID: 'team/api' });
       expect(await agent.get<readonly Eval[]>(`${path}/evaluations`)).not.toEqual([]);
     }
@@ -247,12 +253,12 @@ describe('registering a job', () => {
     await guarded.state.transact((tx) =>
       tx.put(SCHEDULER_CONFIGURATION, { ...DEFAULT_SCHEDULER_CONFIGURATION, rejectJobRegistration: true }),
     );
-    const refused = await guarded.put('/v1/jobs', { Job: jobOf('web') }, 'dev');
+    const refused = await guarded.put('/v1/jobs', { Job: sampleJob('web') }, 'dev');
     expect([refused.status, refused.text]).toEqual([
       403,
       'Job registration, dispatch, and scale are disabled by the scheduler configuration',
     ]);
-    expect((await guarded.put('/v1/jobs', { Job: jobOf('web') }, 'root')).status).toBe(200);
+    expect((await guarded.put('/v1/jobs', { Job: sampleJob('web') }, 'root')).status).toBe(200);
     const scaled = await guarded.put('/v1/job/web/scale', { Count: 3, Target: { Group: 'front' } }, 'dev');
     expect(scaled.status).toBe(403);
     await guarded.stop();
@@ -262,7 +268,7 @@ describe('registering a job', () => {
 describe('the source of a job', () => {
   test('is stored with its version and deleted with the job', async () => {
     const submission = { Source: 'job "told" {}', Format: 'hcl2', VariableFlags: { a: 'b' }, Variables: '' };
-    await register(jobOf('written'), { Submission: submission });
+    await register(sampleJob('written'), { Submission: submission });
     expect(await agent.get('/v1/job/written/submission?version=0')).toMatchObject({
       ...submission,
       Namespace: 'default',
@@ -278,11 +284,11 @@ describe('the source of a job', () => {
   test('is kept by later versions, and returns with an earlier one', async () => {
     const sourceOf = async (version: number) =>
       (await agent.get<{ Source: string }>(`/v1/job/sourced/submission?version=${version}`)).Source;
-    await register(jobOf('sourced'), { Submission: { Source: 'first', Format: 'hcl2' } });
-    await register(jobOf('sourced', { Priority: 51 }), { Submission: { Source: 'second', Format: 'hcl2' } });
+    await register(sampleJob('sourced'), { Submission: { Source: 'first', Format: 'hcl2' } });
+    await register(sampleJob('sourced', { Priority: 51 }), { Submission: { Source: 'second', Format: 'hcl2' } });
     await agent.request('/v1/job/sourced', { method: 'DELETE' });
     await agent.put('/v1/job/sourced/scale', { Count: 4, Target: { Group: 'front' } });
-    await register(jobOf('sourced', { Priority: 52 }));
+    await register(sampleJob('sourced', { Priority: 52 }));
     await agent.put('/v1/job/sourced/revert', { JobID: 'sourced', JobVersion: 0 });
     expect(await Promise.all([0, 1, 2, 3, 4, 5].map(sourceOf))).toEqual([
       'first',
@@ -296,7 +302,7 @@ describe('the source of a job', () => {
 
   test('is omitted if it is too large, and the job is registered without it', async () => {
     const submission = { Source: 'a'.repeat(1_200_000), Format: 'hcl2' };
-    const reply = await agent.put('/v1/jobs', { Job: jobOf('long'), Submission: submission });
+    const reply = await agent.put('/v1/jobs', { Job: sampleJob('long'), Submission: submission });
     expect(reply.json()).toMatchObject({
       Warnings: '1 warning:\n\n* job source size of 1.2 MB exceeds maximum of 1.0 MB and will be discarded',
     });
@@ -331,7 +337,9 @@ describe('the source of a job', () => {
 });
 
 test('rejects a job that is too large and explains the limit', async () => {
-  const reply = await agent.put('/v1/jobs', { Job: jobOf('large', { Meta: { text: 'x'.repeat(8 * 1_024 * 1_024) } }) });
+  const reply = await agent.put('/v1/jobs', {
+    Job: sampleJob('large', { Meta: { text: 'x'.repeat(8 * 1_024 * 1_024) } }),
+  });
   expect([reply.status, reply.text]).toEqual([
     413,
     'the job is too large: its JSON, including the submitted source, exceeds 8 MiB',
@@ -340,18 +348,18 @@ test('rejects a job that is too large and explains the limit', async () => {
 
 describe('stopping a job', () => {
   test('marks it as stopped and creates an evaluation that stops its allocations', async () => {
-    const { JobModifyIndex } = await register(jobOf('batch', { Type: 'batch', Priority: 30 }));
+    const { JobModifyIndex } = await register(sampleJob('batch', { Type: 'batch', Priority: 30 }));
     const stopped = (await agent.request('/v1/job/batch?eval_priority=90', { method: 'DELETE' })).json() as Written;
     expect(stopped.JobModifyIndex).toBeGreaterThan(JobModifyIndex);
     expect(await evalOf(stopped)).toMatchObject({ Type: 'service', TriggeredBy: 'job-deregister', Priority: 90 });
     expect(await agent.get<JobShape>('/v1/job/batch')).toMatchObject({ Stop: true, Version: 1 });
     // Registering the job again starts it.
-    await register(jobOf('batch', { Type: 'batch', Priority: 30 }));
+    await register(sampleJob('batch', { Type: 'batch', Priority: 30 }));
     expect(await agent.get<JobShape>('/v1/job/batch')).toMatchObject({ Stop: false, Version: 2 });
   });
 
   test('with purge deletes the job and its allocations, but not its evaluations', async () => {
-    const { JobModifyIndex: jobModifyIndex } = await register(jobOf('purged'));
+    const { JobModifyIndex: jobModifyIndex } = await register(sampleJob('purged'));
     const alloc = { jobId: 'purged', taskGroup: 'front', jobModifyIndex } as const;
     await agent.placeAllocation({ ...alloc, id: uuidOf(21), clientStatus: 'running' });
     await agent.placeAllocation({ ...alloc, id: uuidOf(22), clientStatus: 'complete' });
@@ -382,14 +390,14 @@ describe('stopping a job', () => {
     ['DELETE', 'dispatch', 405],
     ['DELETE', 'summary', 405],
   ])('is not what %s …/%s does: %i', async (method, path, status) => {
-    await register(jobOf('below'));
+    await register(sampleJob('below'));
     const before = agent.jobsIndex();
     expect((await agent.request(`/v1/job/below/${path}`, { method })).status).toBe(status);
     expect(agent.jobsIndex()).toBe(before);
   });
 
   test('can stop its tasks without the shutdown delay', async () => {
-    const { JobModifyIndex } = await register(jobOf('hurried'));
+    const { JobModifyIndex } = await register(sampleJob('hurried'));
     const { id } = await agent.placeAllocation({
       id: uuidOf(1),
       jobId: 'hurried',
@@ -404,7 +412,7 @@ describe('stopping a job', () => {
 
 describe('changing a job', () => {
   test('scaling creates a version with the new count', async () => {
-    await register(jobOf('scaled'));
+    await register(sampleJob('scaled'));
     const written = (
       await agent.put('/v1/job/scaled/scale', { Count: 4, Target: { Namespace: 'default', Group: 'front' } })
     ).json() as Written;
@@ -421,7 +429,7 @@ describe('changing a job', () => {
   });
 
   test('stores the messages of the scalings of a group, newest first, until the job is purged', async () => {
-    const { JobModifyIndex } = await register(jobOf('told'));
+    const { JobModifyIndex } = await register(sampleJob('told'));
     const eventsOf = async (group: string) => {
       const status = await agent.get<{ TaskGroups: Record<string, { Events: readonly object[] | null }> }>(
         '/v1/job/told/scale',
@@ -462,7 +470,7 @@ describe('changing a job', () => {
       `Enforcing job modify index ${JobModifyIndex}: job exists with conflicting job modify index: ${up.JobModifyIndex}`,
     ]);
     await agent.request('/v1/job/told?purge=true', { method: 'DELETE' });
-    await register(jobOf('told'));
+    await register(sampleJob('told'));
     expect(await eventsOf('front')).toBeNull();
   });
 
@@ -482,14 +490,14 @@ describe('changing a job', () => {
     [{ Count: 1, Target: { Group: 'back' } }, 400, 'task group "back" specified for scaling does not exist in job'],
     [{ Count: 1, Target: { Group: 'front', Namespace: 'other' } }, 400, 'namespace in payload did not match header'],
   ])('rejects an invalid scaling with the reason: %#', async (body, status, text) => {
-    await register(jobOf('scaled-badly'));
+    await register(sampleJob('scaled-badly'));
     const reply = await agent.put('/v1/job/scaled-badly/scale', body);
     expect([reply.status, reply.text]).toEqual([status, text]);
   });
 
   test('reverting registers an older version again', async () => {
-    await register(jobOf('reverted', { Priority: 40 }));
-    await register(jobOf('reverted', { Priority: 60 }));
+    await register(sampleJob('reverted', { Priority: 40 }));
+    await register(sampleJob('reverted', { Priority: 60 }));
     const revert = (body: object) => agent.put('/v1/job/reverted/revert', { JobID: 'reverted', ...body });
     expect((await revert({ JobVersion: 1 })).text).toBe("can't revert to current version");
     expect((await revert({ JobVersion: 9 })).text).toBe('job "reverted" in namespace "default" at version 9 not found');
@@ -501,7 +509,7 @@ describe('changing a job', () => {
   });
 
   test('versions are compared with the one before, or all with one that the request names', async () => {
-    for (const Priority of [40, 50, 60]) await register(jobOf('compared', { Priority }));
+    for (const Priority of [40, 50, 60]) await register(sampleJob('compared', { Priority }));
     const changes = async (query: string) => {
       const path = `/v1/job/compared/versions?${query}`;
       const { Diffs } = await agent.get<{ readonly Diffs: readonly JobDiff[] | null }>(path);
@@ -518,13 +526,13 @@ describe('changing a job', () => {
     ['diffs=true&diff_version=9', 404, 'version 9 not found'],
     ['diffs=true&diff_version=0&diff_tag=none', 404, 'tag "none" not found'],
   ])('versions are not compared by %s', async (query, status, text) => {
-    await register(jobOf('incomparable'));
+    await register(sampleJob('incomparable'));
     const reply = await agent.request(`/v1/job/incomparable/versions?${query}`);
     expect([reply.status, reply.text]).toEqual([status, text]);
   });
 
   test('a forced evaluation can also replace failed allocations', async () => {
-    const { JobModifyIndex } = await register(jobOf('evaluated'));
+    const { JobModifyIndex } = await register(sampleJob('evaluated'));
     const { id } = await agent.placeAllocation({
       id: uuidOf(2),
       jobId: 'evaluated',
@@ -546,7 +554,7 @@ describe('changing a job', () => {
 describe('reading jobs', () => {
   test('returns no services', async () => {
     const task = { Name: 'main', Driver: 'raw_exec', Services: [{ Name: 'x' }] };
-    await register(jobOf('served', { TaskGroups: [{ Name: 'front', Tasks: [task] }] }));
+    await register(sampleJob('served', { TaskGroups: [{ Name: 'front', Tasks: [task] }] }));
     expect(await agent.get('/v1/job/served/services')).toEqual([]);
   });
 
@@ -556,7 +564,7 @@ describe('reading jobs', () => {
       { Name: 'date', Command: '/bin/date' },
     ];
     const task = { Name: 'main', Driver: 'raw_exec', Actions };
-    await register(jobOf('active', { TaskGroups: [{ Name: 'front', Tasks: [task] }] }));
+    await register(sampleJob('active', { TaskGroups: [{ Name: 'front', Tasks: [task] }] }));
     const place = { TaskName: 'main', TaskGroupName: 'front' };
     expect(await agent.get('/v1/job/active/actions')).toEqual([
       { ...place, Name: 'list', Command: '/bin/ls', Args: ['-l'] },
@@ -570,7 +578,7 @@ describe('reading jobs', () => {
   });
 
   test('lists jobs with a summary, by prefix and page', async () => {
-    for (const id of ['page-a', 'page-b', 'page-c']) await register(jobOf(id));
+    for (const id of ['page-a', 'page-b', 'page-c']) await register(sampleJob(id));
     const { JobModifyIndex } = await agent.get<JobShape>('/v1/job/page-a');
     const common = { jobId: 'page-a', taskGroup: 'front', jobModifyIndex: JobModifyIndex };
     await agent.placeAllocation({ id: uuidOf(3), clientStatus: 'running', ...common });
@@ -607,7 +615,7 @@ describe('reading jobs', () => {
   });
 
   test('every read returns its index', async () => {
-    await register(jobOf('told'));
+    await register(sampleJob('told'));
     for (const path of [
       '/v1/jobs',
       '/v1/job/told',
@@ -625,7 +633,7 @@ describe('reading jobs', () => {
   });
 
   test('does not count the allocations of a purged job with the same name', async () => {
-    const { JobModifyIndex } = await register(jobOf('again'));
+    const { JobModifyIndex } = await register(sampleJob('again'));
     await agent.placeAllocation({
       id: uuidOf(7),
       jobId: 'again',
@@ -634,13 +642,13 @@ describe('reading jobs', () => {
       jobModifyIndex: JobModifyIndex,
     });
     await agent.request('/v1/job/again?purge=true', { method: 'DELETE' });
-    await register(jobOf('again'));
+    await register(sampleJob('again'));
     expect(await agent.get('/v1/job/again/allocations?all=true')).toEqual([]);
     expect(await agent.get('/v1/job/again/summary')).toMatchObject({ Summary: { front: { Complete: 0 } } });
   });
 
   test('shows allocations of an earlier job with the same name only on request', async () => {
-    await register(jobOf('later'));
+    await register(sampleJob('later'));
     const { id } = await agent.placeAllocation({ id: uuidOf(8), jobId: 'later', jobModifyIndex: 1 });
     expect(await agent.get('/v1/job/later/allocations')).toEqual([]);
     expect(await agent.get('/v1/job/later/allocations?all=true')).toMatchObject([{ ID: id }]);
@@ -649,12 +657,12 @@ describe('reading jobs', () => {
   });
 
   test('a blocking read is woken only by a change of its own job', async () => {
-    const { JobModifyIndex } = await register(jobOf('watched'));
+    const { JobModifyIndex } = await register(sampleJob('watched'));
     const { headers } = await agent.request('/v1/job/watched');
     const index = Number(headers.get('x-nomad-index'));
     const waiting = agent.request(`/v1/job/watched?index=${index}&wait=20s`);
-    await register(jobOf('unwatched'));
-    const changed = await register(jobOf('watched', { Priority: 66 }));
+    await register(sampleJob('unwatched'));
+    const changed = await register(sampleJob('watched', { Priority: 66 }));
     const reply = await waiting;
     expect(reply.json()).toMatchObject({ Priority: 66 });
     expect(Number(reply.headers.get('x-nomad-index'))).toBe(changed.JobModifyIndex);

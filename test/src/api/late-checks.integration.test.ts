@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { secretOf } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const SECRET = json('secret');
 const DENIED = plainText(403, 'denied');
@@ -50,7 +50,7 @@ beforeAll(async () => {
   });
   await agent.put('/v1/namespace', { Name: 'team' }, 'root');
   await agent.put('/v1/var/hidden', { Items: { key: 'hidden' } }, 'root');
-  await agent.put('/v1/jobs', { Job: jobOf('hidden') }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('hidden') }, 'root');
 });
 afterAll(() => agent.stop());
 

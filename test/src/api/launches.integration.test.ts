@@ -3,7 +3,7 @@ import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
 import { startDevAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
 import { shellTask } from './running-job.js';
 
 interface Stub {
@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => agent.stop());
 
 const register = async (id: string, changes: object): Promise<void> => {
-  const reply = await agent.put('/v1/jobs', { Job: jobOf(id, { Type: 'batch', ...changes }) });
+  const reply = await agent.put('/v1/jobs', { Job: sampleJob(id, { Type: 'batch', ...changes }) });
   expect([reply.status, reply.json()]).toMatchObject([200, { EvalID: '', EvalCreateIndex: 0, Warnings: '' }]);
 };
 const NEVER = { Specs: ['0 0 1 1 * 2099'] };
@@ -27,7 +27,7 @@ const NEVER = { Specs: ['0 0 1 1 * 2099'] };
 describe('a periodic job', () => {
   test('tells in its plan when it is launched next', async () => {
     const next = async (Periodic: object | undefined): Promise<unknown> => {
-      const reply = await agent.put('/v1/job/planned/plan', { Job: jobOf('planned', { Type: 'batch', Periodic }) });
+      const reply = await agent.put('/v1/job/planned/plan', { Job: sampleJob('planned', { Type: 'batch', Periodic }) });
       return (reply.json() as { NextPeriodicLaunch: unknown }).NextPeriodicLaunch;
     };
     expect(await next(NEVER)).toBe('2099-01-01T00:00:00Z');
@@ -59,7 +59,7 @@ describe('a periodic job', () => {
     ['plain', 400, "can't force launch non-periodic job"],
     ['off', 400, 'force launch for job "off" failed: can\'t force run non-tracked job "off" (default)'],
   ])('%s is not launched: %i %s', async (id, status, text) => {
-    await agent.put('/v1/jobs', { Job: jobOf('plain') });
+    await agent.put('/v1/jobs', { Job: sampleJob('plain') });
     await register('off', { Periodic: { ...NEVER, Enabled: false } });
     const reply = await agent.put(`/v1/job/${id}/periodic/force`);
     expect([reply.status, reply.text]).toEqual([status, text]);
@@ -119,7 +119,7 @@ describe('a parameterized job', () => {
   });
 
   test('cannot be imitated by registering its child', async () => {
-    const Job = jobOf('fake', { Type: 'batch', Dispatched: true, ParentID: 'import' });
+    const Job = sampleJob('fake', { Type: 'batch', Dispatched: true, ParentID: 'import' });
     const reply = await agent.put('/v1/jobs', { Job });
     expect([reply.status, reply.text]).toEqual([500, "job can't be submitted with 'Dispatched' set"]);
     await agent.put('/v1/jobs', { Job: { ...Job, Dispatched: false } });
@@ -130,7 +130,7 @@ describe('a parameterized job', () => {
 test('the task of a dispatched job gets the payload as a file, and the metadata as variables', async () => {
   const dev = await startDevAgent({ modules: [realTasksModule] });
   const script = 'cat $NOMAD_TASK_DIR/in/put.txt; echo "who=$NOMAD_META_who WHY=$NOMAD_META_WHY $NOMAD_JOB_PARENT_ID"';
-  const Job = jobOf('import', {
+  const Job = sampleJob('import', {
     Type: 'batch',
     ParameterizedJob: { MetaRequired: ['who'], MetaOptional: ['why'] },
     Meta: { why: 'of the parent' },

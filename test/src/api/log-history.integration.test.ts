@@ -1,11 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import { FrameReader } from '@steppe/log-stream';
 import type { Logger as LoggerType } from '@steppe/runtime';
 import { Logger } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ObservedClock } from '../kit/observed-clock.js';
 import type { TestAgent } from '../kit/test-agent.js';
@@ -13,8 +12,7 @@ import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 import type { OpenStream } from './open-stream.js';
 import { openStream } from './open-stream.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-history-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = createTempDirectory();
 
 const streams: OpenStream[] = [];
 afterEach(() => {

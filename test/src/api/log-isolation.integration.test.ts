@@ -1,12 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import type { LogHub as LogHubType } from '@steppe/log-stream';
 import { DefaultLogHub } from '@steppe/log-stream/di';
 import { ContainerModule } from 'inversify';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get as httpGet } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';
 import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
@@ -88,7 +87,7 @@ afterEach(() => {
 });
 
 describe('limits on the number of streams', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-slots-'));
+  const directory = createTempDirectory();
   let agent: TestAgent;
   let hub: LogHubType;
   beforeAll(async () => {
@@ -99,7 +98,6 @@ describe('limits on the number of streams', () => {
       settings: { logStream: { maxPerToken: 3, maxTotal: 5 }, ...NO_RING },
     }));
   });
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   const open = async (token: string, search = ''): Promise<number> => {
     const stream = await openStream(agent, `/v1/agent/monitor?${search}`, { token });

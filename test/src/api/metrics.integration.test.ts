@@ -4,7 +4,7 @@ import { realTasksModule } from '../kit/real-tasks.js';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 const HOST = 'host';
 const NODE = [HOST, 'datacenter', 'node_class', 'node_id', 'node_pool', 'node_scheduling_eligibility', 'node_status'];
@@ -94,7 +94,7 @@ describe('metrics for Prometheus', () => {
     const Templates = [{ EmbeddedTmpl: 'x'.repeat(600_000), DestPath: 'local/large' }];
     await runJob(agent, 'web', [shellTask('main', 'sleep 1000', { Templates })]);
     const Tasks = [shellTask('main', 'true', { Resources: { CPU: 1, MemoryMB: 100_000_000 } })];
-    const body = JSON.stringify({ Job: jobOf('large', { TaskGroups: [{ Name: 'g', Count: 1, Tasks }] }) });
+    const body = JSON.stringify({ Job: sampleJob('large', { TaskGroups: [{ Name: 'g', Count: 1, Tasks }] }) });
     expect((await agent.request('/v1/jobs', { method: 'PUT', body })).status).toBe(200);
   });
   afterAll(() => agent.stop());

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { EVALUATIONS, JOBS, NODES } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 let agent: SchedulingAgent;
 beforeAll(async () => {
@@ -43,9 +43,9 @@ describe('namespaces', () => {
 
   test('separate jobs, and can be deleted only when their jobs are dead', async () => {
     await agent.put('/v1/namespace', { Name: 'apart' });
-    await agent.put('/v1/jobs', { Job: jobOf('web', { Namespace: 'apart' }) });
-    await agent.put('/v1/jobs?namespace=apart', { Job: jobOf('by-query') });
-    await agent.put('/v1/jobs', { Job: jobOf('web') });
+    await agent.put('/v1/jobs', { Job: sampleJob('web', { Namespace: 'apart' }) });
+    await agent.put('/v1/jobs?namespace=apart', { Job: sampleJob('by-query') });
+    await agent.put('/v1/jobs', { Job: sampleJob('web') });
     const ids = async (query: string) =>
       (await agent.get<readonly { ID: string; Namespace: string }[]>(`/v1/jobs${query}`)).map(
         ({ ID, Namespace }) => `${Namespace}/${ID}`,
@@ -65,7 +65,7 @@ describe('namespaces', () => {
   test('can be deleted only when the last allocation of their stopped jobs has ended', async () => {
     await agent.put('/v1/namespace', { Name: 'ending' });
     const { JobModifyIndex: jobModifyIndex } = (
-      await agent.put('/v1/jobs', { Job: jobOf('web', { Namespace: 'ending' }) })
+      await agent.put('/v1/jobs', { Job: sampleJob('web', { Namespace: 'ending' }) })
     ).json() as { JobModifyIndex: number };
     const place = (clientStatus: 'running' | 'complete') =>
       agent.placeAllocation({
@@ -96,7 +96,7 @@ describe('namespaces', () => {
       Capabilities: { DisabledTaskDrivers: ['raw_exec'] },
       NodePoolConfiguration: { Denied: ['all'] },
     });
-    const reply = await agent.put('/v1/jobs', { Job: jobOf('web', { Namespace: 'strict', NodePool: 'all' }) });
+    const reply = await agent.put('/v1/jobs', { Job: sampleJob('web', { Namespace: 'strict', NodePool: 'all' }) });
     expect([reply.status, reply.text]).toEqual([
       500,
       '2 errors occurred:\n\t* used task driver "raw_exec" is not allowed in namespace "strict"\n\t* used node pool "all" is not allowed in namespace "strict"\n\n',
@@ -129,7 +129,7 @@ describe('node pools', () => {
 
   test('list their jobs and nodes, and cannot be deleted while they have any', async () => {
     await agent.put('/v1/node/pools', { Name: 'used' });
-    await agent.put('/v1/jobs', { Job: jobOf('pooled', { NodePool: 'used' }) });
+    await agent.put('/v1/jobs', { Job: sampleJob('pooled', { NodePool: 'used' }) });
     await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(70), { nodePool: 'used' })));
     expect(await agent.get('/v1/node/pool/used/jobs')).toMatchObject([{ ID: 'pooled' }]);
     expect(await agent.get('/v1/node/pool/used/nodes')).toMatchObject([{ ID: uuidOf(70) }]);
@@ -145,15 +145,15 @@ describe('node pools', () => {
 });
 
 const EVERYWHERE = {
-  ...jobOf('everywhere'),
+  ...sampleJob('everywhere'),
   Type: 'system',
-  TaskGroups: jobOf('everywhere').TaskGroups.map((group) => ({ ...group, Count: 1 })),
+  TaskGroups: [{ ...SAMPLE_GROUP, Count: 1 }],
 };
 
 describe('the allocations of a node', () => {
   test('are listed in detail, can be evaluated again, and disappear with the node', async () => {
     await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(71))));
-    await agent.put('/v1/jobs', { Job: jobOf('on-node') });
+    await agent.put('/v1/jobs', { Job: sampleJob('on-node') });
     await agent.put('/v1/jobs', { Job: EVERYWHERE });
     const { jobModifyIndex } = {
       jobModifyIndex: (await agent.get<{ JobModifyIndex: number }>('/v1/job/on-node')).JobModifyIndex,

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
-import { eventually } from '@steppe/testing';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';
 import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from '../kit/test-agent.js';
@@ -15,7 +14,7 @@ let directory: string;
 const workers: TestAgent[] = [];
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'introduction-'));
+  directory = createTempDirectory();
   const clientIntroduction = { enforcement: 'strict', defaultIdentityTtlMs: 600_000, maxIdentityTtlMs: 1_200_000 };
   server = await startDevAgent({ tokens: SPEC_TOKENS, settings: { name: 'own', server: { clientIntroduction } } });
   await eventually(() => mint({}));
@@ -23,7 +22,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all(workers.map((worker) => worker.stop()));
   await server.stop();
-  await rm(directory, { recursive: true, force: true });
 });
 
 const post = (path: string, body: unknown, token = 'node-write') =>

@@ -3,7 +3,7 @@ import { PlacementRule } from '@steppe/extension';
 import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const startWith = (rule: PlacementRule) =>
   startSchedulingAgent({
@@ -17,7 +17,7 @@ test('a rule from a plain module steers placement', async () => {
     await agent.state.transact((tx) => {
       for (let n = 0; n < 10; n += 1) tx.put(NODES, nodeOf(uuidOf(n)));
     });
-    await agent.put('/v1/jobs', { Job: jobOf('web') });
+    await agent.put('/v1/jobs', { Job: sampleJob('web') });
     await eventually(async () => {
       expect(await agent.get('/v1/job/web/allocations')).toMatchObject([{ NodeID: uuidOf(7) }, { NodeID: uuidOf(7) }]);
     });

@@ -8,7 +8,7 @@ import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { ObservedClock } from '../kit/observed-clock.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const NODE = uuidOf(1);
 
@@ -65,7 +65,7 @@ afterAll(() => agent.stop());
 
 /** Causes another rejected plan. */
 async function register(id: string): Promise<void> {
-  const { EvalID } = (await agent.put('/v1/jobs', { Job: jobOf(id) })).json() as { EvalID: string };
+  const { EvalID } = (await agent.put('/v1/jobs', { Job: sampleJob(id) })).json() as { EvalID: string };
   await eventually(async () => {
     expect(await agent.get(`/v1/evaluation/${EvalID}`)).toMatchObject({ Status: 'complete' });
   });

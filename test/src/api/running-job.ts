@@ -1,6 +1,6 @@
 import { eventually } from '@steppe/testing';
 import type { TestAgent } from '../kit/test-agent.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 export interface RunningAlloc {
   readonly ID: string;
@@ -34,7 +34,7 @@ export async function runJob(
   tasks: readonly object[],
   { token = 'root', ...changes }: { readonly token?: string; readonly [field: string]: unknown } = {},
 ): Promise<RunningAlloc> {
-  const Job = jobOf(id, {
+  const Job = sampleJob(id, {
     TaskGroups: [{ Name: 'g', Count: 1, EphemeralDisk: { SizeMB: 101 }, Tasks: tasks, ...changes }],
   });
   const reply = await agent.request('/v1/jobs', { method: 'PUT', token, body: JSON.stringify({ Job }) });

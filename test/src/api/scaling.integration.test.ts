@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 interface Policy {
   readonly ID: string;
@@ -14,15 +14,14 @@ const TOKENS = {
   pair: 'namespace "default" { capabilities = ["list-jobs", "read-job"] }',
   half: 'namespace "default" { capabilities = ["read-job"] }',
 } as const;
-const [GROUP] = jobOf('x').TaskGroups;
-const groups = (Scaling: object | undefined) => ({ TaskGroups: [{ ...GROUP, Count: 1, Scaling }] });
+const groups = (Scaling: object | undefined) => ({ TaskGroups: [{ ...SAMPLE_GROUP, Count: 1, Scaling }] });
 
 let agent: SchedulingAgent;
 beforeAll(async () => {
   agent = await startSchedulingAgent({ tokens: TOKENS });
   const Scaling = { Min: 1, Max: 3, Policy: { cooldown: '1m' } };
-  await agent.put('/v1/jobs', { Job: jobOf('web', groups(Scaling)) }, 'root');
-  await agent.put('/v1/jobs', { Job: jobOf('plain', groups(undefined)) }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('web', groups(Scaling)) }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('plain', groups(undefined)) }, 'root');
 });
 afterAll(() => agent.stop());
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 interface Eval {
   readonly ID: string;
@@ -40,7 +40,7 @@ const register = async (job: object): Promise<Eval> => {
 };
 
 test('a job is placed, shown, stopped and garbage-collected', async () => {
-  const evaluation = await register(jobOf('web'));
+  const evaluation = await register(sampleJob('web'));
   expect(evaluation).toMatchObject({ Status: 'complete' });
   const allocations = await agent.get<readonly Alloc[]>(`/v1/evaluation/${evaluation.ID}/allocations`);
   expect(allocations.map(({ Name }) => Name).toSorted()).toEqual(['web.front[0]', 'web.front[1]']);
@@ -71,7 +71,7 @@ test('a job is placed, shown, stopped and garbage-collected', async () => {
 
 test('allocations that do not fit are queued, and the evaluation names the blocked one', async () => {
   const evaluation = await register(
-    jobOf('big', {
+    sampleJob('big', {
       TaskGroups: [
         {
           Name: 'front',
@@ -98,7 +98,7 @@ test('allocations that do not fit are queued, and the evaluation names the block
 test('while the broker is paused, jobs are accepted but not placed until it resumes', async () => {
   const path = '/v1/operator/scheduler/configuration';
   await agent.put(path, { SchedulerAlgorithm: 'binpack', PauseEvalBroker: true });
-  const { EvalID } = (await agent.put('/v1/jobs', { Job: jobOf('paused') })).json() as { EvalID: string };
+  const { EvalID } = (await agent.put('/v1/jobs', { Job: sampleJob('paused') })).json() as { EvalID: string };
   expect(await agent.get(`/v1/evaluation/${EvalID}`)).toMatchObject({ Status: 'pending' });
   expect(await agent.get('/v1/job/paused')).toMatchObject({ Status: 'pending' });
   await agent.put(path, { SchedulerAlgorithm: 'binpack', PauseEvalBroker: false });

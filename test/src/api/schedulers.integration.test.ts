@@ -4,7 +4,7 @@ import { eventually } from '@steppe/testing';
 import type { TestAgent } from '../kit/test-agent.js';
 import { SPEC_TOKENS, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
 
 interface Listed {
   readonly server_id: string;
@@ -203,7 +203,7 @@ test('without workers, evaluations stay ready until workers are added', async ()
   expect((await list()).schedulers).toEqual([]);
   const evaluations: string[] = [];
   for (const id of ['one', 'two']) {
-    const { EvalID } = (await agent.put('/v1/jobs', { Job: jobOf(id) })).json() as { readonly EvalID: string };
+    const { EvalID } = (await agent.put('/v1/jobs', { Job: sampleJob(id) })).json() as { readonly EvalID: string };
     evaluations.push(EvalID);
   }
   const statuses = () =>

@@ -3,6 +3,7 @@ import type { Layer } from '@steppe/config';
 import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain';
 import type { StateStore, Unindexed } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
 import type { TestAgent, TestAgentOptions } from '../kit/test-agent.js';
 import { startServerAgent } from '../kit/test-agent.js';
 
@@ -75,14 +76,11 @@ export async function startSchedulingAgent(options: TestAgentOptions = {}): Prom
   };
 }
 
-/** A valid job. */
-export const jobOf = (id: string, changes: object = {}) => ({
-  ID: id,
-  TaskGroups: [
-    { Name: 'front', Count: 2, Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'sleep' } }] },
-  ],
-  ...changes,
-});
+export const SAMPLE_TASK = taskSpec({ Config: { command: 'sleep' } });
+export const SAMPLE_GROUP = groupSpec({ Count: 2 }, SAMPLE_TASK);
+
+/** A valid job with two instances. */
+export const sampleJob = (id: string, job: object = {}) => jobSpec(id, { job, group: SAMPLE_GROUP });
 
 /** A UUID that ends with a number. */
 export const uuidOf = (n: number): string => `00000000-0000-4000-8000-${`${n}`.padStart(12, '0')}`;

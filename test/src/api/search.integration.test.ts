@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE, DYNAMIC_VOLUME_WIRE, SCALING_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS, HOST_VOLUMES, NODES, SCALING_POLICIES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',
@@ -38,10 +38,10 @@ beforeAll(async () => {
   const put = async (job: object): Promise<void> => {
     expect((await agent.put('/v1/jobs', { Job: job }, 'root')).status).toBe(200);
   };
-  await put(jobOf('web'));
-  await put(jobOf('webhook', { Name: 'hooks of the web' }));
-  await put(jobOf('web', { Namespace: 'team' }));
-  for (let i = 0; i < 21; i += 1) await put(jobOf(`many-${`${i}`.padStart(2, '0')}`));
+  await put(sampleJob('web'));
+  await put(sampleJob('webhook', { Name: 'hooks of the web' }));
+  await put(sampleJob('web', { Namespace: 'team' }));
+  for (let i = 0; i < 21; i += 1) await put(sampleJob(`many-${`${i}`.padStart(2, '0')}`));
   const alloc = { jobId: 'web', nodeId: uuidOf(9), clientStatus: 'running' as const };
   await agent.placeAllocation({ ...alloc, id: uuidOf(1), name: 'web.front[0]' });
   await agent.placeAllocation({ ...alloc, id: uuidOf(2), name: 'web.front[0]', namespace: 'team' });
@@ -273,7 +273,7 @@ test('fuzzy search has configurable limits and can be disabled', async () => {
     },
   });
   try {
-    for (const id of ['web-a', 'web-b', 'web-c']) await limited.put('/v1/jobs', { Job: jobOf(id) });
+    for (const id of ['web-a', 'web-b', 'web-c']) await limited.put('/v1/jobs', { Job: sampleJob(id) });
     const found = await limited.put('/v1/search/fuzzy', { Text: 'web', Context: 'jobs' });
     expect(found.json()).toMatchObject({
       Matches: { jobs: [{ ID: 'web-a', Scope: ['default', 'web-a'] }] },

@@ -5,7 +5,7 @@ import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 interface Instance {
   readonly ID: string;
@@ -147,7 +147,7 @@ test('a service without a usable port fails its allocation with the reason', asy
     Services: [{ Name: 'lost', PortLabel: 'nowhere', Provider: 'nomad' }],
     Tasks: [shellTask('main', WAITING)],
   };
-  const body = JSON.stringify({ Job: jobOf('lost', { TaskGroups: [group] }) });
+  const body = JSON.stringify({ Job: sampleJob('lost', { TaskGroups: [group] }) });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body });
   await eventually(async () => {
     const [alloc] = (await get('/v1/job/lost/allocations')).json() as readonly RunningAlloc[];

@@ -3,9 +3,9 @@ import { FrameReader } from '@steppe/log-stream';
 import type { Logger as LoggerType } from '@steppe/runtime';
 import { silentLogger } from '@steppe/runtime';
 import { Logger } from '@steppe/runtime/di';
+import { createTempDirectory } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { mkdtempSync, rmSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';
 import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
@@ -19,16 +19,13 @@ const spyModule = new ContainerModule(({ onActivation }) => {
   });
 });
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-streams-'));
+const directory = createTempDirectory();
 const logFile = join(directory, 'agent.log');
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({ settings: { logFile, logLevel: 'DEBUG' }, modules: [spyModule] });
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => agent.stop());
 
 const open: AbortController[] = [];
 afterEach(() => {

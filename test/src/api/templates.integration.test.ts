@@ -5,7 +5,7 @@ import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
 import type { RunningAlloc } from './running-job.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 let agent: TestAgent;
 beforeAll(async () => {
@@ -39,7 +39,7 @@ const state = async ({ ID }: RunningAlloc): Promise<RunningAlloc> =>
 
 /** Registers a job whose tasks may not start, and waits until an event of a task contains the text. */
 async function eventOf(id: string, tasks: readonly object[], text: string): Promise<string> {
-  const Job = jobOf(id, { TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: tasks }] });
+  const Job = sampleJob(id, { TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: tasks }] });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body: JSON.stringify({ Job }) });
   let found = '';
   await eventually(async () => {

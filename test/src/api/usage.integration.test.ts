@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { startWorkerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
 
 interface Row {
@@ -27,7 +27,7 @@ beforeAll(async () => {
   node = new UntrustedNode(await rpcAddressOf(agent));
   await node.register();
   await agent.put('/v1/namespace/other', { Name: 'other' }, 'root');
-  for (const Job of [jobOf('api'), jobOf('web'), jobOf('hidden', { Namespace: 'other' })]) {
+  for (const Job of [sampleJob('api'), sampleJob('web'), sampleJob('hidden', { Namespace: 'other' })]) {
     await agent.put('/v1/jobs', { Job }, 'root');
   }
   const tasks = { main: { cpu: { cpuShares: 100 }, memory: { memoryMb: 64, memoryMaxMb: 0 } } };

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { secretOf } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
@@ -18,7 +18,7 @@ const TOKENS = {
   nobody: 'agent { policy = "read" }',
 };
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-variables-'));
+const directory = createTempDirectory();
 const auditPath = join(directory, 'audit.log');
 let agent: SchedulingAgent;
 beforeAll(async () => {
@@ -32,10 +32,7 @@ beforeAll(async () => {
   });
   await agent.put('/v1/namespace', { Name: 'team' }, 'root');
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => agent.stop());
 
 interface Variable {
   readonly Path: string;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startDevAgent } from '../kit/test-agent.js';
@@ -18,15 +18,12 @@ const TOKENS = {
   deleter: 'namespace "default" { capabilities = ["host-volume-delete"] }',
 } as const;
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-volumes-'));
+const directory = createTempDirectory();
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({ tokens: TOKENS });
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => agent.stop());
 
 async function send(method: string, path: string, token = 'root', body?: unknown) {
   const { status, text } = await agent.request(path, {

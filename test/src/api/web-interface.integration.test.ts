@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { SchedulingAgent } from './scheduling-agent.js';
-import { jobOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 /** Routes that only Nomad's web interface uses. */
 let agent: SchedulingAgent;
@@ -12,7 +12,7 @@ beforeAll(async () => {
     },
   });
   for (const id of ['first', 'second', 'third']) {
-    expect((await agent.put('/v1/jobs', { Job: jobOf(id) }, 'root')).status).toBe(200);
+    expect((await agent.put('/v1/jobs', { Job: sampleJob(id) }, 'root')).status).toBe(200);
   }
 });
 afterAll(() => agent.stop());

@@ -1,8 +1,8 @@
 import type { CertificateAuthority } from '@steppe/certificates';
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames } from '@steppe/certificates/internal';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually, ownLoopbackHost } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -95,7 +95,7 @@ export async function writeTlsFiles(
   ca: CertificateAuthority,
   agent: { readonly role: 'server' | 'client'; readonly hosts: readonly string[]; readonly ageHours: number },
 ): Promise<Machine['file']> {
-  const directory = mkdtempSync(join(parent, 'tls-'));
+  const directory = createTempDirectory(parent);
   const file: Machine['file'] = (name) => join(directory, `${name}.pem`);
   const key = createKey();
   const lifetime = { nowMs: Date.now() - agent.ageHours * HOUR_MS, lifetimeMs: 10 * HOUR_MS };

@@ -1,4 +1,4 @@
-import { listProcesses } from '@steppe/testing';
+import { jobSpec, listProcesses } from '@steppe/testing';
 import { STAYING_GROUP } from './job-parts.js';
 
 /** Number of services that run during the faults. */
@@ -7,27 +7,23 @@ const SLEEP_SECONDS = '86399';
 
 /** Jobs with one task each that runs for a day. */
 export const serviceJobs = (): readonly object[] =>
-  Array.from({ length: SERVICES }, (_, n) => ({
-    ID: `service-${n}`,
-    TaskGroups: [
-      {
+  Array.from({ length: SERVICES }, (_, n) =>
+    jobSpec(`service-${n}`, {
+      group: {
         Name: 'g',
         Count: 2,
         Migrate: STAYING_GROUP.Migrate,
         EphemeralDisk: { SizeMB: 10 },
         RestartPolicy: { Attempts: 1_000, Interval: 36e11, Delay: 1e9, Mode: 'delay' },
-        Tasks: [
-          {
-            Name: 't',
-            Driver: 'raw_exec',
-            Config: { command: '/bin/sleep', args: [SLEEP_SECONDS] },
-            Resources: { CPU: 20, MemoryMB: 10 },
-            LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
-          },
-        ],
       },
-    ],
-  }));
+      task: {
+        Name: 't',
+        Config: { command: '/bin/sleep', args: [SLEEP_SECONDS] },
+        Resources: { CPU: 20, MemoryMB: 10 },
+        LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
+      },
+    }),
+  );
 
 export interface RunningTask {
   readonly allocId: string;

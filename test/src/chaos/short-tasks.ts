@@ -1,3 +1,4 @@
+import { jobSpec } from '@steppe/testing';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -86,27 +87,21 @@ export class ShortTasks {
   #job(number: number): object {
     const file = join(this.#directory, `${number}`);
     const args = ['-c', SCRIPT, file, isService(number) ? '3600' : `${(number % 5) / 2}`];
-    return {
-      ID: `${PREFIX}${number}`,
-      Type: isService(number) ? 'service' : 'batch',
-      TaskGroups: [
-        {
-          Name: 'g',
-          Count: 2,
-          EphemeralDisk: { SizeMB: 10 },
-          RestartPolicy: { Attempts: 1_000, Interval: 36e11, Delay: 1e9, Mode: 'delay' },
-          Tasks: [
-            {
-              Name: 't',
-              Driver: 'raw_exec',
-              Config: { command: '/bin/sh', args },
-              Resources: { CPU: 10, MemoryMB: 10 },
-              LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
-            },
-          ],
-        },
-      ],
-    };
+    return jobSpec(`${PREFIX}${number}`, {
+      job: { Type: isService(number) ? 'service' : 'batch' },
+      group: {
+        Name: 'g',
+        Count: 2,
+        EphemeralDisk: { SizeMB: 10 },
+        RestartPolicy: { Attempts: 1_000, Interval: 36e11, Delay: 1e9, Mode: 'delay' },
+      },
+      task: {
+        Name: 't',
+        Config: { command: '/bin/sh', args },
+        Resources: { CPU: 10, MemoryMB: 10 },
+        LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
+      },
+    });
   }
 
   #startsByJob(): readonly (readonly string[])[] {

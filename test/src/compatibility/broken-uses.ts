@@ -1,6 +1,5 @@
-import { Program } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, Program } from '@steppe/testing';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userProgram } from './user-program.js';
 import type { UserProgram } from './user-program.js';
@@ -22,42 +21,38 @@ export const programsIn = (directory: string): readonly UserProgram[] =>
  * @returns the compiler's message for each subject that fails
  */
 export async function brokenUses(root: string, programs: readonly UserProgram[]): Promise<Record<string, string>> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-types-'));
-  try {
-    mkdirSync(join(directory, 'src'));
-    // Between them, these two directories link all workspace packages and libraries.
-    symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
-    symlinkSync(join(root, 'node_modules/.pnpm/node_modules'), join(directory, 'src/node_modules'));
-    writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const [index, { source }] of programs.entries()) writeFileSync(join(directory, `src/${index}.ts`), source);
-    const compilerOptions = {
-      noEmit: true,
-      composite: false,
-      declaration: false,
-      declarationMap: false,
-      noUnusedLocals: false,
-      noUnusedParameters: false,
-    };
-    const project = { extends: join(root, 'tsconfig.base.json'), compilerOptions, include: ['src/*.ts'] };
-    writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(project));
-    const compiler = new Program(join(root, 'node_modules/typescript/bin/tsc'), ['--pretty', 'false'], {
-      cwd: directory,
-    });
-    const status = await compiler.exit;
-    const errors = compiler.output.split(/\n(?! )/).filter((error) => error !== '');
-    if (status !== 0 && errors.length === 0) throw new Error(`the compiler exited with status ${status}`);
-    return Object.fromEntries(
-      errors
-        .filter((error) => !error.includes(RENAMED_PARAMETER))
-        .map((error) => {
-          const [, index, line, message = ''] = /^src\/(\d+)\.ts\((\d+),\d+\): ([^]*)/.exec(error) ?? [];
-          const program = programs[Number(index)];
-          // After a syntax error the compiler checks no types, so it must never count as a known exception.
-          if (program === undefined || /^error TS1\d{3}:/.test(message)) throw new Error(error);
-          return [program.subjects[Number(line) - 1] ?? error, message];
-        }),
-    );
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const directory = createTempDirectory();
+  mkdirSync(join(directory, 'src'));
+  // Between them, these two directories link all workspace packages and libraries.
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
+  symlinkSync(join(root, 'node_modules/.pnpm/node_modules'), join(directory, 'src/node_modules'));
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+  for (const [index, { source }] of programs.entries()) writeFileSync(join(directory, `src/${index}.ts`), source);
+  const compilerOptions = {
+    noEmit: true,
+    composite: false,
+    declaration: false,
+    declarationMap: false,
+    noUnusedLocals: false,
+    noUnusedParameters: false,
+  };
+  const project = { extends: join(root, 'tsconfig.base.json'), compilerOptions, include: ['src/*.ts'] };
+  writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(project));
+  const compiler = new Program(join(root, 'node_modules/typescript/bin/tsc'), ['--pretty', 'false'], {
+    cwd: directory,
+  });
+  const status = await compiler.exit;
+  const errors = compiler.output.split(/\n(?! )/).filter((error) => error !== '');
+  if (status !== 0 && errors.length === 0) throw new Error(`the compiler exited with status ${status}`);
+  return Object.fromEntries(
+    errors
+      .filter((error) => !error.includes(RENAMED_PARAMETER))
+      .map((error) => {
+        const [, index, line, message = ''] = /^src\/(\d+)\.ts\((\d+),\d+\): ([^]*)/.exec(error) ?? [];
+        const program = programs[Number(index)];
+        // After a syntax error the compiler checks no types, so it must never count as a known exception.
+        if (program === undefined || /^error TS1\d{3}:/.test(message)) throw new Error(error);
+        return [program.subjects[Number(line) - 1] ?? error, message];
+      }),
+  );
 }

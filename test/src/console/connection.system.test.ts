@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { BrowserContext, Page, Request } from 'playwright-core';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
-import { jobOf, startSchedulingAgent } from '../api/scheduling-agent.js';
+import { sampleJob, startSchedulingAgent } from '../api/scheduling-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { ConsoleBrowser } from './console-page.js';
@@ -89,7 +89,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   let browser: ConsoleBrowser;
   beforeAll(async () => {
     [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
-    await agent.put('/v1/jobs', { Job: jobOf('job-0000', { Type: 'batch' }) });
+    await agent.put('/v1/jobs', { Job: sampleJob('job-0000', { Type: 'batch' }) });
     await copyJob(agent.state, 'job-0000');
   });
   afterAll(async () => {
@@ -183,7 +183,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
   let browser: ConsoleBrowser;
   beforeAll(async () => {
     [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
-    await agent.put('/v1/jobs', { Job: jobOf('first', { Type: 'batch' }) });
+    await agent.put('/v1/jobs', { Job: sampleJob('first', { Type: 'batch' }) });
   });
   afterAll(async () => {
     await browser.stop();
@@ -204,7 +204,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
       const list = await open('jobs');
       await list.getByRole('link', { name: 'first', exact: true }).waitFor();
       await eventually(() => expect(held.size).toBe(MAX_HELD));
-      await agent.put('/v1/jobs', { Job: jobOf('second', { Type: 'batch' }) });
+      await agent.put('/v1/jobs', { Job: sampleJob('second', { Type: 'batch' }) });
       for (const tab of page.context().pages().slice(1)) {
         await tab.getByRole('link', { name: 'second' }).first().waitFor();
       }

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import type { Page } from 'playwright-core';
-import { jobOf } from '../api/scheduling-agent.js';
+import { sampleJob } from '../api/scheduling-agent.js';
 import { CHROMIUM } from '../interop/describe-with-program.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
@@ -51,7 +51,7 @@ skipUnless(
     browser = await ConsoleBrowser.start();
     const [{ url }, ...others] = await Promise.all([start('alder'), start('birch'), start('cedar')]);
     await eventually(async () => {
-      const body = { Job: jobOf('report', { Type: 'batch' }) };
+      const body = { Job: sampleJob('report', { Type: 'batch' }) };
       expect((await request(`${url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200);
       // The server that survives has the job in its own copy.
       await getJson(`${url}/v1/job/report?stale`);

@@ -1,20 +1,19 @@
-import type { Server } from 'node:http';
-import { createServer, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { MockServer } from '@steppe/testing';
+import { request } from 'node:http';
 
 /** A web server that shows an agent below a path of its own, as many companies have it. */
 export class PrefixProxy {
   readonly url: string;
-  readonly #server: Server;
+  readonly #server: MockServer;
 
-  private constructor(server: Server, prefix: string) {
+  private constructor(server: MockServer, prefix: string) {
     this.#server = server;
-    this.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${prefix}`;
+    this.url = `${server.url}${prefix}`;
   }
 
   /** @param prefix - such as `/cluster`. @param target - address of the agent */
   static async start(prefix: string, target: string): Promise<PrefixProxy> {
-    const server = createServer((incoming, outgoing) => {
+    const server = await MockServer.start((incoming, outgoing) => {
       const { url = '', method, headers } = incoming;
       if (!url.startsWith(`${prefix}/`)) {
         outgoing.writeHead(404).end('not below the path of the cluster');
@@ -28,12 +27,10 @@ export class PrefixProxy {
       outgoing.on('close', () => forwarded.destroy());
       incoming.pipe(forwarded);
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return new PrefixProxy(server, prefix);
   }
 
-  async stop(): Promise<void> {
-    this.#server.closeAllConnections();
-    await new Promise((resolve) => this.#server.close(resolve));
+  stop(): Promise<void> {
+    return this.#server.close();
   }
 }

@@ -2,9 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AnyHttpRoute } from '@steppe/agent';
 import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
-import { eventually } from '@steppe/testing';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
 import type { TestAgent } from '../kit/test-agent.js';
@@ -20,7 +19,7 @@ const KEY = new Secret('cg8StVXbQJ0gPvMd9o7yrg==');
 
 const page = readFileSync(FILE, 'utf8');
 const samples = curlSamples(page);
-const directory = mkdtempSync(join(tmpdir(), 'steppe-agent-api-'));
+const directory = createTempDirectory();
 const agents: TestAgent[] = [];
 let routes: readonly AnyHttpRoute[];
 /** Variables and addresses in the samples, with their values in this test. */
@@ -55,7 +54,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const agent of agents.toReversed()) await agent.stop();
-  rmSync(directory, { recursive: true });
 });
 
 /** `UPDATE_DOCS=1` writes the tables instead of comparing them. */

@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
@@ -19,11 +19,9 @@ const MACHINE = '8 × CPU 1.5 GHz, Node v20';
 let copy: string;
 
 beforeEach(() => {
-  copy = mkdtempSync(join(tmpdir(), 'steppe-benchmarks-'));
+  copy = createTempDirectory();
   for (const path of [...PAGES, 'bench/results']) cpSync(join(root, path), join(copy, path), { recursive: true });
 });
-
-afterEach(() => rmSync(copy, { recursive: true }));
 
 const read = (path: string, directory = copy): string => readFileSync(join(directory, path), 'utf8');
 

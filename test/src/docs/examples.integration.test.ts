@@ -12,25 +12,25 @@ const jobs = readdirSync(directory)
   .filter((name) => name.endsWith('.hcl'))
   .map((name) => name.replace('.hcl', ''));
 const defaults = { priority: 50, region: 'global' };
-const jobOf = (name: string) =>
+const readExample = (name: string) =>
   canonicalJob(parseJobHcl(readFileSync(join(directory, `${name}.hcl`), 'utf8')), defaults);
 
 test('there is an example of each kind', () => {
-  expect(jobs.map((name) => jobOf(name).type).toSorted()).toEqual(['batch', 'service', 'system']);
+  expect(jobs.map((name) => readExample(name).type).toSorted()).toEqual(['batch', 'service', 'system']);
 });
 
 describe.each(jobs)('examples/%s', (name) => {
   test('is a valid job', () => {
-    expect(jobProblems(jobOf(name), { maxPriority: 100 })).toEqual([]);
+    expect(jobProblems(readExample(name), { maxPriority: 100 })).toEqual([]);
   });
 
   test('is the same job in HCL and in JSON', () => {
     const { Job } = JSON.parse(readFileSync(join(directory, `${name}.json`), 'utf8')) as { readonly Job: unknown };
-    expect(sameSpecification(canonicalJob(JOB_WIRE.decode(Job, 'Job'), defaults), jobOf(name))).toBe(true);
+    expect(sameSpecification(canonicalJob(JOB_WIRE.decode(Job, 'Job'), defaults), readExample(name))).toBe(true);
   });
 
   test('includes its modules', () => {
-    const configs = jobOf(name).taskGroups.flatMap(({ tasks }) => tasks.map(({ config }) => config));
+    const configs = readExample(name).taskGroups.flatMap(({ tasks }) => tasks.map(({ config }) => config));
     for (const { module } of configs) {
       if (typeof module !== 'string') continue;
       expect(existsSync(module.replace('${meta.examples}', directory))).toBe(true);

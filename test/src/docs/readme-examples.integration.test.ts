@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Program, removeDirectory } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, Program } from '@steppe/testing';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { DOCUMENTS } from './documents.js';
@@ -10,7 +9,7 @@ import { README_EXAMPLES } from './readme-examples.js';
 
 const COMPILER_OPTIONS = { strict: true, skipLibCheck: true, target: 'ES2023', module: 'NodeNext', types: ['node'] };
 
-const project = mkdtempSync(join(tmpdir(), 'steppe-readmes-'));
+const project = createTempDirectory();
 const programs: Program[] = [];
 let compiler: Program;
 
@@ -38,7 +37,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   for (const program of programs) program.kill('SIGKILL');
-  removeDirectory(project);
 });
 
 async function expectOutput({ name, output }: ReadmeExample): Promise<void> {

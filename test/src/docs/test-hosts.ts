@@ -1,7 +1,7 @@
 import { HAS_ETCD } from '@steppe/state/testing';
-import { Program, removeDirectory } from '@steppe/testing';
+import { createTempDirectory, Program, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
@@ -130,7 +130,7 @@ export class TestHosts {
 
 /** Copies what hosts need from the repository, which may be hidden from them, or from their users. */
 function sharedFiles(): string {
-  const shared = mkdtempSync(join(tmpdir(), 'steppe-hosts-'));
+  const shared = createTempDirectory();
   const copies = {
     bin: 'test/src/docs/stand-ins',
     examples: 'examples',

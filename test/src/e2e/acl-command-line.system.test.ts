@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -14,7 +14,7 @@ const TOKEN_TABLE =
 let directory: string;
 let agent: BuiltAgent;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-acl-'));
+  directory = createTempDirectory();
   const config = file(
     'acl.hcl',
     `acl { enabled = true }\naudit_log {\n  enabled = true\n  path = "${join(directory, 'audit.log')}"\n}\n`,
@@ -24,10 +24,7 @@ beforeAll(async () => {
   expect(bootstrap.text).toMatch(TOKEN_TABLE);
   expect(bootstrap.text).toContain(`= ${ROOT}\n`);
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => agent.stop());
 
 function file(name: string, text: string): string {
   const path = join(directory, name);

@@ -1,10 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { Program, programOnPath } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, MockServer, Program, programOnPath } from '@steppe/testing';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeWith } from '../interop/describe-with-program.js';
 import { finished, steppePath, workerPath } from '../kit/programs.js';
@@ -19,23 +15,17 @@ const START_UP: Readonly<Record<ShellName, string>> = {
 const JOBS = ['web', 'evil;$(reboot)', 'data:import'];
 
 let directory: string;
-let agent: Server;
 let address: string;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-completion-'));
+  directory = createTempDirectory();
   for (const name of ['bin', 'jobs']) mkdirSync(join(directory, name));
   symlinkSync(steppePath, join(directory, 'bin/steppe'));
   for (const name of ['jobs/web.hcl', 'jobs/api.hcl', 'my job.hcl']) writeFileSync(join(directory, name), '');
-  agent = createServer((request, response) => {
+  const agent = await MockServer.start((request, response) => {
     const prefix = new URL(request.url ?? '', 'http://agent').searchParams.get('prefix') ?? '';
     response.end(JSON.stringify(JOBS.filter((ID) => ID.startsWith(prefix)).map((ID) => ({ ID }))));
   });
-  await new Promise<void>((resolve) => agent.listen(0, '127.0.0.1', resolve));
-  address = `http://127.0.0.1:${(agent.address() as AddressInfo).port}`;
-});
-afterAll(() => {
-  agent.close();
-  rmSync(directory, { recursive: true });
+  address = agent.url;
 });
 
 test('the worker program completes its flags', async () => {

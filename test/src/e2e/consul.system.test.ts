@@ -1,11 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
-import { ConsulServer, eventually, hasConsul, ownLoopbackHost, skipUnless } from '@steppe/testing';
-import { once } from 'node:events';
+import { ConsulServer, eventually, hasConsul, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
@@ -17,8 +14,6 @@ afterAll(async () => {
   await cluster.stop();
   await Promise.all(consuls.map((consul) => consul.stop()));
 });
-
-const soon = <T>(check: () => T | Promise<T>): Promise<T> => eventually(check);
 
 function newConsul(options?: ConstructorParameters<typeof ConsulServer>[0]): ConsulServer {
   const consul = new ConsulServer(options);
@@ -51,7 +46,7 @@ async function serviceNames(consul: ConsulServer): Promise<readonly string[]> {
 }
 
 const isReady = ({ url }: BuiltAgent, Name: string): Promise<void> =>
-  soon(async () => expect(await getJson(`${url}/v1/nodes`)).toMatchObject([{ Name, Status: 'ready' }]));
+  eventually(async () => expect(await getJson(`${url}/v1/nodes`)).toMatchObject([{ Name, Status: 'ready' }]));
 
 /** Runs a task with a service and a template on the node. */
 async function runTask(node: BuiltAgent, EmbeddedTmpl: string): Promise<void> {
@@ -63,7 +58,9 @@ async function runTask(node: BuiltAgent, EmbeddedTmpl: string): Promise<void> {
     Templates: [{ EmbeddedTmpl, DestPath: 'local/out', ChangeMode: 'noop' }],
   };
   const body = { Job: { ID: 'web', TaskGroups: [{ Name: 'g', Tasks: [task] }] } };
-  await soon(async () => expect((await request(`${node.url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200));
+  await eventually(async () =>
+    expect((await request(`${node.url}/v1/jobs`, { method: 'PUT', body })).status).toBe(200),
+  );
 }
 
 async function rendered(node: BuiltAgent): Promise<string> {
@@ -87,19 +84,19 @@ skipUnless(
   await near.joinWan(far);
   const Service = { ID: '_nomad-server-old', Service: 'nomad', Tags: ['serf', 'rpc'], Port: 4648 };
   await far.request('PUT', 'catalog/register', { Node: 'old', Address: ownLoopbackHost(), Service });
-  await soon(async () => expect(await far.request('GET', 'catalog/datacenters')).toHaveLength(2));
+  await eventually(async () => expect(await far.request('GET', 'catalog/datacenters')).toHaveLength(2));
   const three = await server('three', 3, block(far));
   await isReady(three, 'node');
-  await soon(() =>
+  await eventually(() =>
     expect([one, two, three].flatMap((each) => linesOf(each, 'ignoring Nomad servers'))).not.toEqual([]),
   );
   expect(linesOf(one, 'failed to register this agent').filter((line) => line.includes('not respond'))).toHaveLength(1);
 
   const template = '{{ datacenters true }} {{ (node).Node.Address }}{{ range nodes "@dc2" }} {{ .Node }}{{ end }}';
   await runTask(node, template);
-  await soon(async () => expect(await rendered(node)).toBe(`[dc1 dc2] ${near.host} consul old`));
+  await eventually(async () => expect(await rendered(node)).toBe(`[dc1 dc2] ${near.host} consul old`));
   const all = [...Array.from({ length: 6 }, () => 'nomad'), 'nomad-client', 'web'];
-  await soon(async () => {
+  await eventually(async () => {
     expect(await serviceNames(near)).toEqual(all);
     const checks = await near.request<Record<string, { Status: string }>>('GET', 'agent/checks');
     expect(Object.values(checks).map(({ Status }) => Status)).toEqual(Array.from({ length: 7 }, () => 'passing'));
@@ -110,9 +107,9 @@ skipUnless(
   await near.restart();
   // The services of tasks follow at their own pace.
   const ofAgents = async () => (await serviceNames(near)).filter((name) => name !== 'web');
-  await soon(async () => expect(await ofAgents()).toEqual(all.slice(0, 7)));
+  await eventually(async () => expect(await ofAgents()).toEqual(all.slice(0, 7)));
   await Promise.all([node.stop('SIGTERM'), two.stop('SIGTERM')]);
-  await soon(async () => expect(await ofAgents()).toEqual(all.slice(0, 3)));
+  await eventually(async () => expect(await ofAgents()).toEqual(all.slice(0, 3)));
   await Promise.all([one.stop('SIGKILL'), three.stop('SIGKILL')]);
 });
 
@@ -135,7 +132,7 @@ skipUnless(
   expect(await serviceNames(consul)).toEqual(['nomad', 'nomad', 'nomad']);
   await node.stop('SIGTERM');
   await alone.stop('SIGTERM');
-  await soon(async () => expect(await serviceNames(consul)).toEqual([]));
+  await eventually(async () => expect(await serviceNames(consul)).toEqual([]));
   expect(linesOf(node, 'give consul.token')).toHaveLength(1);
   for (const token of [ofServer, readOnly]) expect(alone.program.output + node.program.output).not.toContain(token);
 });
@@ -145,26 +142,25 @@ test.concurrent('an agent survives malformed responses, and starts and stops whi
   const bodies = ['<html>', 'null', '[1]', '{"Config":{"Version":7},"a":{"Service":[]}}'];
   let count = 0;
   let isSilent = true;
-  const consul = createServer((_, response) => {
+  const consul = await MockServer.start((_, response) => {
     if (isSilent) held.push(response);
     else response.end(bodies[count++ % bodies.length]);
   });
-  await once(consul.listen(0, '127.0.0.1'), 'listening');
   try {
-    const settings = block({ address: `127.0.0.1:${(consul.address() as AddressInfo).port}` });
+    const settings = block({ address: `127.0.0.1:${consul.port}` });
     const node = await worker('patient', settings);
-    await soon(() => expect(held.length).toBeGreaterThanOrEqual(4));
+    await eventually(() => expect(held.length).toBeGreaterThanOrEqual(4));
     isSilent = false;
     for (const response of held.splice(0)) response.end(bodies[0]);
-    await soon(() => expect(count).toBeGreaterThanOrEqual(8));
+    await eventually(() => expect(count).toBeGreaterThanOrEqual(8));
     isSilent = true;
-    await soon(() => expect(held).not.toEqual([]));
+    await eventually(() => expect(held).not.toEqual([]));
     await node.stop('SIGTERM');
     expect(linesOf(node, 'failed to register this agent')).toEqual([expect.stringContaining('is not JSON')]);
     expect(linesOf(node, 'failed to look up servers')).toEqual([expect.stringContaining('is not JSON')]);
     expect(node.program.output).not.toMatch(/\[ERROR\]|did not stop in time/);
   } finally {
-    consul.close().closeAllConnections();
+    await consul.close();
   }
 });
 

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, ownLoopbackHost } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BASE_IMAGE, startPodman } from './podman.js';
@@ -14,7 +13,7 @@ if (typeof engine === 'string') {
   test.skip(`the container image (skipped: no container engine: ${engine})`, () => undefined);
 } else {
   describe('the container image', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'steppe-container-'));
+    const directory = createTempDirectory();
     beforeAll(() => {
       const file = `--file=${repository}packaging/container/Containerfile`;
       const base = `--build-arg=BASE=${BASE_IMAGE}`;
@@ -22,7 +21,6 @@ if (typeof engine === 'string') {
     });
     afterAll(() => {
       engine.remove();
-      rmSync(directory, { recursive: true });
     });
 
     /** Starts an agent with addresses of its own in the network of this machine, and waits until it is healthy. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RunningTask } from '@steppe/client';
 import type { ContainerEngine } from '@steppe/testing';
-import { eventually } from '@steppe/testing';
-import { copyFileSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -164,7 +164,7 @@ function encryption(engine: ContainerEngine): void {
 
   test.each(['localhost', '127.0.0.1'])('connects to %s with the settings and with the variables', async (host) => {
     const endpoint = `tcp://${host}:${way.port}`;
-    const directory = mkdtempSync(join(engine.folder, 'certificates-'));
+    const directory = createTempDirectory(engine.folder);
     for (const [name, path] of Object.entries(files)) copyFileSync(path, join(directory, `${name}.pem`));
     const variables = { DOCKER_HOST: endpoint, DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: directory };
     const subject = new ScriptTask(engine, '');

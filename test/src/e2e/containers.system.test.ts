@@ -3,10 +3,8 @@ import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { dockerDriver } from '@steppe/containers';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import type { ContainerEngine } from '@steppe/testing';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { createTempDirectory, eventually, ownLoopbackHost } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { steppePath } from '../kit/programs.js';
@@ -309,7 +307,7 @@ function conformance({ endpoint, folder, image }: ContainerEngine): void {
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({
       create: () => dockerDriver(settings, { clock: new SystemClock(), logger: silentLogger }),
-      folder: mkdtempSync(join(folder, 'task-')),
+      folder: createTempDirectory(folder),
       tasks: {
         waiting: shell('trap exit TERM; while true; do sleep 0.1; done'),
         ending: shell('true'),

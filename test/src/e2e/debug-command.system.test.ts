@@ -1,14 +1,10 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { encodeFrame } from '@steppe/log-stream';
 import { decodePprof } from '@steppe/profiling';
-import { Program } from '@steppe/testing';
+import { createTempDirectory, MockServer, Program } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import type { Server } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -17,9 +13,8 @@ import { startServerAgent } from '../kit/test-agent.js';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-debug-'));
+  directory = createTempDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const SECRET = '5eC4e700-dead-4bee-8f00-123456789abc';
 
@@ -152,12 +147,11 @@ test('captures everything else if debugging is not allowed', async () => {
 });
 
 describe('steppe operator debug with faulty agents', () => {
-  let server: Server;
   let url: string;
   const queries: string[] = [];
   let hasLeader = true;
   beforeAll(async () => {
-    server = createServer((request, response) => {
+    const server = await MockServer.start((request, response) => {
       const { pathname, searchParams } = new URL(request.url ?? '', 'http://x');
       queries.push(request.url ?? '');
       const reply = (status: number, body: string | Uint8Array): void => {
@@ -199,10 +193,8 @@ describe('steppe operator debug with faulty agents', () => {
           return reply(500, `no answer to ${SECRET}`);
       }
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    url = server.url;
   });
-  afterAll(() => new Promise((resolve) => server.close(resolve)));
   beforeEach(() => {
     queries.length = 0;
   });

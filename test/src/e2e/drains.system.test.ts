@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { eventually, jobSpec, ownLoopbackHost } from '@steppe/testing';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../kit/api-client.js';
@@ -74,34 +74,24 @@ const SERVE = `require('http').createServer((_, reply) => reply.writeHead(
   (globalThis.warm ||= !require('fs').existsSync(${JSON.stringify(WARMING_UP)})) ? 200 : 503).end(),
 ).listen(process.env.NOMAD_PORT_http)`;
 
-const JOB = {
-  ID: 'web',
-  TaskGroups: [
-    {
-      Name: 'app',
-      Count: 2,
-      Update: { MaxParallel: 0 },
-      Migrate: { MaxParallel: 1, HealthCheck: 'checks', MinHealthyTime: 1e8, HealthyDeadline: 3e11 },
-      Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
-      Services: [
-        {
-          Name: 'web',
-          Provider: 'nomad',
-          PortLabel: 'http',
-          Checks: [{ Type: 'http', Path: '/', Interval: 1e9, Timeout: 30e9 }],
-        },
-      ],
-      Tasks: [
-        {
-          Name: 'main',
-          Driver: 'raw_exec',
-          Config: { command: process.execPath, args: ['-e', SERVE] },
-          Resources: { CPU: 10, MemoryMB: 128 },
-        },
-      ],
-    },
-  ],
-};
+const JOB = jobSpec('web', {
+  group: {
+    Name: 'app',
+    Count: 2,
+    Update: { MaxParallel: 0 },
+    Migrate: { MaxParallel: 1, HealthCheck: 'checks', MinHealthyTime: 1e8, HealthyDeadline: 3e11 },
+    Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
+    Services: [
+      {
+        Name: 'web',
+        Provider: 'nomad',
+        PortLabel: 'http',
+        Checks: [{ Type: 'http', Path: '/', Interval: 1e9, Timeout: 30e9 }],
+      },
+    ],
+  },
+  task: { Config: { command: process.execPath, args: ['-e', SERVE] }, Resources: { CPU: 10, MemoryMB: 128 } },
+});
 
 beforeAll(async () => {
   [server, worker] = await Promise.all([start('server'), start('worker')]);

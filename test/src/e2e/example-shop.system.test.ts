@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually, killProcessesIn, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, killProcessesIn, ownLoopbackHost, Program } from '@steppe/testing';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -21,7 +20,7 @@ interface Allocation {
 
 const host = ownLoopbackHost();
 const api = `http://${host}:4646`;
-const directory = mkdtempSync(join(tmpdir(), 'steppe-example-'));
+const directory = createTempDirectory();
 let shop: Program;
 let url: string;
 
@@ -35,7 +34,6 @@ afterAll(async () => {
   shop.kill('SIGTERM');
   await shop.exit;
   killProcessesIn(directory);
-  removeDirectory(directory);
 });
 
 const instances = (service: string): Promise<readonly Instance[]> => getJson(`${api}/v1/service/${service}`);

@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
-import { eventually, listProcesses, Program, RecordingLogger, skipUnless } from '@steppe/testing';
+import { eventually, listProcesses, MockServer, Program, RecordingLogger, skipUnless } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import { steppePath } from '../kit/programs.js';
@@ -22,8 +20,6 @@ skipUnless(
   let ofServiceManager: Record<string, string>;
   let allocId = '';
   const TASKS = ['plain', 'isolated', 'module'];
-  /** Never answers, so that a download stays. */
-  const stalling = createServer(() => undefined);
 
   const start = () =>
     startSingleNode(
@@ -99,7 +95,6 @@ skipUnless(
   });
 
   afterAll(async () => {
-    stalling.close().closeAllConnections();
     try {
       await request(`${node.url}/v1/job/shop`, { method: 'DELETE' });
       await eventually(() => expect(linesWith(` ${allocId.slice(0, 8)}`)).toEqual([]));
@@ -122,8 +117,9 @@ skipUnless(
   });
 
   test('so has a download', async () => {
-    await new Promise<void>((resolve) => void stalling.listen(0, node.host, resolve));
-    const Artifacts = [{ GetterSource: `http://${node.host}:${(stalling.address() as AddressInfo).port}/file` }];
+    // It never answers, so that the download stays.
+    const stalling = await MockServer.start(undefined, { host: node.host });
+    const Artifacts = [{ GetterSource: `${stalling.url}/file` }];
     const id = await submit('slow', [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' }, Artifacts }]);
     const short = id.slice(0, 8);
     await eventually(() => expect(linesWith(short)).toEqual([`steppe-download main ${short}`]));

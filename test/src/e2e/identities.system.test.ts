@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { eventually, jobSpec, ownLoopbackHost } from '@steppe/testing';
 import { Cluster } from '../kit/cluster.js';
 
 const cluster = new Cluster();
@@ -15,26 +15,15 @@ trap note HUP
 note
 while :; do sleep 0.2; done`;
 
-const jobOf = (id: string, identity: object, script: string) => ({
-  Job: {
-    ID: id,
-    TaskGroups: [
-      {
-        Name: 'g',
-        EphemeralDisk: { SizeMB: 101 },
-        RestartPolicy: { Attempts: 0, Mode: 'fail' },
-        Tasks: [
-          {
-            Name: 'main',
-            Driver: 'raw_exec',
-            Config: { command: '/bin/sh', args: ['-c', script] },
-            Resources: { CPU: 1, MemoryMB: 10 },
-            Identity: { TTL: TTL_SECONDS * 1e9, ...identity },
-          },
-        ],
-      },
-    ],
-  },
+const identityJob = (id: string, identity: object, script: string) => ({
+  Job: jobSpec(id, {
+    group: { Name: 'g', EphemeralDisk: { SizeMB: 101 }, RestartPolicy: { Attempts: 0, Mode: 'fail' } },
+    task: {
+      Config: { command: '/bin/sh', args: ['-c', script] },
+      Resources: { CPU: 1, MemoryMB: 10 },
+      Identity: { TTL: TTL_SECONDS * 1e9, ...identity },
+    },
+  }),
 });
 
 interface Alloc {
@@ -68,9 +57,9 @@ test('expiring tokens are renewed while their tasks run, across a key rotation a
     'PUT',
     '/v1/jobs',
     management,
-    jobOf('told', { File: true, ChangeMode: 'signal', ChangeSignal: 'SIGHUP' }, NOTES_TOKENS),
+    identityJob('told', { File: true, ChangeMode: 'signal', ChangeSignal: 'SIGHUP' }, NOTES_TOKENS),
   );
-  await call('PUT', '/v1/jobs', management, jobOf('anew', { Env: true, ChangeMode: 'restart' }, 'sleep 600'));
+  await call('PUT', '/v1/jobs', management, identityJob('anew', { Env: true, ChangeMode: 'restart' }, 'sleep 600'));
   const allocOf = async (job: string): Promise<Alloc | undefined> =>
     (await json<Alloc[]>(`/v1/job/${job}/allocations`))[0];
   const noted = async (): Promise<readonly string[]> => {

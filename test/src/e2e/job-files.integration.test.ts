@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { programOnPath, removeDirectory, skipUnless } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -38,13 +37,10 @@ const BASH = programOnPath('bash');
 let agent: BuiltAgent;
 let directory: string;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-job-files-'));
+  directory = createTempDirectory();
   agent = await startBuiltAgent();
 });
-afterAll(async () => {
-  await agent.stop();
-  removeDirectory(directory);
-});
+afterAll(() => agent.stop());
 
 /** Runs a line in a shell that can find `steppe`, in the directory of the job files. */
 const inShell = (line: string, ...args: readonly string[]) => {

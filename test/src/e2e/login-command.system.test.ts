@@ -1,16 +1,15 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually, OidcProvider, Program } from '@steppe/testing';
+import { createTempDirectory, eventually, OidcProvider, Program } from '@steppe/testing';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
 import { finished, steppePath } from '../kit/programs.js';
 
 const ANY_PORT = '-oidc-callback-addr=127.0.0.1:0';
-const root = mkdtempSync(join(tmpdir(), 'steppe-login-'));
+const root = createTempDirectory();
 const programs: Program[] = [];
 let agent: BuiltAgent;
 let provider: OidcProvider;
@@ -40,12 +39,11 @@ afterAll(async () => {
   for (const program of programs) program.kill('SIGKILL');
   agent.program.kill('SIGINT');
   await Promise.all([agent.program.exit, provider.stop()]);
-  rmSync(root, { recursive: true });
 });
 
 /** A user with a directory of their own, whose browser only notes the address. */
 function newUser(variables: Readonly<Record<string, string>> = {}) {
-  const home = mkdtempSync(join(root, 'user-'));
+  const home = createTempDirectory(root);
   const run = (...args: readonly string[]): Program => {
     const environment = {
       PATH: root,

@@ -2,13 +2,9 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { encodeFrame } from '@steppe/log-stream';
 import type { Logger as LoggerType } from '@steppe/runtime';
 import { Logger } from '@steppe/runtime/di';
-import { closedPort, eventually, TcpProxy } from '@steppe/testing';
+import { closedPort, createTempDirectory, eventually, MockServer, TcpProxy } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import type { Server } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TwoRegions } from '../api/forwarding-cluster.js';
 import { startTwoRegions } from '../api/forwarding-cluster.js';
@@ -16,7 +12,7 @@ import { finished, steppe } from '../kit/programs.js';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-monitor-'));
+const directory = createTempDirectory();
 const logFile = join(directory, 'agent.log');
 let agent: TestAgent;
 let log: LoggerType;
@@ -30,10 +26,7 @@ beforeAll(async () => {
   });
   log = log.named('test');
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => agent.stop());
 
 const monitor = (...args: readonly string[]) => steppe('monitor', `-address=${agent.url}`, ...args);
 
@@ -137,20 +130,17 @@ describe('steppe monitor', () => {
 });
 
 describe('steppe monitor with a Nomad agent', () => {
-  let server: Server;
   let url: string;
   const queries: string[] = [];
   let answer = Buffer.alloc(0);
   beforeAll(async () => {
-    server = createServer((request, response) => {
+    const server = await MockServer.start((request, response) => {
       queries.push(request.url ?? '');
       response.writeHead(200, { 'Content-Type': 'application/json' });
       response.end(answer);
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    url = server.url;
   });
-  afterAll(() => new Promise((resolve) => server.close(resolve)));
 
   const frame = (text: string) =>
     Buffer.from(encodeFrame({ data: Buffer.from(text), fileEvent: text === '' ? '' : 'log', offset: 0 }));

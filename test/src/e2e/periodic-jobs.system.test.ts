@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { eventually, jobSpec, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -11,28 +11,20 @@ afterEach(() => cluster.stop());
 
 const LOG = join(cluster.directory, 'launches');
 /** Adds the id of the launched job to a file. */
-const JOB = {
-  ID: 'tick',
-  Type: 'batch',
-  Periodic: { Specs: ['* * * * * * *'] },
-  TaskGroups: [
-    {
-      Name: 'g',
-      EphemeralDisk: { SizeMB: 10 },
-      RestartPolicy: { Attempts: 0, Mode: 'fail' },
-      ReschedulePolicy: { Attempts: 0, Unlimited: false },
-      Tasks: [
-        {
-          Name: 'main',
-          Driver: 'raw_exec',
-          Config: { command: '/bin/sh', args: ['-c', `echo $NOMAD_JOB_ID >> ${LOG}`] },
-          Resources: { CPU: 1, MemoryMB: 10 },
-          LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
-        },
-      ],
-    },
-  ],
-};
+const JOB = jobSpec('tick', {
+  job: { Type: 'batch', Periodic: { Specs: ['* * * * * * *'] } },
+  group: {
+    Name: 'g',
+    EphemeralDisk: { SizeMB: 10 },
+    RestartPolicy: { Attempts: 0, Mode: 'fail' },
+    ReschedulePolicy: { Attempts: 0, Unlimited: false },
+  },
+  task: {
+    Config: { command: '/bin/sh', args: ['-c', `echo $NOMAD_JOB_ID >> ${LOG}`] },
+    Resources: { CPU: 1, MemoryMB: 10 },
+    LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
+  },
+});
 
 /** The jobs that have run, in order. */
 const ran = (): readonly string[] =>

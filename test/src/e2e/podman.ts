@@ -1,8 +1,7 @@
 import { errorMessage } from '@steppe/domain';
-import { programOnPath } from '@steppe/testing';
+import { createTempDirectory, deferCleanup, killProcessesIn, programOnPath, removeDirectory } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** Works where the tests themselves run in a restricted machine. */
@@ -18,10 +17,11 @@ const BUSYBOX = '/usr/bin/busybox';
 
 /** A container engine with images and containers of its own. */
 export class Podman {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-podman-'));
+  readonly #directory = createTempDirectory();
 
   constructor() {
     writeFileSync(join(this.#directory, 'containers.conf'), CONFIGURATION);
+    deferCleanup(() => killProcessesIn(this.#directory));
   }
 
   /** Runs a podman command to its end. @returns its output @throws an `Error` with the output of a command that fails */
@@ -56,7 +56,8 @@ export class Podman {
   remove(): void {
     this.run('rm', '-fa', '-t', '0');
     this.run('unmount', '--all');
-    rmSync(this.#directory, { recursive: true });
+    killProcessesIn(this.#directory);
+    removeDirectory(this.#directory);
   }
 }
 

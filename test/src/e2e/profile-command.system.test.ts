@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { decodePprof } from '@steppe/profiling';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory } from '@steppe/testing';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
 import { whileAsked } from '../kit/request-load.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-profile-'));
+const directory = createTempDirectory();
 const file = (name: string): string => join(directory, name);
 let agent: BuiltAgent;
 beforeAll(async () => {
@@ -16,10 +16,7 @@ beforeAll(async () => {
   writeFileSync(config, 'profiling {\n  history = "1m"\n  history_interval = "10ms"\n}\n');
   agent = await startBuiltAgent('-node=alder', `-config=${config}`);
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => agent.stop());
 
 const profile = (kind: string, name: string, ...args: readonly string[]) =>
   finished(steppe('profile', kind, `-address=${agent.url}`, `-o=${file(name)}`, ...args));

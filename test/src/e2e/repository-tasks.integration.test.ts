@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -19,7 +19,7 @@ process.exit(process.env.BUILD_FAILS && process.argv[1].endsWith('turbo') ? 3 : 
 const PROGRAM = 'console.log(JSON.stringify({ folder: process.cwd(), args: process.argv.slice(2) }));';
 
 beforeAll(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-tasks-')));
+  root = createTempDirectory();
   for (const name of ['scripts', 'package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml']) {
     cpSync(join(repository, name), join(root, name), { recursive: true });
   }
@@ -29,7 +29,6 @@ beforeAll(() => {
   for (const tool of ['pnpm', 'turbo']) writeFileSync(join(root, 'node_modules/.bin', tool), TOOL, { mode: 0o755 });
   writeFileSync(join(root, 'apps/server/dist/bundle/main.mjs'), PROGRAM);
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 /** Runs `npm <flags> run --silent steppe -- job run x.hcl` in a directory. */
 const steppe = ({ cwd = join(root, 'jobs/web'), flags = [], environment = {} }: Call = {}) => {
@@ -55,13 +54,9 @@ test("the command line prints only its own output and runs in the user's directo
 });
 
 test('the command line can be called from a directory outside of the repository', () => {
-  const outside = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-outside-')));
-  try {
-    const { out } = steppe({ cwd: outside, flags: [`--prefix=${root}`] });
-    expect(JSON.parse(out)).toMatchObject({ folder: outside });
-  } finally {
-    rmSync(outside, { recursive: true });
-  }
+  const outside = createTempDirectory();
+  const { out } = steppe({ cwd: outside, flags: [`--prefix=${root}`] });
+  expect(JSON.parse(out)).toMatchObject({ folder: outside });
 });
 
 test('a failed build prints the reason to standard error', () => {

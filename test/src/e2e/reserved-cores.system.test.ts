@@ -1,9 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { coresText } from '@steppe/domain';
-import { eventually, RecordingLogger, removeDirectory, skipUnless } from '@steppe/testing';
-import { existsSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -12,12 +11,11 @@ import { startBuiltAgent } from '../kit/cluster.js';
 const PARENT = `steppe-cores-${process.pid}`;
 const { cores } = new TaskCgroups({ parent: PARENT }, { logger: new RecordingLogger() });
 const [first = 0, ...others] = cores;
-const directory = mkdtempSync(join(tmpdir(), 'steppe-cores-'));
+const directory = createTempDirectory();
 let agent: BuiltAgent | undefined;
 
 afterAll(async () => {
   await agent?.stop('SIGTERM');
-  removeDirectory(directory);
   const groups = ['cpuset', 'cpu', 'memory', 'freezer'].flatMap((controller) =>
     ['share', 'reserve', ''].map((group) => join(controller, PARENT, group)),
   );

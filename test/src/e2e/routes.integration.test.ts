@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { closedPort } from '@steppe/testing';
+import { closedPort, jobSpec } from '@steppe/testing';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
 import { startDevAgent } from '../kit/test-agent.js';
@@ -29,11 +29,7 @@ const TEXT = 'text/plain; charset=utf-8';
 /** The first byte of a gzip file. */
 const GZIP = '\u001f';
 
-const JOB = {
-  ID: 'noop',
-  Type: 'batch',
-  TaskGroups: [{ Name: 'all', Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' } }] }],
-};
+const JOB = jobSpec('noop', { job: { Type: 'batch' }, group: { Name: 'all' }, task: { Config: { command: 'true' } } });
 
 const closed = await closedPort();
 const rows: readonly Row[] = [

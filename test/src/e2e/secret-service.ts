@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { eventually, jobSpec } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -27,10 +27,9 @@ interface Alloc {
   readonly TaskStates: Record<string, { readonly Events: readonly { readonly DisplayMessage: string }[] }> | null;
 }
 
-const jobOf = (folder: string): object => ({
-  ID: 'web',
-  TaskGroups: [
-    {
+const webJob = (folder: string): object =>
+  jobSpec('web', {
+    group: {
       Name: 'web',
       Count: COUNT,
       Spreads: [{ Attribute: '${node.unique.name}', Weight: 100 }],
@@ -45,27 +44,22 @@ const jobOf = (folder: string): object => ({
           Checks: [{ Type: 'http', Path: '/health', Interval: 1e9, Timeout: 30e9 }],
         },
       ],
-      Tasks: [
+    },
+    task: {
+      Config: { command: process.execPath, args: ['-e', PROGRAM] },
+      Env: { FOLDER: folder },
+      Resources: { CPU: 20, MemoryMB: 128 },
+      Templates: [
         {
-          Name: 'main',
-          Driver: 'raw_exec',
-          Config: { command: process.execPath, args: ['-e', PROGRAM] },
-          Env: { FOLDER: folder },
-          Resources: { CPU: 20, MemoryMB: 128 },
-          Templates: [
-            {
-              EmbeddedTmpl: 'SECRET={{ with nomadVar "nomad/jobs/web" }}{{ .secret }}{{ end }}',
-              DestPath: 'secrets/env',
-              Envvars: true,
-              Splay: 0,
-              Wait: { Min: 1e7, Max: 1e8 },
-            },
-          ],
+          EmbeddedTmpl: 'SECRET={{ with nomadVar "nomad/jobs/web" }}{{ .secret }}{{ end }}',
+          DestPath: 'secrets/env',
+          Envvars: true,
+          Splay: 0,
+          Wait: { Min: 1e7, Max: 1e8 },
         },
       ],
     },
-  ],
-});
+  });
 
 /** A service of three instances that read a secret from a variable, in a region with ACLs. */
 export class SecretService {
@@ -95,7 +89,7 @@ export class SecretService {
       expect(all.filter(({ Status }) => Status === 'ready')).toHaveLength(nodes);
       await service.setSecret('first');
     });
-    await api.json('/v1/jobs', { method: 'PUT', token, body: { Job: jobOf(own) } });
+    await api.json('/v1/jobs', { method: 'PUT', token, body: { Job: webJob(own) } });
     await eventually(async () => {
       const healthy = (await service.#allocations()).filter(({ DeploymentStatus }) => DeploymentStatus?.Healthy);
       expect([healthy.length, new Set(healthy.map(({ NodeID }) => NodeID)).size]).toEqual([COUNT, nodes]);

@@ -1,10 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -28,7 +25,6 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
   const cluster = new Cluster();
   const host = ownLoopbackHost();
   const url = `http://${host}:4646`;
-  const artifacts = createServer((_, response) => response.end('downloaded\n'));
   let agent: BuiltAgent;
 
   async function startAgent(): Promise<void> {
@@ -53,11 +49,9 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
   beforeAll(async () => {
     chmodSync(cluster.directory, 0o755);
     writeFileSync(join(cluster.directory, 'public'), 'public\n');
-    await once(artifacts.listen(0, host), 'listening');
     await startAgent();
   });
   afterAll(async () => {
-    artifacts.close();
     const jobs = await getJson<{ ID: string }[]>(`${url}/v1/jobs`);
     for (const { ID } of jobs) await request(`${url}/v1/job/${ID}`, { method: 'DELETE' });
     await eventually(async () => {
@@ -105,7 +99,8 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
   });
 
   test('a task owns its templates and artifacts, and its secrets are in memory until it ends', async () => {
-    const source = `http://${host}:${(artifacts.address() as AddressInfo).port}/file`;
+    const artifacts = await MockServer.start((_, response) => response.end('downloaded\n'), { host });
+    const source = `${artifacts.url}/file`;
     const task = {
       Resources: { CPU: 1, MemoryMB: 32, SecretsMB: 2 },
       Templates: ['secrets/key', '../alloc/new/key'].map((DestPath) => ({

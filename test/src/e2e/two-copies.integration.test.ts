@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Program } from '@steppe/testing';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory, Program } from '@steppe/testing';
 import { build } from 'esbuild';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -9,7 +8,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 let directory = '';
 beforeAll(async () => {
   // Inside the package, so that the program finds the installed packages.
-  directory = mkdtempSync(join(root, 'dist', 'two-copies-'));
+  directory = createTempDirectory(join(root, 'dist'));
   await build({
     entryPoints: { server: '@steppe/server' },
     absWorkingDir: root,
@@ -26,7 +25,6 @@ beforeAll(async () => {
     },
   });
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('modules that import installed packages work in an agent that is bundled with its own copies', async () => {
   const program = new Program(fileURLToPath(new URL('../../dist/copies/modules-of-another-copy.js', import.meta.url)), [

@@ -1,21 +1,17 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'steppe-updates-'));
+const directory = createTempDirectory();
 let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent();
 });
-afterAll(async () => {
-  await agent.stop();
-  removeDirectory(directory);
-});
+afterAll(() => agent.stop());
 
 /** Runs a command against the agent; the flags follow the words of the command. */
 const run = (words: string, ...args: readonly string[]) =>

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
+import { eventually, jobSpec, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -57,27 +57,17 @@ test('on a single server, variables survive a kill, and the files of the server 
 
 /** Leaves its token where the test can read it. */
 const job = (id: string) => ({
-  Job: {
-    ID: id,
-    TaskGroups: [
-      {
-        Name: 'g',
-        EphemeralDisk: { SizeMB: 101 },
-        Tasks: [
-          {
-            Name: 'main',
-            Driver: 'raw_exec',
-            Config: {
-              command: '/bin/sh',
-              args: ['-c', 'cat "$NOMAD_SECRETS_DIR/nomad_token" > "$NOMAD_ALLOC_DIR/data/token"; exec sleep 600'],
-            },
-            Resources: { CPU: 1, MemoryMB: 10 },
-            Identity: { File: true },
-          },
-        ],
+  Job: jobSpec(id, {
+    group: { Name: 'g', EphemeralDisk: { SizeMB: 101 } },
+    task: {
+      Config: {
+        command: '/bin/sh',
+        args: ['-c', 'cat "$NOMAD_SECRETS_DIR/nomad_token" > "$NOMAD_ALLOC_DIR/data/token"; exec sleep 600'],
       },
-    ],
-  },
+      Resources: { CPU: 1, MemoryMB: 10 },
+      Identity: { File: true },
+    },
+  }),
 });
 
 describeWithEtcd('with three servers and a worker', () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { AdmissionRequest } from '@steppe/extension';
 import { JobAdmission } from '@steppe/extension';
-import { eventually } from '@steppe/testing';
+import { eventually, jobSpec } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startServerAgent } from '../kit/test-agent.js';
@@ -23,25 +23,25 @@ const put = (path: string, body: object, token = 'writer') =>
   agent.request(path, { method: 'PUT', body: JSON.stringify(body), token });
 const get = async <T>(path: string): Promise<T> => (await agent.request(path, { token: 'root' })).json();
 
-const jobOf = (ID: string, rest: object = {}) => ({
-  Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'run', Tasks: [{ Name: 'main', Driver: 'raw_exec' }] }], ...rest },
+const registration = (ID: string, rest: object = {}) => ({
+  Job: jobSpec(ID, { job: { Type: 'batch', ...rest }, group: { Name: 'run' }, task: { Config: undefined } }),
 });
 const periodic = (Spec: string) => ({ Periodic: { Enabled: true, SpecType: 'cron', Spec } });
 
 test('every request that would run a job is refused, and the rule sees its caller without the secret', async () => {
-  await put('/v1/jobs', jobOf('plain'));
-  await put('/v1/jobs', jobOf('plain', { Priority: 60 }));
-  await put('/v1/jobs', jobOf('template', { ParameterizedJob: {} }));
-  await put('/v1/jobs', jobOf('yearly', periodic('0 0 0 1 1 * 2099')));
+  await put('/v1/jobs', registration('plain'));
+  await put('/v1/jobs', registration('plain', { Priority: 60 }));
+  await put('/v1/jobs', registration('template', { ParameterizedJob: {} }));
+  await put('/v1/jobs', registration('yearly', periodic('0 0 0 1 1 * 2099')));
   const requests: AdmissionRequest[] = [];
   admit = (request) => {
     requests.push(request);
     return { refusals: ['no'] };
   };
   const paths = [
-    ['register', '/v1/jobs', jobOf('plain')],
-    ['register', '/v1/job/plain', jobOf('plain')],
-    ['plan', '/v1/job/plain/plan', jobOf('plain')],
+    ['register', '/v1/jobs', registration('plain')],
+    ['register', '/v1/job/plain', registration('plain')],
+    ['plan', '/v1/job/plain/plan', registration('plain')],
     ['revert', '/v1/job/plain/revert', { JobID: 'plain', JobVersion: 0 }],
     ['scale', '/v1/job/plain/scale', { Count: 2, Target: { Group: 'run' } }],
     ['dispatch', '/v1/job/template/dispatch', {}],
@@ -61,7 +61,7 @@ test('every request that would run a job is refused, and the rule sees its calle
 });
 
 test('validation reports refusals and failures as errors of the job', async () => {
-  const validate = async (): Promise<unknown> => (await put('/v1/validate/job', jobOf('checked'))).json();
+  const validate = async (): Promise<unknown> => (await put('/v1/validate/job', registration('checked'))).json();
   admit = () => ({ refusals: ['no'], warnings: ['hm'] });
   expect(await validate()).toMatchObject({
     ValidationErrors: ['admission rule "policy": no'],
@@ -69,14 +69,14 @@ test('validation reports refusals and failures as errors of the job', async () =
   });
   admit = () => Promise.reject(new Error('down'));
   expect(await validate()).toMatchObject({ ValidationErrors: ['admission rule "policy" failed: down'] });
-  expect(await put('/v1/jobs', jobOf('checked'))).toMatchObject({
+  expect(await put('/v1/jobs', registration('checked'))).toMatchObject({
     status: 500,
     text: 'admission rule "policy" failed: down',
   });
 });
 
 test('a changed job has no diff, and its children and scaled versions are changed too', async () => {
-  const job = jobOf('changed', { ParameterizedJob: {} });
+  const job = registration('changed', { ParameterizedJob: {} });
   admit = ({ job: given }) => ({ job: { ...given, priority: 70 }, warnings: ['hm'] });
   await put('/v1/jobs', job);
   expect((await put('/v1/job/changed/plan', { ...job, Diff: true })).json()).toMatchObject({
@@ -94,10 +94,10 @@ test('a changed job has no diff, and its children and scaled versions are change
 test("a change is subject to the caller's token", async () => {
   const Volumes = { data: { Type: 'host', Source: 'private' } };
   const Tasks = [{ Name: 'main', Driver: 'raw_exec' }];
-  await put('/v1/jobs', jobOf('mounting', { TaskGroups: [{ Name: 'run', Volumes, Tasks }] }), 'root');
+  await put('/v1/jobs', registration('mounting', { TaskGroups: [{ Name: 'run', Volumes, Tasks }] }), 'root');
   admit = ({ job, stored }) => ({ job: { ...job, taskGroups: stored?.taskGroups ?? [] } });
-  expect((await put('/v1/jobs', jobOf('mounting'))).status).toBe(403);
-  expect((await put('/v1/jobs', jobOf('mounting'), 'root')).status).toBe(200);
+  expect((await put('/v1/jobs', registration('mounting'))).status).toBe(403);
+  expect((await put('/v1/jobs', registration('mounting'), 'root')).status).toBe(200);
 });
 
 test('a change is subject to the limits of the namespace', async () => {
@@ -109,7 +109,7 @@ test('a change is subject to the limits of the namespace', async () => {
     }));
     return { job: { ...job, taskGroups } };
   };
-  expect(await put('/v1/jobs?namespace=team', jobOf('limited'))).toMatchObject({
+  expect(await put('/v1/jobs?namespace=team', registration('limited'))).toMatchObject({
     status: 400,
     text: expect.stringContaining('admission rule "namespace": used task driver "exec" is not allowed'),
   });
@@ -117,7 +117,7 @@ test('a change is subject to the limits of the namespace', async () => {
 
 test('a refused scheduled launch appears among the evaluations of its job', async () => {
   admit = ({ operation }) => (operation === 'launch' ? { refusals: ['no'] } : undefined);
-  await put('/v1/jobs', jobOf('frequent', periodic('* * * * * * *')));
+  await put('/v1/jobs', registration('frequent', periodic('* * * * * * *')));
   await eventually(async () => {
     expect(await get('/v1/job/frequent/evaluations')).toMatchObject([
       { Status: 'failed', StatusDescription: 'launch refused: admission rule "policy": no' },

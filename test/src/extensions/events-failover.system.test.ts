@@ -16,7 +16,6 @@ let etcd: EtcdCluster | undefined;
 afterAll(async () => {
   await cluster.stop();
   await etcd?.stop();
-  webhook.stop();
 });
 
 async function startServers(): Promise<readonly [BuiltAgent, ...BuiltAgent[]]> {

@@ -8,10 +8,7 @@ const webhook = new MockWebhook();
 const cluster = createExtendedCluster({ examples: { 'deployment-webhook': `url = "${await webhook.start()}"` } });
 const server = cluster.agent('server');
 beforeAll(() => cluster.start());
-afterAll(async () => {
-  await cluster.stop();
-  webhook.stop();
-});
+afterAll(() => cluster.stop());
 
 test('a failed deployment reaches the webhook', async () => {
   await failDeployment(cluster.agent('worker').url, 'first');

@@ -1,8 +1,5 @@
-import { eventually } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, MockServer } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 /** The receiver of the example `deployment-webhook`. */
@@ -11,19 +8,13 @@ export class MockWebhook {
   isDown = false;
   readonly refused: string[] = [];
   readonly accepted: string[] = [];
-  readonly #server = createServer((request, response) => {
-    this.#answer(request, response).catch(() => response.destroy());
-  });
 
   /** @returns its URL */
   async start(): Promise<string> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
-  }
-
-  stop(): void {
-    this.#server.close();
-    this.#server.closeAllConnections();
+    const server = await MockServer.start((request, response) => {
+      this.#answer(request, response).catch(() => response.destroy());
+    });
+    return `${server.url}/`;
   }
 
   /** Waits for a request about a job. */

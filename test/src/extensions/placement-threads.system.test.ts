@@ -2,7 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { jobOf } from '../api/scheduling-agent.js';
+import { sampleJob } from '../api/scheduling-agent.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
@@ -64,7 +64,7 @@ test.each([
   const url = await start(mode);
   const read = async (path: string, init?: RequestInit): Promise<string> => (await fetch(url + path, init)).text();
   await eventually(async () => expect(await read('/v1/nodes')).toContain('"Status":"ready"'));
-  await read('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: jobOf('web') }) });
+  await read('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: sampleJob('web') }) });
   await eventually(async () => {
     expect(await read('/v1/job/web/evaluations')).toContain(`rule where: ${where}`);
     expect(agent.program.output).toMatch(logged);

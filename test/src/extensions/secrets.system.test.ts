@@ -1,13 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually } from '@steppe/testing';
 import { createHmac } from 'node:crypto';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createExtendedCluster } from './extended-cluster.js';
 
 const SEED = 'a seed for the tests';
-const store = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
+const store = createTempDirectory();
 const cluster = createExtendedCluster({
   examples: { 'file-secrets': `directory = "${store}"\nttl_ms = 1000`, 'derived-keys': `seed = "${SEED}"` },
   withAcls: true,
@@ -82,10 +81,7 @@ afterAll(async () => {
     expect(allocations.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
   });
 });
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(store, { recursive: true });
-});
+afterAll(() => cluster.stop());
 
 test('secret blocks fill the environment and the driver settings', async () => {
   setSecret('db', { password: 'from-a-file' });

@@ -1,10 +1,9 @@
-import { Program, programOnPath } from '@steppe/testing';
+import { createTempDirectory, Program, programOnPath } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { BaseSystem } from './base-system.js';
@@ -27,7 +26,7 @@ interface Session {
 /** A virtual machine with Debian, systemd and Node.js. Its network reaches nothing outside of it. */
 export class Guest {
   readonly #base: BaseSystem = baseSystem();
-  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-guest-'));
+  readonly #directory = createTempDirectory();
   #session: Session | undefined;
   #lastScript: Promise<unknown> = Promise.resolve();
 

@@ -1,7 +1,6 @@
-import { once } from 'node:events';
+import { MockServer } from '@steppe/testing';
 import type { IncomingMessage, RequestOptions, ServerResponse } from 'node:http';
-import { Agent, createServer, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { Agent, request } from 'node:http';
 
 /** Drops the connection of a write, before or after the agent has handled it. */
 export interface Cut {
@@ -14,22 +13,23 @@ export interface Cut {
 export class ApiProxy {
   readonly #target: RequestOptions;
   readonly #agent = new Agent({ keepAlive: true });
-  readonly #server = createServer({ keepAliveTimeout: 0 }, (incoming, reply) => this.#forward(incoming, reply));
+  readonly #server: MockServer;
   #requests: string[] = [];
   #cut: Cut | undefined;
 
-  private constructor(target: RequestOptions) {
+  private constructor(server: MockServer, target: RequestOptions) {
+    this.#server = server;
+    server.raw.keepAliveTimeout = 0;
+    server.raw.on('request', (incoming, reply) => this.#forward(incoming, reply));
     this.#target = target;
   }
 
   static async start(target: RequestOptions): Promise<ApiProxy> {
-    const proxy = new ApiProxy(target);
-    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
-    return proxy;
+    return new ApiProxy(await MockServer.start(), target);
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return this.#server.url;
   }
 
   /** The method and URL of each request since the last reset. */
@@ -47,8 +47,7 @@ export class ApiProxy {
   }
 
   close(): void {
-    this.#server.close();
-    this.#server.closeAllConnections();
+    void this.#server.close();
     this.#agent.destroy();
   }
 

@@ -1,6 +1,5 @@
-import { createServer } from 'node:http';
-import type { IncomingMessage, Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { MockServer } from '@steppe/testing';
+import type { IncomingMessage } from 'node:http';
 import { json as bodyAsJson } from 'node:stream/consumers';
 
 interface Packument {
@@ -14,26 +13,17 @@ interface Packument {
 export class LocalRegistry {
   readonly #packages = new Map<string, Packument>();
   readonly #tarballs = new Map<string, Buffer>();
-  readonly #server: Server;
   /** Names of the published packages, in their order. */
   readonly published: string[] = [];
 
-  constructor() {
-    this.#server = createServer((request, response) => {
+  /** @returns its URL */
+  async start(): Promise<string> {
+    const server = await MockServer.start((request, response) => {
       void this.#answer(request).then((body) =>
         response.writeHead(body === undefined ? 404 : 200).end(body ?? '{"error":"Not found"}'),
       );
     });
-  }
-
-  async start(): Promise<string> {
-    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-  }
-
-  async stop(): Promise<void> {
-    this.#server.closeAllConnections();
-    await new Promise((resolve) => this.#server.close(resolve));
+    return server.url;
   }
 
   async #answer(request: IncomingMessage): Promise<string | Buffer | undefined> {

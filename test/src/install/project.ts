@@ -1,6 +1,5 @@
-import { Program } from '@steppe/testing';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, Program } from '@steppe/testing';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
@@ -22,7 +21,7 @@ export function tarballs(...names: readonly string[]): readonly string[] {
 /** A directory outside the repository with a project of a user. */
 export class Project {
   readonly #programs: Program[] = [];
-  readonly folder = mkdtempSync(join(tmpdir(), 'steppe-project-'));
+  readonly folder = createTempDirectory();
 
   constructor(manifest: object = {}) {
     this.write('package.json', JSON.stringify(manifest));

@@ -15,7 +15,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await project.delete();
-  await registry.stop();
 });
 
 /** Publishes some of the tarballs, because npm takes seconds for each. */

@@ -2,11 +2,11 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { bytes, defineRoute } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
+import { createTempDirectory } from '@steppe/testing';
 import { build } from 'esbuild';
 import { ContainerModule } from 'inversify';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
@@ -21,7 +21,7 @@ const ADDRESS = 'http://127.0.0.1:4646';
 const example = readFileSync(join(root, 'docs/alone/src/api.ts'), 'utf8');
 const [, printed = ''] =
   /prints:\n\n```\n([^]*?)```/.exec(readFileSync(join(root, 'packages/api/README.md'), 'utf8')) ?? [];
-const directory = mkdtempSync(join(tmpdir(), 'steppe-api-'));
+const directory = createTempDirectory();
 let agent: TestAgent;
 let page = '';
 
@@ -61,10 +61,7 @@ beforeAll(async () => {
   const pages = new ContainerModule(({ bind }) => void bind(HttpRouteContribution).toConstantValue(new ExamplePage()));
   agent = await startDevAgent({ settings: { name: 'alder' }, modules: [pages] });
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => agent.stop());
 
 test('the example in the README of @steppe/api runs in Node', async () => {
   expect(await runInNode(agent.url)).toBe(printed);

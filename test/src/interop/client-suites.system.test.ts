@@ -1,6 +1,6 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -12,8 +12,7 @@ import type { KnownTests, SuiteResults } from './suite-results.js';
 import { goResults, pytestResults, unexpected } from './suite-results.js';
 
 const source = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
-const directory = mkdtempSync(join(tmpdir(), 'steppe-client-suites-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 const KNOWN = JSON.parse(readFileSync(source('known-failures.json'), 'utf8')) as Readonly<
   Record<'go' | 'python', KnownTests>

@@ -1,18 +1,16 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { LocalKeyring } from '@steppe/gossip';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, SerfAgent } from '@steppe/testing';
+import { createTempDirectory, eventually, SerfAgent } from '@steppe/testing';
 import { allSee, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
 const started = new Started();
-const directory = mkdtempSync(join(tmpdir(), 'steppe-keys-'));
+const directory = createTempDirectory();
 afterEach(() => started.endAll());
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const key = (byte: number, size = 32): string => Buffer.alloc(size, byte).toString('base64');
 const ringOf = (...keys: readonly string[]) => new LocalKeyring(keys.map((text) => Buffer.from(text, 'base64')));

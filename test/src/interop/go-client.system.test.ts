@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -10,8 +10,7 @@ import { describeWith, GO_THAT_BUILDS as GO } from './describe-with-program.js';
 import { runToEnd } from './run-to-end.js';
 
 const program = fileURLToPath(new URL('../../go-client', import.meta.url));
-const directory = mkdtempSync(join(tmpdir(), 'steppe-go-client-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = createTempDirectory();
 
 const ENVIRONMENT = { ...process.env, GOTOOLCHAIN: 'local', GOFLAGS: '-mod=readonly' };
 const MODULES_WAIT_MS = 30_000;

@@ -1,7 +1,5 @@
-import { eventually } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, MockServer } from '@steppe/testing';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { LaunchOptions } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
@@ -37,11 +35,13 @@ export async function runInterpolationJob({ program, busybox, configNames }: Int
   chmodSync(directory, 0o755);
   mkdirSync(join(directory, 'volume'));
   const requests = new Map<string, string>();
-  const server = createServer(({ url = '', headers }, response) => {
-    requests.set(url, String(headers['x-values']));
-    response.end('content');
-  });
-  await once(server.listen(PORT, '127.0.0.1'), 'listening');
+  const server = await MockServer.start(
+    ({ url = '', headers }, response) => {
+      requests.set(url, String(headers['x-values']));
+      response.end('content');
+    },
+    { port: PORT },
+  );
   try {
     const config = configuration(directory, busybox);
     await cluster
@@ -58,7 +58,7 @@ export async function runInterpolationJob({ program, busybox, configNames }: Int
     return result;
   } finally {
     await cluster.stop('SIGINT');
-    server.close();
+    await server.close();
   }
 }
 

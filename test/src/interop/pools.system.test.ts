@@ -1,19 +1,17 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Transport } from '@steppe/gossip';
 import { FileSnapshotStore, NetTransport } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, GOSSIP_PORT, ownLoopbackHost, SerfAgent } from '@steppe/testing';
+import { createTempDirectory, eventually, GOSSIP_PORT, ownLoopbackHost, SerfAgent } from '@steppe/testing';
 import { allSee, allSeeOne, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';
 
 const started = new Started();
-const directory = mkdtempSync(join(tmpdir(), 'steppe-pools-'));
+const directory = createTempDirectory();
 afterEach(() => started.endAll());
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const serf = async (name: string, args: readonly string[] = [], host?: string) =>
   started.add(await SerfAgent.start(name, args, host));

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { decodePprof, flameGraphPage } from '@steppe/profiling';
+import { createTempDirectory } from '@steppe/testing';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -12,15 +12,12 @@ import { chromiumPage } from './chromium-page.js';
 import { CHROMIUM, describeWith, GO_WITH_PPROF } from './describe-with-program.js';
 
 const run = promisify(execFile);
-const directory = mkdtempSync(join(tmpdir(), 'steppe-readers-'));
+const directory = createTempDirectory();
 let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent('-node=alder');
 });
-afterAll(async () => {
-  await agent.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => agent.stop());
 
 async function saved(path: string, extension = ''): Promise<string> {
   const response = await fetch(agent.url + path);
@@ -88,7 +85,7 @@ describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', ()
 describeWith(CHROMIUM, 'chromium is not installed')('the flame graph page in Chromium', () => {
   /** Returns the page after its script has run. */
   const shown = (file: string, view: string): Promise<string> =>
-    chromiumPage(`file://${file}#${view}`, mkdtempSync(join(directory, 'chromium-')), ['--virtual-time-budget=2000']);
+    chromiumPage(`file://${file}#${view}`, createTempDirectory(directory), ['--virtual-time-budget=2000']);
   const PROFILE = {
     sampleTypes: [{ type: 'cpu', unit: 'nanoseconds' }],
     periodType: { type: 'cpu', unit: 'nanoseconds' },

@@ -1,9 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
-import { detachKeyPair, eventually, OidcProvider, removeDirectory } from '@steppe/testing';
+import { createTempDirectory, detachKeyPair, eventually, OidcProvider } from '@steppe/testing';
 import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestAgent } from '../kit/test-agent.js';
@@ -16,7 +15,7 @@ const UNKNOWN = '500 no OIDC request found for client nonce: ';
 const SECRET = 'another-secret-that-is-long-enough-for-every-hash-0123456789-0123456789';
 const { publicKey, privateKey } = detachKeyPair(generateKeyPairSync('rsa', { modulusLength: 2_048 }));
 const PemKey = privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
-const directory = mkdtempSync(join(tmpdir(), 'steppe-login-'));
+const directory = createTempDirectory();
 const GOSSIP = { gossipProfile: 'local', enabled: true, bootstrapExpect: 1, authoritativeRegion: 'global' };
 
 let agent: TestAgent;
@@ -47,7 +46,6 @@ afterEach(() => {
 });
 afterAll(async () => {
   await Promise.all([agent.stop(), provider.stop()]);
-  removeDirectory(directory);
 });
 
 const addMethod = (config: object = {}, options: Parameters<LoginApi['addMethod']>[2] = {}): Promise<string> =>

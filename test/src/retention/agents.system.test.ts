@@ -58,7 +58,6 @@ skipUnless(
 )('renewals of Vault tokens and leases retain nothing', async () => {
   const vault = await VaultServer.start();
   const proxy = new SecretsProxy();
-  region.cluster.onStop(() => proxy.close());
   region.cluster.onStop(() => vault.stop());
   const address = await proxy.listen(vault.address);
   await region.start(

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { removeDirectory, skipUnless } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram } from '../kit/programs.js';
 import { findLeaks } from './find-leaks.js';
@@ -9,7 +8,7 @@ import { installProbe } from './probed-program.js';
 
 /** Examines a program that runs `work` for each signal. */
 async function leaksOf(setup: string, work: string): Promise<readonly string[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-leaks-'));
+  const directory = createTempDirectory();
   const file = join(directory, 'main.cjs');
   writeFileSync(
     file,
@@ -33,7 +32,6 @@ async function leaksOf(setup: string, work: string): Promise<readonly string[]> 
   } finally {
     program.kill('SIGKILL');
     await program.exit;
-    removeDirectory(directory);
   }
 }
 

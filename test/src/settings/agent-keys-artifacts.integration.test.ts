@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { killProcessesIn, skipUnless } from '@steppe/testing';
+import { killProcessesIn, MockServer, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { BuiltAgent } from '../kit/built-agent.js';
@@ -19,12 +17,15 @@ const contents: Record<string, Buffer> = {
   '/large': Buffer.alloc(20_000),
   '/zeros.gz': gzipSync(Buffer.alloc(200_000)),
 };
-const files = createServer(({ url = '' }, response) => {
-  if (url.includes('silent')) return;
-  const path = at(url.replace(/\?.*/, ''));
-  const content = contents[url] ?? (existsSync(path) ? readFileSync(path) : undefined);
-  response.writeHead(content === undefined ? 404 : 200).end(content);
-});
+await MockServer.start(
+  ({ url = '' }, response) => {
+    if (url.includes('silent')) return;
+    const path = at(url.replace(/\?.*/, ''));
+    const content = contents[url] ?? (existsSync(path) ? readFileSync(path) : undefined);
+    response.writeHead(content === undefined ? 404 : 200).end(content);
+  },
+  { host: strict.host, port: 8_000 },
+);
 
 /** Git, after it has left a mark wherever it can write. */
 const GIT = `#!/bin/sh
@@ -38,7 +39,6 @@ beforeAll(async () => {
     git update-server-info; touch a b c; tar czf ../three.tar.gz a b c`;
   execFileSync('sh', ['-ec', script], { cwd: at('repository') });
   contents['/three.tar.gz'] = readFileSync(at('three.tar.gz'));
-  await once(files.listen(8_000, strict.host), 'listening');
   const start = (node: BuiltAgent, MARK: string, text: string) =>
     startSingleNode(
       node,
@@ -58,10 +58,7 @@ beforeAll(async () => {
     start(loose, 'loose', 'disable_filesystem_isolation = true disable_artifact_inspection = true'),
   ]);
 });
-afterAll(async () => {
-  files.close().closeAllConnections();
-  await cluster.stop('SIGTERM');
-});
+afterAll(() => cluster.stop('SIGTERM'));
 
 const download = (node: BuiltAgent, GetterSource: string) =>
   runBatchTask(node, 'raw_exec', shell('true'), { Artifacts: [{ GetterSource, RelativeDest: 'local/got' }] });

@@ -1,10 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, MockServer } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { RunningAlloc } from '../api/running-job.js';
 import { shellTask } from '../api/running-job.js';
@@ -15,11 +12,7 @@ import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-age
 import { HOUR_MS, ObservedClock } from '../kit/observed-clock.js';
 
 const cluster = new Cluster();
-const cleanups: (() => void)[] = [];
-afterEach(async () => {
-  await cluster.stop();
-  for (const cleanup of cleanups.splice(0)) cleanup();
-});
+afterEach(() => cluster.stop());
 
 interface NodeShape {
   readonly Attributes: Readonly<Record<string, string>>;
@@ -266,18 +259,19 @@ test('a template whose query fails retries as nomad_retry says', async () => {
 async function fakeConsul(name = 'server-global', { isSilent = false } = {}) {
   const requests: IncomingMessage[] = [];
   const [ca, cert, key] = ['ca', name, `${name}-key`].map((each) => readFileSync(tlsFixture(each)));
-  const server = createServer({ ca, cert, key, requestCert: true }, (request, response) => {
-    const { url = '' } = requests[requests.push(request) - 1] ?? {};
-    if (isSilent || url.includes('index=')) return;
-    const value = url.startsWith('/v1/kv/') ? [{ Key: 'k', Value: btoa('v') }] : { Config: { Version: '1.21.0' } };
-    response.writeHead(200, { 'X-Consul-Index': '1' }).end(JSON.stringify(value));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  cleanups.push(() => server.close().closeAllConnections());
+  const server = await MockServer.start(
+    (request, response) => {
+      const { url = '' } = requests[requests.push(request) - 1] ?? {};
+      if (isSilent || url.includes('index=')) return;
+      const value = url.startsWith('/v1/kv/') ? [{ Key: 'k', Value: btoa('v') }] : { Config: { Version: '1.21.0' } };
+      response.writeHead(200, { 'X-Consul-Index': '1' }).end(JSON.stringify(value));
+    },
+    { tls: { ca, cert, key, requestCert: true } },
+  );
   const files = `ca_file = "${tlsFixture('ca')}" cert_file = "${tlsFixture('client')}" key_file = "${tlsFixture('client-key')}"`;
   return {
     requests,
-    block: `consul { address = "127.0.0.1:${(server.address() as AddressInfo).port}" ssl = true ${files} }`,
+    block: `consul { address = "127.0.0.1:${server.port}" ssl = true ${files} }`,
   };
 }
 

@@ -1,10 +1,7 @@
-import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
-import { eventually, killProcessesIn, ownLoopbackHost } from '@steppe/testing';
+import { eventually, killProcessesIn, MockServer, ownLoopbackHost } from '@steppe/testing';
 import { Resolver } from 'node:dns/promises';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { shellTask } from '../api/running-job.js';
 import { Cluster } from '../kit/cluster.js';
 import type { ConfiguredAgent } from '../kit/configured-agent.js';
@@ -24,12 +21,10 @@ const clientOf = ({ host }: ConfiguredAgent): string => `${INSECURE} client { se
 
 /** The status of each path of the checks; `undefined` leaves a request unanswered. */
 const statuses = new Map<string, number | undefined>();
-const target = createServer(({ url = '' }, response) => {
+const target = await MockServer.start(({ url = '' }, response) => {
   const status = statuses.get(url);
   if (status !== undefined) response.writeHead(status).end();
-}).listen(0, '127.0.0.1');
-await once(target, 'listening');
-afterAll(() => target.close().closeAllConnections());
+});
 
 const jobWith = (ID: string, group: object, Namespace = 'default') => ({
   Job: { ID, Namespace, TaskGroups: [{ Name: 'g', Tasks: [shellTask('main', 'exec sleep 600')], ...group }] },
@@ -44,7 +39,7 @@ const WEB = jobWith('web', {
       Name: 'web',
       Provider: 'nomad',
       Address: '127.0.0.1',
-      PortLabel: `${(target.address() as AddressInfo).port}`,
+      PortLabel: `${target.port}`,
       Tags: ['i${NOMAD_ALLOC_INDEX}'],
       Checks: [{ Type: 'http', Path: '/${NOMAD_ALLOC_INDEX}', Interval: 1e9, Timeout: 600e9 }],
     },
@@ -76,7 +71,7 @@ test('only_healthy hides instances that are starting or failing from requests th
   const url = `http://${host}:4646/v1/service/web`;
   const woken = fetch(`${url}?index=${(await fetch(url)).headers.get('X-Nomad-Index')}`);
   statuses.set('/0', 200).set('/1', 500);
-  target.closeAllConnections();
+  target.raw.closeAllConnections();
   expect((await woken).status).toBe(200);
   await eventually(async () => expect(await health(worker, 'healthy=false')).toEqual(['critical', 'passing']));
   expect([await health(worker), await health(server, 'healthy=true')]).toEqual([['passing'], ['passing']]);

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
-import { jobOf } from '../api/scheduling-agent.js';
+import { sampleJob } from '../api/scheduling-agent.js';
 import { tlsFixture } from '../kit/agent-config.js';
 import { Cluster } from '../kit/cluster.js';
 import { embedServer } from '../kit/configured-agent.js';
@@ -47,13 +47,13 @@ describeWithEtcd('an external etcd', () => {
 
   test('loses its history after compact_after', async () => {
     const { clock, json } = await start('prefix = "/compact" compact_after = "10s" lease_ttl = "1h"');
-    await json('/v1/jobs', { Job: jobOf('web') });
+    await json('/v1/jobs', { Job: sampleJob('web') });
     const { header } = await call<{ header: { revision: string } }>('kv/range', { key: btoa('a') });
     let rounds = 0;
     await eventually(async () => {
       // Less than the default of a minute.
       if ((rounds += 1) === 4) clock.shift(10_000);
-      await json('/v1/jobs', { Job: jobOf(`web-${rounds}`) });
+      await json('/v1/jobs', { Job: sampleJob(`web-${rounds}`) });
       await clock.fire(10_000);
       expect(JSON.stringify(await call('kv/range', { key: btoa('a'), revision: header.revision }))).toContain(
         'compacted',
@@ -71,7 +71,7 @@ describeWithEtcd('an external etcd', () => {
     await once(front.listen(0, '127.0.0.1'), 'listening');
     const tls = `ca_file = "${tlsFixture('ca')}" cert_file = "${tlsFixture('client')}" key_file = "${tlsFixture('client-key')}"`;
     const { json } = await start(`prefix = "/tls" ${tls}`, `127.0.0.1:${(front.address() as AddressInfo).port}`);
-    expect(await json('/v1/jobs', { Job: jobOf('web') })).toHaveProperty('EvalID');
+    expect(await json('/v1/jobs', { Job: sampleJob('web') })).toHaveProperty('EvalID');
     front.close();
   });
 

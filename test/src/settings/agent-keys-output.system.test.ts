@@ -3,7 +3,7 @@ import { eventually } from '@steppe/testing';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { jobOf } from '../api/scheduling-agent.js';
+import { sampleJob } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import type { ConfiguredAgent } from '../kit/configured-agent.js';
 import { embedServer } from '../kit/configured-agent.js';
@@ -119,9 +119,9 @@ test.each([false, true])('disable_dispatched_job_summary_metrics = %s decides ab
     cluster,
     `telemetry { prometheus_metrics = true disable_dispatched_job_summary_metrics = ${isOff} }`,
   );
-  await json('/v1/jobs', { Job: jobOf('parent', { Type: 'batch', ParameterizedJob: {} }) });
+  await json('/v1/jobs', { Job: sampleJob('parent', { Type: 'batch', ParameterizedJob: {} }) });
   await json('/v1/job/parent/dispatch', {});
-  await json('/v1/jobs', { Job: jobOf('plain') });
+  await json('/v1/jobs', { Job: sampleJob('plain') });
   await eventually(async () => {
     const { text } = await ask('/v1/metrics?format=prometheus');
     expect([/job_summary.*job="plain"/.test(text), /job_summary.*dispatch-/.test(text)]).toEqual([true, !isOff]);

@@ -4,7 +4,7 @@ import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { jobOf, nodeOf, uuidOf } from '../api/scheduling-agent.js';
+import { nodeOf, SAMPLE_GROUP, sampleJob, uuidOf } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import type { ConfiguredAgent } from '../kit/configured-agent.js';
 import { embedAgent, embedServer, embedSingleNode, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
@@ -47,7 +47,7 @@ const GARBAGE: Readonly<Record<string, (server: ConfiguredAgent) => Promise<stri
   eval_gc_threshold: evaluation('service'),
   batch_eval_gc_threshold: evaluation('batch'),
   job_gc_threshold: async ({ json }) => {
-    await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
+    await json('/v1/jobs', { Job: sampleJob('stopped', { Stop: true }) });
     return '/v1/job/stopped';
   },
   node_gc_threshold: async ({ stateStore, clock }) => {
@@ -76,7 +76,7 @@ test.each(Object.entries(GARBAGE))(
 
 test('dead jobs are collected every job_gc_interval', async () => {
   const { ask, clock, json } = await embedServer(cluster, 'server { job_gc_interval = "7h" job_gc_threshold = "1ms" }');
-  await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
+  await json('/v1/jobs', { Job: sampleJob('stopped', { Stop: true }) });
   await eventually(async () => {
     await clock.fireHours(7);
     expect((await ask('/v1/job/stopped')).status).toBe(404);
@@ -88,10 +88,10 @@ test.each([
   [3_000, true],
 ])('with event_buffer_size = %i, the event before 2100 writes is replayed: %s', async (size, isKept) => {
   const { host, json, stateStore } = await embedServer(cluster, `server { event_buffer_size = ${size} }`);
-  await json('/v1/jobs', { Job: jobOf('early', { Stop: true }) });
+  await json('/v1/jobs', { Job: sampleJob('early', { Stop: true }) });
   for (let i = 0; i < 2_100; i += 1)
     await stateStore().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'failed', i)));
-  await json('/v1/jobs', { Job: jobOf('late', { Stop: true }) });
+  await json('/v1/jobs', { Job: sampleJob('late', { Stop: true }) });
   const { body } = await fetch(`http://${host}:4646/v1/event/stream?topic=Job&index=1`);
   let text = '';
   for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
@@ -150,16 +150,16 @@ test('jobs get and obey the configured priorities, count, size of the source and
   }`,
   );
   const Submission = { Source: 'more than ten bytes', Format: 'hcl2' };
-  expect(await json('/v1/jobs', { Job: jobOf('web', { Priority: 0 }), Submission })).toMatchObject({
+  expect(await json('/v1/jobs', { Job: sampleJob('web', { Priority: 0 }), Submission })).toMatchObject({
     Warnings: expect.stringMatching(/exceeds/),
   });
   expect(await json('/v1/job/web')).toMatchObject({ Priority: 7 });
-  await json('/v1/jobs', { Job: jobOf('unset', { Priority: undefined }) });
+  await json('/v1/jobs', { Job: sampleJob('unset', { Priority: undefined }) });
   expect(await json('/v1/job/unset')).toMatchObject({ Priority: 50 });
-  for (const Priority of [199, 200]) await json('/v1/jobs', { Job: jobOf('web', { Priority }) });
+  for (const Priority of [199, 200]) await json('/v1/jobs', { Job: sampleJob('web', { Priority }) });
   expect(await json('/v1/job/web/versions')).toMatchObject({ Versions: [{ Priority: 200 }, { Priority: 199 }] });
-  const TaskGroups = jobOf('web').TaskGroups.map((group) => ({ ...group, Count: 4 }));
-  expect((await ask('/v1/jobs', { Job: jobOf('web', { TaskGroups }) })).text).toContain('job_max_count: 4 > 3');
+  const TaskGroups = [{ ...SAMPLE_GROUP, Count: 4 }];
+  expect((await ask('/v1/jobs', { Job: sampleJob('web', { TaskGroups }) })).text).toContain('job_max_count: 4 > 3');
 });
 
 const LATE_GROUP = {
@@ -190,7 +190,7 @@ test('deploy_query_rate_limit spaces the looks at deployments', async () => {
   const overdue = await Promise.all(
     [1, 2].map(async (n) => {
       const deployment = deploymentOf(n, 'running', clock.now());
-      await json('/v1/jobs', { Job: jobOf(deployment.jobId) });
+      await json('/v1/jobs', { Job: sampleJob(deployment.jobId) });
       const job = await json<{ CreateIndex: number; JobModifyIndex: number }>(`/v1/job/${deployment.jobId}`);
       return {
         ...deployment,
@@ -266,7 +266,7 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
   const { json } = await embedServer(cluster, `server { scheduler_threads = ${isOn} }`, {
     machine: { spawnSchedulerThread },
   });
-  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: jobOf('web') });
+  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: sampleJob('web') });
   await eventually(async () => {
     const { Status } = await json<{ Status: string }>(`/v1/evaluation/${EvalID}`);
     expect(Status === 'complete' || spawnSchedulerThread.mock.calls.length > 0).toBe(true);
@@ -276,7 +276,7 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
 
 test('only the enabled_schedulers work', async () => {
   const { json } = await embedServer(cluster, 'server { enabled_schedulers = ["batch"] }');
-  for (const Type of ['service', 'batch']) await json('/v1/jobs', { Job: jobOf(Type, { Type }) });
+  for (const Type of ['service', 'batch']) await json('/v1/jobs', { Job: sampleJob(Type, { Type }) });
   await eventually(async () =>
     expect(await json('/v1/job/batch/evaluations')).toContainEqual(expect.objectContaining({ Status: 'complete' })),
   );
@@ -337,7 +337,7 @@ test('backups are saved at their interval, and only so many are kept', async () 
   await clock.fire(60_000);
   await eventually(() => expect(saved()).toHaveLength(1));
   const [first] = saved();
-  await json('/v1/jobs', { Job: jobOf('web') });
+  await json('/v1/jobs', { Job: sampleJob('web') });
   await clock.fireHours(7);
   await eventually(() => expect(saved()).not.toContain(first));
   await agent.stop();

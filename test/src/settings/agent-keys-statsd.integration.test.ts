@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { jobOf } from '../api/scheduling-agent.js';
+import { sampleJob } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { embedServer } from '../kit/configured-agent.js';
 
@@ -38,7 +38,7 @@ test('pushes metrics to StatsD, Statsite and DogStatsD, also after they were dow
   );
   listeners.push(udp('statsd', 8125), udp('datadog', 8126), tcp.listen(8127, host));
   await eventually(async () => {
-    await json('/v1/jobs', { Job: jobOf('web') });
+    await json('/v1/jobs', { Job: sampleJob('web') });
     for (const text of [received.statsd, received.statsite]) {
       expect(text).toMatch(/^nomad\.nomad\.job_summary\.queued\.web\.\w+\.default\.own:\d+\|g$/m);
     }

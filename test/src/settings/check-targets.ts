@@ -1,10 +1,10 @@
+import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
 import { createSecureServer } from 'node:http2';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
 
@@ -26,25 +26,24 @@ const SERVING = Buffer.from([0, 0, 0, 0, 2, 8, 1]);
 export class CheckTargets {
   readonly requests: SeenRequest[] = [];
   readonly #sockets = new Set<Socket>();
-  readonly #plain = createServer((request, response) => void this.#answer(request, response));
+  #plain: MockServer | undefined;
   readonly #secure = createSecureServer(
     { cert: fixture('stranger'), key: fixture('stranger-key'), allowHTTP1: true },
     (request, response) => void this.#answer(request, response),
   );
 
   get ports(): { readonly plain: number; readonly secure: number } {
-    return { plain: portOf(this.#plain), secure: portOf(this.#secure) };
+    return { plain: this.#plain?.port ?? 0, secure: (this.#secure.address() as AddressInfo).port };
   }
 
   async listen(): Promise<void> {
-    for (const server of [this.#plain, this.#secure] as readonly Server[]) {
-      server.on('connection', (socket) => this.#sockets.add(socket));
-      await once(server.listen(0, '127.0.0.1'), 'listening');
-    }
+    this.#plain = await MockServer.start((request, response) => void this.#answer(request, response));
+    this.#secure.on('connection', (socket: Socket) => this.#sockets.add(socket));
+    await once(this.#secure.listen(0, '127.0.0.1'), 'listening');
   }
 
   close(): void {
-    this.#plain.close();
+    void this.#plain?.close();
     this.#secure.close();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -60,5 +59,3 @@ export class CheckTargets {
     if (path !== '/hang') response.end(SERVING);
   }
 }
-
-const portOf = (server: Server): number => (server.address() as AddressInfo).port;

@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { MockServer, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readlinkSync, statSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import { runBatchTask, shell, startSingleNode } from '../kit/single-node.js';
@@ -14,10 +12,9 @@ const canIsolate =
 const TOOL = '#!/bin/sh\necho ran\n';
 const cluster = new Cluster();
 const node = cluster.add();
-const files = createServer((_, response) => response.end(TOOL));
+const files = await MockServer.start((_, response) => response.end(TOOL), { host: node.host });
 
 beforeAll(async () => {
-  await once(files.listen(8_000, node.host), 'listening');
   const denied = 'denied_host_uids = "1" denied_host_gids = "2"';
   await startSingleNode(
     node,
@@ -26,12 +23,9 @@ beforeAll(async () => {
      plugin "exec" { config { allow_caps = ["chown", "net_admin"] allowed_modes { pid = ["host"] ipc = ["host"] } ${denied} } }`,
   );
 });
-afterAll(async () => {
-  files.close();
-  await cluster.stop('SIGTERM');
-});
+afterAll(() => cluster.stop('SIGTERM'));
 
-const ARTIFACT = { Artifacts: [{ GetterSource: `http://${node.host}:8000/tool` }] };
+const ARTIFACT = { Artifacts: [{ GetterSource: `${files.url}/tool` }] };
 const template = (DestPath: string, EmbeddedTmpl = TOOL, Perms = '0644') => ({
   Templates: [{ DestPath, EmbeddedTmpl, Perms }],
 });

@@ -1,10 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import type { Alloc, JobParts } from './job-api.js';
@@ -21,9 +18,10 @@ const volume = join(cluster.directory, 'volume');
 const fixture = (name: string): Buffer =>
   readFileSync(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
 /** Serves the header `X-Word` under a certificate that no node trusts. */
-const files = createServer({ cert: fixture('stranger'), key: fixture('stranger-key') }, ({ headers }, response) =>
-  response.end(`${String(headers['x-word'])}\n`),
-);
+const files = await MockServer.start(({ headers }, response) => response.end(`${String(headers['x-word'])}\n`), {
+  host,
+  tls: { cert: fixture('stranger'), key: fixture('stranger-key') },
+});
 
 beforeAll(async () => {
   chmodSync(cluster.directory, 0o755);
@@ -31,7 +29,6 @@ beforeAll(async () => {
   chmodSync(volume, 0o777);
   writeFileSync(join(volume, 'file'), 'of the node\n');
   if (canIsolate) spawnSync('mount', ['--bind', '--make-shared', volume, volume]);
-  await once(files.listen(0, host), 'listening');
   const config = `
     client {
       enabled = true
@@ -49,7 +46,6 @@ beforeAll(async () => {
   await api.put('operator/scheduler/configuration', { MemoryOversubscriptionEnabled: true });
 });
 afterAll(async () => {
-  files.close();
   for (const { ID } of await api.get<{ ID: string }[]>('jobs')) await api.stop(ID);
   await eventually(async () => {
     const allocs = await api.get<Alloc[]>('allocations?namespace=*');
@@ -258,8 +254,7 @@ test.concurrent('identities reach a dispatched task with the subject of its pare
   });
 });
 
-const artifact = (...lines: readonly string[]): string =>
-  block('artifact', `source = "https://${host}:${(files.address() as AddressInfo).port}/file"`, ...lines);
+const artifact = (...lines: readonly string[]): string => block('artifact', `source = "${files.url}/file"`, ...lines);
 const NO_RESTART = block('restart', 'attempts = 0');
 
 test.concurrent('a download follows its headers, options and trust', async () => {

@@ -23,7 +23,7 @@ afterAll(async () => {
   targets.close();
 });
 
-function jobOf(name: string, place: Place): ServiceJob {
+function createServiceJob(name: string, place: Place): ServiceJob {
   const job = new ServiceJob(agent, name, place);
   jobs.push(job);
   return job;
@@ -38,7 +38,7 @@ const IMPATIENT = { MinHealthyTime: 1e6, HealthyDeadline: 2e9 };
 
 test('a service is registered with its name, address, port, tags and meta', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('plain', place);
+    const job = createServiceJob('plain', place);
     const service = {
       Name: `named-${place}`,
       Address: '192.0.2.7',
@@ -61,7 +61,7 @@ test('a service is registered with its name, address, port, tags and meta', () =
 
 test('a canary is registered with canary_tags and canary_meta until it is promoted', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('canary', place);
+    const job = createServiceJob('canary', place);
     const live = { Tags: ['live'], Meta: { role: 'live', only: 'live' } };
     const services = [{ ...live, CanaryTags: ['new-${NOMAD_GROUP_NAME}'], CanaryMeta: { role: 'new' } }];
     const version = (VERSION: string) => ({ group: { Update: { ...QUICK, Canary: 1 } }, task: { Env: { VERSION } } });
@@ -76,7 +76,7 @@ test('a canary is registered with canary_tags and canary_meta until it is promot
 
 test('network checks send the request that the job describes', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('requests', place);
+    const job = createServiceJob('requests', place);
     const http = (name: string, fields: object) =>
       checkOf(name, { Type: 'http', Path: `/${place}/${name}`, ...fields });
     const tls = { PortLabel: 'secure', TLSSkipVerify: true };
@@ -114,7 +114,7 @@ test('network checks send the request that the job describes', () =>
 
 test('a script runs in the task that its check or service names, with the variables of that task', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('scripts', place);
+    const job = createServiceJob('scripts', place);
     const echo = (name: string, TaskName: string) =>
       checkOf(name, { Type: 'script', Command: '/bin/echo', Args: ['${NOMAD_TASK_NAME}', '${WHO}'], TaskName });
     const other = shellTask('other', 'exec sleep 600', { Env: { WHO: 'second' } });
@@ -126,7 +126,7 @@ test('a script runs in the task that its check or service names, with the variab
 
 test('the status of a service follows initial_status and the thresholds of its check', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('thresholds', place);
+    const job = createServiceJob('thresholds', place);
     const passing = { PortLabel: 'plain' };
     // The server for TLS does not understand plain HTTP.
     const failing = { PortLabel: 'secure', InitialStatus: 'passing' };
@@ -155,7 +155,7 @@ test('the status of a service follows initial_status and the thresholds of its c
 test('on_update decides which results of a check a deployment accepts', () =>
   inBothPlaces(async (place) => {
     const health = async (name: string, service: object, Update: object): Promise<boolean> => {
-      const job = jobOf(name, place);
+      const job = createServiceJob(name, place);
       await job.submit([service], { group: { Update, ReschedulePolicy: { Attempts: 0, Unlimited: false } } });
       return job.health();
     };
@@ -178,7 +178,11 @@ test('check_restart restarts a task after its limit and grace, unless it ignores
     const warning = (fields: object = {}) => [scriptCheck('c', 'exit 1', { InitialStatus: 'warning', ...fields })];
     const ofService = (CheckRestart: object, n = 0) => ({ Name: `service-${n}`, CheckRestart, Checks: warning() });
     const ofCheck = (CheckRestart: object, n = 0) => ({ Name: `check-${n}`, Checks: warning({ CheckRestart }) });
-    const [calm, ...restarting] = [jobOf('calm', place), jobOf('by-service', place), jobOf('by-check', place)];
+    const [calm, ...restarting] = [
+      createServiceJob('calm', place),
+      createServiceJob('by-service', place),
+      createServiceJob('by-check', place),
+    ];
     await calm.submit([...spared.map(ofService), ...spared.map(ofCheck)]);
     await until(async () => expect((await calm.allocation()).ClientStatus).toBe('running'));
     await restarting[0].submit([ofService(restarted)]);
@@ -189,7 +193,7 @@ test('check_restart restarts a task after its limit and grace, unless it ignores
 
 test('updates in place add the first service, repair it, change it and remove the last', () =>
   inBothPlaces(async (place) => {
-    const job = jobOf('in-place', place);
+    const job = createServiceJob('in-place', place);
     const tags = async () => (await job.instances()).map(({ Tags }) => Tags);
     await job.submit([]);
     await until(async () => expect((await job.allocation()).ClientStatus).toBe('running'));
@@ -214,7 +218,7 @@ test('the deployment of an update in place waits for new checks, also for those 
       ['unregistered', { AddressMode: UNAVAILABLE[place], Checks: [scriptCheck('c', 'true')] }, false],
     ] as const;
     const updates = cases.map(async ([name, service, isHealthy]) => {
-      const job = jobOf(name, place);
+      const job = createServiceJob(name, place);
       const ReschedulePolicy = { Attempts: 0, Unlimited: false };
       await job.submit([], { group: { ReschedulePolicy, Update: QUICK } });
       await job.health();

@@ -3,10 +3,9 @@ import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import type { StateSnapshot } from '@steppe/state';
 import { EngineStateStore, LmdbEngine } from '@steppe/state';
 import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
-import { eventually, removeDirectory } from '@steppe/testing';
-import { once } from 'node:events';
+import { eventually, MockServer, removeDirectory } from '@steppe/testing';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import type { RequestListener } from 'node:http';
 import { dirname, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import type { AllocationStub } from './region-operator.js';
@@ -23,7 +22,7 @@ const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
 // The tests of a release are the steps of one story.
 describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
   // Vault is sealed, so a task can get its token and secrets only from the records.
-  const vault = createServer((_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}'));
+  const sealedVault: RequestListener = (_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}');
   let region: SecureRegion;
   let issued: Issued;
   let stored: StateSnapshot;
@@ -71,11 +70,10 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     issued = JSON.parse(region.read('issued.json')) as Issued;
     auditLog = region.read('server/audit.log');
     stored = await readState();
-    await once(vault.listen(8200, region.hosts.vault), 'listening');
+    await MockServer.start(sealedVault, { host: region.hosts.vault, port: 8200 });
   });
 
   afterAll(async () => {
-    vault.close();
     await region.stop();
     removeDirectory(region.directory);
   });

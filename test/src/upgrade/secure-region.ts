@@ -1,6 +1,6 @@
 import { isAlive, SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
-import { eventually, killProcessesIn } from '@steppe/testing';
+import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from './releases.js';
@@ -39,6 +39,8 @@ export class SecureRegion {
   ) {
     const host = (n: number): string => storedHost(release, 0, n);
     const shiftClock = `const { now } = Date; Date.now = () => now() + ${nowMs - Date.now()};`;
+    // The commands leave agents in the background.
+    deferCleanup(() => killProcessesIn(directory));
     this.directory = directory;
     this.hosts = { server: host(1), worker: host(2), vault: host(3) };
     this.#checkout = checkout;

@@ -1,9 +1,7 @@
 import { createCa } from '@steppe/certificates';
-import { eventually, trustWorkloads, VaultServer } from '@steppe/testing';
+import { eventually, MockServer, trustWorkloads, VaultServer } from '@steppe/testing';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { once } from 'node:events';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import type { AllocationStub } from './region-operator.js';
 import type { Issued, SecureRegion } from './secure-region.js';
 import { RECORDED_MS } from './secure-region.js';
@@ -182,14 +180,16 @@ async function logIn(region: SecureRegion): Promise<string> {
 async function runWithVault(region: SecureRegion, vault: VaultServer): Promise<string> {
   // Vault does not trust the region's CA, so it gets the public keys without TLS.
   const keys = JSON.stringify(await region.request('/.well-known/jwks.json'));
-  const keyServer = createServer((_, response) => response.end(keys)).listen(8080, region.hosts.vault);
-  await once(keyServer, 'listening');
+  const keyServer = await MockServer.start((_, response) => response.end(keys), {
+    host: region.hosts.vault,
+    port: 8080,
+  });
   await trustWorkloads(vault, `http://${region.hosts.vault}:8080`, { role: { token_period: '720h' } });
   for (const user of ['block', 'template']) {
     await vault.request('PUT', `secret/data/default/secrets/${user}`, { data: { password: `for-${user}` } });
   }
   const [allocation] = await runJob(region, 'secrets', VAULT_TASK);
-  keyServer.close();
+  await keyServer.close();
   return region.read(`worker/worker-data/alloc/${allocation?.ID}/main/secrets/vault_token`);
 }
 

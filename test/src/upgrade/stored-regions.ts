@@ -1,6 +1,6 @@
+import { createTempDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { RegionOperator } from './region-operator.js';
@@ -56,7 +56,7 @@ export const snapshotOf = (release: Release): string => join(STORED_DATA, `${rel
 
 /** A new temporary directory, which tasks of other users can traverse. */
 function createDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'steppe-upgrade-'));
+  const directory = createTempDirectory();
   chmodSync(directory, 0o755);
   return directory;
 }

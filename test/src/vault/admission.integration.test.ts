@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
-import { eventually } from '@steppe/testing';
+import { eventually, jobSpec } from '@steppe/testing';
 import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import type { ConfiguredAgent } from '../kit/configured-agent.js';
@@ -38,15 +38,15 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-const jobOf = (ID: string, task: object = {}, group: object = {}, rest: object = {}) => {
-  const main = { Name: 't', Driver: 'raw_exec', Config: { command: 'true' }, Resources: { CPU: 1, MemoryMB: 10 } };
-  return { Job: { ID, TaskGroups: [{ Name: 'g', Tasks: [{ ...main, Vault: {}, ...task }], ...group }], ...rest } };
+const vaultJob = (ID: string, task: object = {}, group: object = {}, rest: object = {}) => {
+  const main = { Name: 't', Config: { command: 'true' }, Resources: { CPU: 1, MemoryMB: 10 } };
+  return { Job: jobSpec(ID, { job: rest, group: { Name: 'g', ...group }, task: { ...main, Vault: {}, ...task } }) };
 };
 const stored = (id: string): Promise<Stored> => server.json(`/v1/job/${id}`);
 const plan = (id: string, job: object): Promise<Plan> => server.json(`/v1/job/${id}/plan`, { ...job, Diff: true });
 
 test('a task gets the default identity and the constraints, unless it has its own', async () => {
-  await server.json('/v1/jobs', jobOf('default'));
+  await server.json('/v1/jobs', vaultJob('default'));
   expect((await stored('default')).TaskGroups).toMatchObject([
     {
       Constraints: [
@@ -71,14 +71,14 @@ test('a task gets the default identity and the constraints, unless it has its ow
   ]);
   const Identities = [{ Name: 'vault_default', Audience: ['own'] }];
   const Constraints = [{ LTarget: '${attr.vault.version}', Operand: 'semver', RTarget: '>= 2.0.0' }];
-  await server.json('/v1/jobs', jobOf('own', { Identities }, { Constraints }));
+  await server.json('/v1/jobs', vaultJob('own', { Identities }, { Constraints }));
   expect((await stored('own')).TaskGroups).toMatchObject([
     { Constraints: [...Constraints, { LTarget: '${attr.nomad.version}' }], Tasks: [{ Identities }] },
   ]);
 });
 
 test('a job that is submitted again is unchanged, and a new vault block replaces its tasks', async () => {
-  const job = jobOf('again', { Vault: { Role: 'a', Policies: ['old'] } });
+  const job = vaultJob('again', { Vault: { Role: 'a', Policies: ['old'] } });
   await server.json('/v1/jobs', job);
   await eventually(async () => expect(await server.json('/v1/job/again/allocations')).toHaveLength(1));
   for (const same of [job, { Job: await stored('again') }]) {
@@ -86,14 +86,14 @@ test('a job that is submitted again is unchanged, and a new vault block replaces
     await server.json('/v1/jobs', same);
   }
   expect((await stored('again')).Version).toBe(0);
-  const { Diff, Annotations } = await plan('again', jobOf('again', { Vault: { Role: 'b' } }));
+  const { Diff, Annotations } = await plan('again', vaultJob('again', { Vault: { Role: 'b' } }));
   expect(JSON.stringify(Diff)).toMatch(/"Name":"Role","New":"b","Old":"a"/);
   expect(Annotations.DesiredTGUpdates.g).toMatchObject({ DestructiveUpdate: 1, InPlaceUpdate: 0 });
 });
 
 test('no constraint of its own brings a task to a node without Vault', async () => {
   const Constraints = [{ LTarget: '${attr.vault.version}', Operand: '!=', RTarget: '1.0.0' }];
-  await server.json('/v1/jobs', jobOf('everywhere', {}, { Constraints }, { Type: 'system' }));
+  await server.json('/v1/jobs', vaultJob('everywhere', {}, { Constraints }, { Type: 'system' }));
   await eventually(async () => {
     expect(await server.json('/v1/job/everywhere/allocations')).toMatchObject([{ NodeID: WITH_VAULT }]);
   });
@@ -104,14 +104,14 @@ test.each([
   [{ Namespace: 'eng' }, 'multiple Vault namespaces requires Nomad Enterprise, Namespaces: eng'],
   [{ ChangeMode: 'script' }, 'Unknown change mode "script"'],
 ])('%j is refused', async (Vault, text) => {
-  const job = jobOf('refused', { Vault });
+  const job = vaultJob('refused', { Vault });
   expect(await server.ask('/v1/jobs', job)).toMatchObject({ text: expect.stringContaining(text) });
   expect(await server.json('/v1/validate/job', job)).toMatchObject({ Error: expect.stringContaining(text) });
 });
 
 test('a task without any identity is accepted with a warning', async () => {
   const other = await embedServer(cluster, 'vault { enabled = true }');
-  expect(await other.json('/v1/jobs', jobOf('bare'))).toMatchObject({
+  expect(await other.json('/v1/jobs', vaultJob('bare'))).toMatchObject({
     Warnings: expect.stringContaining('task "t" cannot log in to Vault'),
   });
 });

@@ -1,7 +1,6 @@
-import { once } from 'node:events';
+import { MockServer } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, request as forward } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { request as forward } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 /** Stands between an agent and Vault, counts renewals, and disturbs the logins with one role. */
@@ -10,20 +9,15 @@ export class LoginProxy {
   readonly renewals: string[] = [];
   /** By role: responds in place of Vault, or does not respond at all. */
   readonly faults = new Map<string, (response: ServerResponse) => unknown>();
-  readonly #server = createServer((request, response) => {
-    this.#handle(request, response).catch(() => response.destroy());
-  });
   #vault = '';
 
   /** @returns its address */
   async listen(vault: string): Promise<string> {
     this.#vault = vault;
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-  }
-
-  close(): void {
-    this.#server.close().closeAllConnections();
+    const server = await MockServer.start((request, response) => {
+      this.#handle(request, response).catch(() => response.destroy());
+    });
+    return server.url;
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,7 +1,6 @@
-import { once } from 'node:events';
+import { MockServer } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, request as forward } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { request as forward } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 /**
@@ -13,24 +12,19 @@ export class SecretsProxy {
   readonly requests: string[] = [];
   /** By a part of such a line: responds in place of Vault, or does not respond at all. */
   readonly faults = new Map<string, (response: ServerResponse) => unknown>();
-  readonly #server = createServer((request, response) => {
-    this.#handle(request, response).catch(() => response.destroy());
-  });
   #vault = '';
 
   /** @returns its address */
   async listen(vault: string): Promise<string> {
     this.#vault = vault;
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    const server = await MockServer.start((request, response) => {
+      this.#handle(request, response).catch(() => response.destroy());
+    });
+    return server.url;
   }
 
   count(part: string): number {
     return this.requests.filter((line) => line.includes(part)).length;
-  }
-
-  close(): void {
-    this.#server.close().closeAllConnections();
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

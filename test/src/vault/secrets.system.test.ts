@@ -156,7 +156,6 @@ skipUnless(
 
   afterAll(async () => {
     await cluster.stop();
-    proxy.close();
     await vault.stop();
   });
 

@@ -111,7 +111,6 @@ skipUnless(
 
   afterAll(async () => {
     await cluster.stop();
-    proxy.close();
     await vault.stop();
   });
 

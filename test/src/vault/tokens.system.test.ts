@@ -140,7 +140,6 @@ skipUnless(
 
   afterAll(async () => {
     await cluster.stop();
-    proxy.close();
     await vault.stop();
   });
 

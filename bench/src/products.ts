@@ -1,0 +1,31 @@
+import type { ClusterOptions } from '@steppe/test/kit';
+import { Cluster } from '@steppe/test/kit';
+import { createTempDirectory, programOnPath } from '@steppe/testing';
+
+export type Product = 'Steppe' | 'Nomad';
+
+const NOMAD = programOnPath('nomad');
+export const hasNomad = NOMAD !== undefined;
+export const NO_NOMAD = 'Without a baseline: `nomad` is not installed on this machine.';
+
+/** Benchmarks run Node.js as users do, without the flags of the tests. */
+const runner = [process.execPath];
+
+/** A cluster for measuring Steppe alone. */
+export const createSteppeCluster = ({ defaults, ...options }: ClusterOptions = {}): Cluster =>
+  new Cluster({ ...options, defaults: { runner, ...defaults } });
+
+/** A cluster of either product with the same configuration, which looks for no services outside the benchmark. */
+export function createComparedCluster(product: Product, options: Omit<ClusterOptions, 'defaults'> = {}): Cluster {
+  const { directory = createTempDirectory() } = options;
+  const config = `
+    disable_update_check = true
+    consul {
+      address = "unix://${directory}/no-consul.sock"
+      auto_advertise = false
+      client_auto_join = false
+      server_auto_join = false
+    }`;
+  const program = product === 'Steppe' ? { runner } : { executable: NOMAD ?? 'nomad', runner: [] };
+  return new Cluster({ ...options, directory, defaults: { ...program, config } });
+}
