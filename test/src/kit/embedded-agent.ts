@@ -7,6 +7,7 @@ import { silentLogger } from '@steppe/runtime';
 import { Clock, DefaultMetrics, Logger } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
 import { StateStore } from '@steppe/state/di';
+import { deferCleanup, killProcessTrees } from '@steppe/testing';
 import { createWorkerAgent } from '@steppe/worker';
 import { ContainerModule } from 'inversify';
 import type { App } from './programs.js';
@@ -54,6 +55,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   // Threads run compiled programs, which do not exist beside the sources.
   const { spawnParserThread: _, spawnSchedulerThread: __, ...node } = nodeHost(process, async () => config);
   const host: AgentHost = { ...node, writeLog: (line) => void log.push(line), ...machine };
+  deferCleanup(killSupervisors);
   const create = app === 'server' ? createServerAgent : createWorkerAgent;
   const agent = create({ config, host, modules: [time, ...modules, spy] });
   try {
@@ -67,4 +69,9 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
     return store;
   };
   return { agent, log, logger, metrics, stateStore };
+}
+
+/** Supervisors outlive their agent, so that the next one can adopt their tasks. */
+function killSupervisors(): void {
+  killProcessTrees(({ parent, args: [title = ''] }) => parent === process.pid && title.startsWith('steppe-'));
 }
