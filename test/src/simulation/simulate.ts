@@ -6,6 +6,7 @@ import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
 import { Operator } from './operator.js';
 import { checkCommit } from './promises/commits.js';
+import { checkRestarts } from './promises/disruptions.js';
 import type { View } from './promises/ledger.js';
 import { Ledger, Violation } from './promises/ledger.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
@@ -105,6 +106,8 @@ class Run implements RegionObserver {
     this.#ledger.step = step;
     const refusal = await this.#operator.perform(step);
     this.#ledger.step = undefined;
+    // Restarts without a slot write nothing, so no commit would show them.
+    if (step.do === 'rotate-secret') this.region.time.clock.setTimer(2 * SECOND, () => checkRestarts(this.#view));
     if (refusal !== undefined && step.do === 'run') throw new Violation('valid jobs are accepted', refusal);
     if (refusal !== undefined) this.#note(`  refused: ${refusal.replaceAll(/\s+/g, ' ')}`);
     return refusal === undefined;
