@@ -1,7 +1,7 @@
 import { formatRfc3339, isSteppeError, msToNanoseconds, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { HttpRouteContribution, Reply } from '@steppe/http';
 import { AGENT_READ, AGENT_WRITE, defineRoute, json } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
 import type { LogHub } from '@steppe/log-stream';
 import type { Logger, LogLevel } from '@steppe/runtime';
@@ -18,6 +18,7 @@ export interface LogLevelRoutesDeps {
 
 const DEFAULT_TTL = '10m';
 const MAX_TTL_MS = 24 * 3_600_000;
+const CHANGE_BODY = decodedBody(LOG_LEVEL_REQUEST, decodeChange);
 
 /** `GET|PUT /v1/agent/log-level`, specific to Steppe: temporary log levels of single loggers. */
 export class LogLevelRoutes implements HttpRouteContribution {
@@ -46,11 +47,11 @@ export class LogLevelRoutes implements HttpRouteContribution {
         ...common,
         methods: ['PUT', 'POST'],
         summary: 'Set a temporary log level for a logger and those below it.',
-        validatesOwnBody: true,
-        describes: { query: AGENT, body: LOG_LEVEL_REQUEST, reply: LOG_SETTINGS },
+        body: CHANGE_BODY,
+        describes: { query: AGENT, reply: LOG_SETTINGS },
         acl: AGENT_WRITE,
         handle: async (request) => {
-          const { loggerName, level, ttlMs } = decodeChange(await request.body());
+          const { loggerName, level, ttlMs } = await CHANGE_BODY.read(request);
           if (level === undefined) hub.clearLoggerLevel(loggerName);
           else set(hub, loggerName, level, ttlMs);
           logger.info('logger level changed', {

@@ -27,6 +27,12 @@ export interface RequestRequirement {
   readonly pathParameter?: string;
 }
 
+/** A check whose subject the handler supplies. */
+export interface HandlerCheck {
+  readonly label: string;
+  readonly of: (subject: never) => AclCheck;
+}
+
 export type RuleRequirement = Requirement | RequestRequirement;
 
 /** The check that a request needs, if any. */
@@ -50,6 +56,10 @@ export interface AclRule {
    * successful reply without such a check becomes the error PERMISSION_UNCHECKED.
    */
   readonly later?: string;
+  /** Describes the checks that never deny a request, but decide what its reply shows. */
+  readonly filteredBy?: string;
+  /** The checks that a built-in handler may run. Its `later` and `filteredBy` are derived from them. */
+  readonly handlerChecks?: readonly HandlerCheck[];
   /**
    * Whether only `authorize`, `allows` and `permissions` of a request count as the `later` check. By default, reading a field
    * of its caller or its token counts too.
@@ -89,13 +99,6 @@ export function inNamespace(...operations: readonly string[]): AclRule {
   const label = `NsOpAnyOf(namespace, ${operations.join(', ')})`;
   return { requires: [{ label, of: ({ query }) => anyOf(namespaceOf(query), operations) }], tokenErrors: 'plain' };
 }
-
-/** Like {@link checkedByHandler}, but first refuses callers that have none of these capabilities in any namespace. */
-export const inSomeNamespace = (operations: readonly string[], later: string): AclRule => ({
-  ...checkedByHandler(later),
-  precheck: (acl, { query }) =>
-    acl.allowNamespaceOperationAnyOf('*', operations) ? undefined : anyOf(query.get('namespace') || '*', operations),
-});
 
 export const anyOf = (namespace: string, operations: readonly string[]): AclCheck => ({
   check: 'NsOpAnyOf',

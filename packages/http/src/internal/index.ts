@@ -4,7 +4,18 @@
  */
 export { HTTP_ERRORS } from '../errors/api-error.js';
 export { AclGate, isTokenError } from '../access/acl-gate.js';
-export { inSomeNamespace } from '../access/acl-rule.js';
+export {
+  checkedLater,
+  inRequestedNamespace,
+  inSomeNamespace,
+  namespacePermission,
+  Permission,
+  plainPermission,
+  withChecks,
+  withFilters,
+} from '../access/permission.js';
+export { decodedBody, RequestBody, wireBody } from '../request/request-body.js';
+export type { HandlerCheck } from '../access/acl-rule.js';
 export { OriginGuard } from '../access/origin-guard.js';
 export { createExpressApp, ExpressHost } from '../hosting/express-host.js';
 export { MountedApi } from '../hosting/mounted-api.js';

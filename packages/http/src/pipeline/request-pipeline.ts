@@ -184,7 +184,7 @@ export class RequestPipeline {
       const parameters = route.validateFirst === true ? early : route.parameters?.(query, target.path);
       const { path } = target;
       const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
-      const values = { path, query, common, parameters, agentId: '', noteLogin: audited?.noteLogin };
+      const values = { contract: route, path, query, common, parameters, agentId: '', noteLogin: audited?.noteLogin };
       const request = new ApiRequest<never>(call, values, access);
       return { route, request, call, access };
     });

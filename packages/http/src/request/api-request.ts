@@ -1,6 +1,6 @@
 import type { Acl, ResolvedCaller } from '@steppe/acl';
 import type { Secret } from '@steppe/domain';
-import type { Requirement } from '../access/acl-rule.js';
+import type { AclRule, Requirement } from '../access/acl-rule.js';
 import type { ApiCall, CallerConnection, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';
 import type { CommonParameters } from './common-parameters.js';
@@ -8,7 +8,15 @@ import { jsonBody } from './json-body.js';
 import type { PathParameters } from './path-parameters.js';
 import type { Query } from './query.js';
 
+/** What the route of a request declares about its handler. */
+interface HandlerContract {
+  readonly path: string;
+  readonly acl: AclRule | undefined;
+  readonly body?: object;
+}
+
 interface RequestValues {
+  readonly contract?: HandlerContract;
   readonly path: PathParameters;
   readonly query: Query;
   readonly common: CommonParameters;
@@ -49,12 +57,15 @@ export class ApiRequest<Parameters = unknown> {
   readonly parameters: Parameters;
   /** Adds a login to the audit record, which then counts a failure as a denial. The last call applies. */
   readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
+  /** Lets the permissions and bodies of built-in routes verify that the route declares them. */
+  readonly contract?: HandlerContract | undefined;
   readonly #call: ApiCall;
   readonly #access: CallerAccess;
   #agentId: string;
   #signal: AbortSignal | undefined;
 
   constructor(call: ApiCall, values: RequestValues, access: CallerAccess) {
+    this.contract = values.contract;
     this.path = values.path;
     this.query = values.query;
     this.common = values.common;

@@ -2,6 +2,7 @@ import { apiError } from '../errors/api-error.js';
 import type { ApiRequest } from '../request/api-request.js';
 import type { AnsweredBy } from './answered-by.js';
 import type { AnyHttpRoute, HttpRoute, RouteContract } from './route.js';
+import { withBodyDescription } from './route.js';
 
 /** Contracts by name. A route that needs no service, such as one that always fails, can have its handler here. */
 export type RouteContracts = Readonly<Record<string, Omit<AnyHttpRoute, 'handle'> | AnyHttpRoute>>;
@@ -32,7 +33,7 @@ export const CHOSEN_BY_HANDLER: AnsweredBy<unknown> = { kind: 'chosen', choose: 
 export function defineContract<Parameters = undefined>(
   contract: RouteContract<Parameters>,
 ): RouteContract<NoInfer<Parameters>> {
-  return contract;
+  return withBodyDescription(contract);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { RouteDescription } from '../openapi/route-description.js';
+import type { BodyContract } from '../request/request-body.js';
 import type { AnsweredBy } from './answered-by.js';
 import type { ApiRequest } from '../request/api-request.js';
 import type { AclRule } from '../access/acl-rule.js';
@@ -49,6 +50,8 @@ export interface RouteContract<Parameters = unknown> {
   readonly summary: string;
   /** Parameters, body and reply, for the OpenAPI document and to validate the body. Without it, they can be anything. */
   readonly describes?: RouteDescription;
+  /** The body with its decoder. `defineRoute` and `defineContract` derive `describes.body` and `validatesOwnBody` from it. */
+  readonly body?: BodyContract;
   /** Whether the handler validates the body itself, for example to match keys in any case as Nomad does. Default false. */
   readonly validatesOwnBody?: boolean;
   /** The role of the agent that handles the request; for a request that names an agent, only that one needs it. */
@@ -88,5 +91,17 @@ export interface HttpRouteContribution {
 
 /** Infers the parameter type of a route from its `parameters` function. */
 export function defineRoute<Parameters = undefined>(route: HttpRoute<Parameters>): AnyHttpRoute {
-  return route;
+  return withBodyDescription(route);
+}
+
+export function withBodyDescription<Contract extends Pick<RouteContract, 'body' | 'describes'>>(
+  contract: Contract,
+): Contract {
+  const { body, describes } = contract;
+  if (body === undefined) return contract;
+  return {
+    ...contract,
+    describes: { ...describes, body: body.shape, ...(body.isOptional === true && { bodyIsOptional: true }) },
+    validatesOwnBody: true,
+  };
 }

@@ -1,6 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import type { AclRule, AnyHttpRoute, RouteContract } from '@steppe/http';
-import { defineRoute } from '@steppe/http';
+import { defineContract, defineRoute } from '@steppe/http';
 import { aclError } from './errors.js';
 
 /** Requires a management token; every other token gets `Permission denied`, whatever the reason. */
@@ -10,14 +10,14 @@ type AclContract = Omit<RouteContract<undefined>, 'parameters' | 'validateFirst'
 
 /** Defines a route that requires ACLs to be enabled, which is checked before the caller is. */
 export function aclContract({ acl }: AgentConfig, contract: AclContract): RouteContract<undefined> {
-  return {
+  return defineContract<undefined>({
     ...contract,
     commonParameters: true,
     validateFirst: true,
     parameters: () => {
       if (!acl.enabled) throw aclError('ACL_DISABLED');
     },
-  };
+  });
 }
 
 /** Defines a route that always fails: with `ACL_DISABLED`, or else with the given error. */

@@ -1,11 +1,13 @@
 import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
-import { objectOf, TEXT } from '@steppe/http/schema';
+import { withChecks } from '@steppe/http/internal';
 import { defineResource } from '../resource.js';
+import { MANAGE } from '../shared/permissions.js';
 import { aclContract } from './acl-contract.js';
 import { ACL_ERRORS } from './errors.js';
 import { policyContracts } from './policy-contract.js';
+import { BOOTSTRAP_BODY, EXPLAIN_BODY } from './requests.js';
 import { roleContracts } from './role-contract.js';
-import { ACL_TOKEN, EXPLAIN_REQUEST, EXPLANATION } from './schemas.js';
+import { ACL_TOKEN, EXPLANATION } from './schemas.js';
 import { tokenContracts } from './token-contract.js';
 
 /** `/v1/acl/…`: tokens, roles and policies. */
@@ -17,14 +19,8 @@ export const ACL_API = defineResource({
       path: '/v1/acl/bootstrap',
       methods: ['PUT', 'POST'],
       summary: 'Create the first management token.',
-      describes: {
-        body: objectOf(
-          {},
-          { BootstrapSecret: { ...TEXT, description: 'Secret of the token. Default: a random one.' } },
-        ),
-        bodyIsOptional: true,
-        reply: ACL_TOKEN,
-      },
+      body: BOOTSTRAP_BODY,
+      describes: { reply: ACL_TOKEN },
       answeredBy: AUTHORITATIVE,
       acl: undefined,
     }),
@@ -32,9 +28,13 @@ export const ACL_API = defineResource({
       path: '/v1/acl/explain',
       methods: ['PUT', 'POST'],
       summary: 'Explain why a token, a role or policies pass a check or not.',
-      describes: { body: EXPLAIN_REQUEST, reply: EXPLANATION },
+      body: EXPLAIN_BODY,
+      describes: { reply: EXPLANATION },
       answeredBy: LEADER_OF_REGION,
-      acl: { requires: [], later: 'Mgmt, except for the own token', tokenErrors: 'denied' },
+      acl: withChecks(
+        { requires: [], tokenErrors: 'denied' },
+        MANAGE.labeled((check) => `${check}, except for the own token`),
+      ),
     }),
     ...policyContracts(config),
     ...roleContracts(config),

@@ -5,11 +5,13 @@ import { portableRules } from '@steppe/acl/internal';
 import type { ApiRequest, Reply, Requirement } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { json, Query, requirementOf } from '@steppe/http';
-import { checkArguments, decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
+import { checkArguments } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import { MANAGE } from '../shared/permissions.js';
 import { aclError } from './errors.js';
+import { EXPLAIN_BODY } from './requests.js';
 
 interface ExplainHandlerDeps {
   /** The agent's `enable_debug` setting. */
@@ -44,9 +46,9 @@ export class ExplainHandler {
   }
 
   async handle(request: ApiRequest): Promise<Reply> {
-    const { accessorId, token, acl } = await request.caller();
-    const fields = decodeJsonObject(await request.body(acl.isManagement() ? undefined : SMALL_BODY));
-    if (!isOwnToken(accessorId, fields)) await request.authorize('Mgmt');
+    const { accessorId, token } = await request.caller();
+    const fields = await EXPLAIN_BODY.read(request);
+    if (!isOwnToken(accessorId, fields)) await MANAGE.authorize(request);
     return this.#explain(fields, token);
   }
 

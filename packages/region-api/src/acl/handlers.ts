@@ -1,16 +1,15 @@
 import type { AclResource } from '@steppe/acl';
-import { encodeAclToken, Secret } from '@steppe/domain';
+import { encodeAclToken } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { json } from '@steppe/http';
-import { decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
 import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import type { ACL_API } from './contract.js';
-import { aclError } from './errors.js';
 import { ExplainHandler } from './explain-handler.js';
 import { PolicyHandlers } from './policy-handlers.js';
+import { BOOTSTRAP_BODY } from './requests.js';
 import { RoleHandlers } from './role-handlers.js';
 import { TokenHandlers } from './token-handlers.js';
 import { writeHeaders } from './write-headers.js';
@@ -60,19 +59,6 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
 }
 
 async function bootstrap(service: AclBootstrap, request: ApiRequest): Promise<Reply> {
-  const { index, value } = await service.run(requestedSecret(await request.body(SMALL_BODY)));
+  const { index, value } = await service.run(await BOOTSTRAP_BODY.read(request));
   return json(encodeAclToken(value), writeHeaders(index));
-}
-
-/** The secret that the operator chose; `undefined` for a random one. @throws ACL_BODY_INVALID */
-function requestedSecret(body: Buffer): Secret | undefined {
-  if (body.toString('utf8').trim() === '') return undefined;
-  let secret: unknown;
-  try {
-    secret = decodeJsonObject(body).get('bootstrapsecret') ?? '';
-  } catch (error) {
-    throw aclError('ACL_BODY_INVALID', (error as Error).message);
-  }
-  if (typeof secret !== 'string') throw aclError('ACL_BODY_INVALID', 'BootstrapSecret must be a string');
-  return secret === '' ? undefined : new Secret(secret);
 }

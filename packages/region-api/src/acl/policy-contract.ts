@@ -3,7 +3,8 @@ import { AUTHORITATIVE, defineContract, LEADER_OF_REGION } from '@steppe/http';
 import { listOf, orNull, PREFIX } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
-import { ACL_POLICY, ACL_POLICY_REQUEST, ACL_POLICY_STUB } from './schemas.js';
+import { POLICY_BODY } from './requests.js';
+import { ACL_POLICY, ACL_POLICY_STUB } from './schemas.js';
 
 /** `/v1/acl/policies` and `/v1/acl/policy/:name`. Callers can read their own policies. */
 export const policyContracts = (config: AgentConfig) => ({
@@ -36,7 +37,8 @@ export const policyContracts = (config: AgentConfig) => ({
     path: '/v1/acl/policy/:name',
     methods: ['PUT', 'POST'],
     summary: 'Add or replace a policy.',
-    describes: { body: ACL_POLICY_REQUEST },
+    body: POLICY_BODY,
+    describes: {},
     answeredBy: AUTHORITATIVE,
     acl: MANAGEMENT_DENIED,
   }),

@@ -1,8 +1,8 @@
 import { encodeRules, parsePolicy } from '@steppe/acl';
 import type { AclPolicy } from '@steppe/domain';
-import { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub, isUuid } from '@steppe/domain';
+import { encodeAclPolicy, encodeAclPolicyStub, isUuid } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json, jsonBody } from '@steppe/http';
+import { apiError, empty, json } from '@steppe/http';
 import type { AclPolicies, StateReads } from '@steppe/region';
 import { ownPolicyNames } from '@steppe/region';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
@@ -11,6 +11,7 @@ import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { policyContracts } from './policy-contract.js';
+import { POLICY_BODY } from './requests.js';
 import { writeHeaders } from './write-headers.js';
 
 interface PolicyHandlersDeps {
@@ -55,7 +56,7 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
   }
 
   async upsertPolicy(request: ApiRequest): Promise<Reply> {
-    const policy = decodeAclPolicy(jsonBody(await request.body()));
+    const policy = await POLICY_BODY.read(request);
     if (policy.name !== nameOf(request)) throw aclError('ACL_POLICY_NAME_MISMATCH');
     const { index } = await this.#deps.policies.upsert(policy);
     return empty(200, writeHeaders(index));

@@ -3,7 +3,8 @@ import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
 import { listOf, PREFIX } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
-import { ACL_ROLE, ACL_ROLE_REQUEST } from './schemas.js';
+import { ROLE_BODY } from './requests.js';
+import { ACL_ROLE } from './schemas.js';
 
 /** `/v1/acl/roles` and `/v1/acl/role/…`. Callers can read their own roles. */
 export const roleContracts = (config: AgentConfig) => ({
@@ -19,7 +20,8 @@ export const roleContracts = (config: AgentConfig) => ({
     path: '/v1/acl/role',
     methods: ['PUT', 'POST'],
     summary: 'Create a role.',
-    describes: { body: ACL_ROLE_REQUEST, reply: ACL_ROLE },
+    body: ROLE_BODY,
+    describes: { reply: ACL_ROLE },
     answeredBy: AUTHORITATIVE,
     acl: MANAGEMENT_DENIED,
   }),
@@ -52,7 +54,8 @@ export const roleContracts = (config: AgentConfig) => ({
     path: '/v1/acl/role/:id',
     methods: ['PUT', 'POST'],
     summary: 'Change a role.',
-    describes: { body: ACL_ROLE_REQUEST, reply: ACL_ROLE },
+    body: ROLE_BODY,
+    describes: { reply: ACL_ROLE },
     answeredBy: AUTHORITATIVE,
     acl: MANAGEMENT_DENIED,
   }),

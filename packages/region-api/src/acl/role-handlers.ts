@@ -1,7 +1,7 @@
 import type { AclRole } from '@steppe/domain';
-import { decodeAclRole, encodeAclRole } from '@steppe/domain';
+import { encodeAclRole } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json, jsonBody } from '@steppe/http';
+import { apiError, empty, json } from '@steppe/http';
 import type { AclRoles, StateReads } from '@steppe/region';
 import { ownRoleIds, roleByName } from '@steppe/region';
 import type { StateReader, WatchTarget } from '@steppe/state';
@@ -10,6 +10,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller } from './callers.js';
 import { aclError } from './errors.js';
+import { ROLE_BODY } from './requests.js';
 import type { roleContracts } from './role-contract.js';
 import { writeHeaders } from './write-headers.js';
 
@@ -48,11 +49,11 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
   }
 
   async createRole(request: ApiRequest): Promise<Reply> {
-    return this.#upsert(decodeAclRole(jsonBody(await request.body())));
+    return this.#upsert(await ROLE_BODY.read(request));
   }
 
   async updateRole(request: ApiRequest): Promise<Reply> {
-    const role = decodeAclRole(jsonBody(await request.body()));
+    const role = await ROLE_BODY.read(request);
     if (role.id !== idOf(request)) throw aclError('ACL_ROLE_ID_MISMATCH');
     return this.#upsert(role);
   }

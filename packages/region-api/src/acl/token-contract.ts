@@ -1,9 +1,10 @@
 import type { AgentConfig } from '@steppe/config';
 import { CHOSEN_BY_HANDLER, defineContract, LEADER_OF_REGION } from '@steppe/http';
-import { INTEGER, listOf, objectOf, TEXT } from '@steppe/http/schema';
+import { INTEGER, listOf, objectOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
-import { ACL_TOKEN, ACL_TOKEN_REQUEST, ACL_TOKEN_STUB, ONE_TIME_TOKEN } from './schemas.js';
+import { EXCHANGE_BODY, TOKEN_BODY } from './requests.js';
+import { ACL_TOKEN, ACL_TOKEN_STUB, ONE_TIME_TOKEN } from './schemas.js';
 
 /** `/v1/acl/tokens` and `/v1/acl/token/…`, including one-time tokens. */
 export const tokenContracts = (config: AgentConfig) => ({
@@ -19,7 +20,8 @@ export const tokenContracts = (config: AgentConfig) => ({
     path: '/v1/acl/token',
     methods: ['PUT', 'POST'],
     summary: 'Create a token.',
-    describes: { body: ACL_TOKEN_REQUEST, reply: ACL_TOKEN },
+    body: TOKEN_BODY,
+    describes: { reply: ACL_TOKEN },
     answeredBy: CHOSEN_BY_HANDLER,
     acl: MANAGEMENT_DENIED,
   }),
@@ -44,10 +46,8 @@ export const tokenContracts = (config: AgentConfig) => ({
     path: '/v1/acl/token/onetime/exchange',
     methods: ['PUT', 'POST'],
     summary: 'Exchange a one-time token for the token it stands for.',
-    describes: {
-      body: objectOf({ OneTimeSecretID: TEXT }),
-      reply: objectOf({ Index: INTEGER, Token: ACL_TOKEN }),
-    },
+    body: EXCHANGE_BODY,
+    describes: { reply: objectOf({ Index: INTEGER, Token: ACL_TOKEN }) },
     answeredBy: { kind: 'leader' },
     acl: undefined,
   }),
@@ -63,7 +63,8 @@ export const tokenContracts = (config: AgentConfig) => ({
     path: '/v1/acl/token/:accessor',
     methods: ['PUT', 'POST'],
     summary: 'Change or import a token.',
-    describes: { body: ACL_TOKEN_REQUEST, reply: ACL_TOKEN },
+    body: TOKEN_BODY,
+    describes: { reply: ACL_TOKEN },
     answeredBy: CHOSEN_BY_HANDLER,
     acl: MANAGEMENT_DENIED,
   }),

@@ -1,16 +1,7 @@
 import type { AclToken } from '@steppe/domain';
-import {
-  decodeAclToken,
-  encodeAclToken,
-  encodeAclTokenStub,
-  encodeOneTimeToken,
-  isSameDigest,
-  Secret,
-  secretDigest,
-} from '@steppe/domain';
+import { encodeAclToken, encodeAclTokenStub, encodeOneTimeToken, isSameDigest, secretDigest } from '@steppe/domain';
 import type { ApiRequest, ChoosingHandler, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json, jsonBody } from '@steppe/http';
-import { decodeJsonObject, SMALL_BODY } from '@steppe/http/internal';
+import { apiError, empty, json } from '@steppe/http';
 import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { withRoleNames } from '@steppe/region';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
@@ -23,6 +14,7 @@ import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller, tokenLookupCaller } from './callers.js';
 import { aclError } from './errors.js';
+import { EXCHANGE_BODY, TOKEN_BODY } from './requests.js';
 import type { tokenContracts } from './token-contract.js';
 import { writeHeaders } from './write-headers.js';
 
@@ -80,12 +72,10 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     return json(encodeAclToken(withRoleNames(read.value, current)), readHeaders(read));
   }
 
-  readonly createToken = this.#inOwningRegion(async (request) =>
-    this.#upsert(decodeAclToken(jsonBody(await request.body()))),
-  );
+  readonly createToken = this.#inOwningRegion(async (request) => this.#upsert(await TOKEN_BODY.read(request)));
 
   readonly updateToken = this.#inOwningRegion(async (request) => {
-    const token = decodeAclToken(jsonBody(await request.body()));
+    const token = await TOKEN_BODY.read(request);
     if (token.accessorId !== accessorOf(request)) throw aclError('ACL_TOKEN_ACCESSOR_MISMATCH');
     return this.#upsert(token);
   });
@@ -106,10 +96,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   }
 
   async exchangeOneTimeToken(request: ApiRequest): Promise<Reply> {
-    const secret = decodeJsonObject(await request.body(SMALL_BODY)).get('onetimesecretid') ?? '';
-    if (typeof secret !== 'string') throw aclError('ACL_BODY_INVALID', 'OneTimeSecretID must be a string');
-    if (secret === '') throw aclError('ACL_ONE_TIME_SECRET_MISSING');
-    const { index, value } = await this.#deps.oneTime.exchange(new Secret(secret));
+    const { index, value } = await this.#deps.oneTime.exchange(await EXCHANGE_BODY.read(request));
     return json({ Index: index, Token: encodeAclToken(value) }, writeHeaders(index));
   }
 
@@ -129,7 +116,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     const stored = reader.get(ACL_TOKENS, accessorOf(request));
     if (stored !== undefined || request.method === 'DELETE') return stored?.isGlobal === true;
     const body = await request.body();
-    return body.length > 0 && decodeAclToken(jsonBody(body)).isGlobal;
+    return body.length > 0 && (await TOKEN_BODY.read(request)).isGlobal;
   }
 }
 

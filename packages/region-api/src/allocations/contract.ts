@@ -1,14 +1,15 @@
-import { checkedByHandler, defineContract, inNamespace, LEADER_OF_REGION } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
+import { defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { checkedLater, flagParameter, inRequestedNamespace, namespacePermission } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { ALLOCATION_ERRORS } from './errors.js';
 import { ALLOCATION, ALLOCATION_STOPPED, ALLOCATION_STUB } from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
-const READ_JOB = inNamespace('read-job');
-const READ_ONE = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-job)');
-const STOP = checkedByHandler('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
+
+export const READ_ALLOCATION = namespacePermission('namespace of the allocation', 'read-job');
+export const STOP_ALLOCATION = namespacePermission('namespace of the allocation', 'alloc-lifecycle');
 
 /** `/v1/allocations` and `/v1/allocation/…`. */
 export const ALLOCATIONS_API = defineResource({
@@ -26,7 +27,7 @@ export const ALLOCATIONS_API = defineResource({
         isPaged: true,
         reply: listOf(ALLOCATION_STUB),
       },
-      acl: READ_JOB,
+      acl: inRequestedNamespace(READ_JOBS),
       parameters: (query) => ({
         taskStates: query.get('task_states') === '' || flagParameter(query, 'task_states'),
         resources: flagParameter(query, 'resources'),
@@ -38,7 +39,7 @@ export const ALLOCATIONS_API = defineResource({
       methods: ['GET'],
       summary: 'Read an allocation with its job version.',
       describes: { blocks: true, reply: ALLOCATION },
-      acl: READ_ONE,
+      acl: checkedLater(READ_ALLOCATION),
     }),
     stop: defineContract({
       ...COMMON,
@@ -46,7 +47,7 @@ export const ALLOCATIONS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Stop an allocation; requires permission in its namespace.',
       describes: { query: { no_shutdown_delay: FLAG, reschedule: FLAG }, reply: ALLOCATION_STOPPED },
-      acl: STOP,
+      acl: checkedLater(STOP_ALLOCATION),
     }),
   }),
 });

@@ -1,6 +1,6 @@
 import type { Allocation } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, json, namespaceOf } from '@steppe/http';
+import { json, namespaceOf } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { AllocationStops, StateReads } from '@steppe/region';
 import { regionError } from '@steppe/region';
@@ -9,6 +9,7 @@ import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
@@ -18,6 +19,7 @@ import type { StubOptions } from './allocation-shapes.js';
 import { encodeAllocationStub, encodeForFilter, fullAllocation } from './allocation-shapes.js';
 import { includedJobs } from './allocation-targets.js';
 import type { ALLOCATIONS_API } from './contract.js';
+import { READ_ALLOCATION, STOP_ALLOCATION } from './contract.js';
 import { allocationError } from './errors.js';
 
 const ORDER = creationOrder<Allocation>('created');
@@ -37,7 +39,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
   constructor(deps: AllocationHandlersDeps) {
     this.#deps = deps;
     this.#list = new TableList(
-      { tables: [ALLOCATIONS, ...JOB_TABLES], waitsFor: listTargets, operation: 'read-job' },
+      { tables: [ALLOCATIONS, ...JOB_TABLES], waitsFor: listTargets, permission: READ_JOBS },
       deps,
     );
   }
@@ -62,9 +64,9 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
       return [{ table: ALLOCATIONS, key: idOf(request) }, ...includedJobs(snapshot, row === undefined ? [] : [row])];
     });
     const allocation = read.value.get(ALLOCATIONS, idOf(request));
-    const acl = await request.permissions();
+    const mayRead = READ_ALLOCATION.predicate(request, await request.permissions());
     // Hides allocations in namespaces that the caller may not read.
-    if (allocation === undefined || !acl.allowNamespaceOperation(allocation.namespace, 'read-job')) {
+    if (allocation === undefined || !mayRead(allocation.namespace)) {
       throw allocationError('ALLOC_NOT_FOUND');
     }
     return json(fullAllocation(read.value, allocation), readHeaders(read));
@@ -77,7 +79,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
     };
     const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, idOf(request));
     if (allocation === undefined) throw regionError('ALLOC_TO_STOP_NOT_FOUND');
-    await request.authorize(anyOf(allocation.namespace, ['alloc-lifecycle']));
+    await STOP_ALLOCATION.authorize(request, allocation.namespace);
     const { index, value } = await this.#deps.stops.stop(idOf(request), options);
     return json({ EvalID: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }

@@ -1,6 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
+import { decodeAuthMethodChange, decodeBindingRuleChange } from '@steppe/domain/internal';
 import type { HttpMethod } from '@steppe/http';
-import { apiError, AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
+import { apiError, AUTHORITATIVE, jsonBody, LEADER_OF_REGION } from '@steppe/http';
+import { decodedBody } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from '../acl/acl-contract.js';
 import { defineResource } from '../resource.js';
@@ -13,6 +15,9 @@ import {
   BINDING_RULE_REQUEST,
   BINDING_RULE_STUB,
 } from './schemas.js';
+
+export const METHOD_BODY = decodedBody(AUTH_METHOD_REQUEST, (body) => decodeAuthMethodChange(jsonBody(body)));
+export const RULE_BODY = decodedBody(BINDING_RULE_REQUEST, (body) => decodeBindingRuleChange(jsonBody(body)));
 
 const READ = { methods: ['GET'], answeredBy: LEADER_OF_REGION, acl: MANAGEMENT_DENIED } as const;
 const WRITE = { methods: ['PUT', 'POST'], answeredBy: AUTHORITATIVE, acl: MANAGEMENT_DENIED } as const;
@@ -40,7 +45,8 @@ export const AUTH_METHODS_API = defineResource({
       ...WRITE,
       path: '/v1/acl/auth-method',
       summary: 'Create or change an auth method.',
-      describes: { body: AUTH_METHOD_REQUEST, reply: AUTH_METHOD },
+      body: METHOD_BODY,
+      describes: { reply: AUTH_METHOD },
     }),
     readMethod: aclContract(config, {
       ...READ,
@@ -52,7 +58,8 @@ export const AUTH_METHODS_API = defineResource({
       ...WRITE,
       path: '/v1/acl/auth-method/:name',
       summary: 'Change an auth method. Omitted fields keep their values.',
-      describes: { body: AUTH_METHOD_REQUEST, reply: AUTH_METHOD },
+      body: METHOD_BODY,
+      describes: { reply: AUTH_METHOD },
     }),
     deleteMethod: aclContract(config, {
       ...WRITE,
@@ -91,7 +98,8 @@ export const AUTH_METHODS_API = defineResource({
       ...WRITE,
       path: '/v1/acl/binding-rule',
       summary: 'Create a binding rule.',
-      describes: { body: BINDING_RULE_REQUEST, reply: BINDING_RULE },
+      body: RULE_BODY,
+      describes: { reply: BINDING_RULE },
     }),
     readRule: aclContract(config, {
       ...READ,
@@ -103,7 +111,8 @@ export const AUTH_METHODS_API = defineResource({
       ...WRITE,
       path: '/v1/acl/binding-rule/:id',
       summary: 'Change a binding rule. Omitted fields keep their values.',
-      describes: { body: BINDING_RULE_REQUEST, reply: BINDING_RULE },
+      body: RULE_BODY,
+      describes: { reply: BINDING_RULE },
     }),
     deleteRule: aclContract(config, {
       ...WRITE,

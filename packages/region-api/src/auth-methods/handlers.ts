@@ -1,14 +1,12 @@
 import type { AuthMethodChange, BindingRuleChange } from '@steppe/domain/internal';
 import {
-  decodeAuthMethodChange,
-  decodeBindingRuleChange,
   encodeAuthMethod,
   encodeAuthMethodStub,
   encodeBindingRule,
   encodeBindingRuleStub,
 } from '@steppe/domain/internal';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, jsonBody } from '@steppe/http';
+import { empty, json } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import type { AuthMethods, BindingRules, Written } from '@steppe/region/internal';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
@@ -17,6 +15,7 @@ import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { AUTH_METHODS_API } from './contract.js';
+import { METHOD_BODY, RULE_BODY } from './contract.js';
 import { authMethodError } from './errors.js';
 
 interface AuthMethodHandlersDeps {
@@ -45,11 +44,11 @@ export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
   }
 
   async createMethod(request: ApiRequest): Promise<Reply> {
-    return this.#writeMethod(decodeAuthMethodChange(jsonBody(await request.body())));
+    return this.#writeMethod(await METHOD_BODY.read(request));
   }
 
   async updateMethod(request: ApiRequest): Promise<Reply> {
-    const change = decodeAuthMethodChange(jsonBody(await request.body()));
+    const change = await METHOD_BODY.read(request);
     if (change.name !== nameOf(request)) throw authMethodError('ACL_AUTH_METHOD_NAME_MISMATCH');
     return this.#writeMethod(change);
   }
@@ -72,11 +71,11 @@ export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
   }
 
   async createRule(request: ApiRequest): Promise<Reply> {
-    return this.#writeRule(decodeBindingRuleChange(jsonBody(await request.body())));
+    return this.#writeRule(await RULE_BODY.read(request));
   }
 
   async updateRule(request: ApiRequest): Promise<Reply> {
-    const change = decodeBindingRuleChange(jsonBody(await request.body()));
+    const change = await RULE_BODY.read(request);
     if (change.id !== '' && change.id !== idOf(request)) throw authMethodError('ACL_BINDING_RULE_ID_MISMATCH');
     return this.#writeRule({ ...change, id: idOf(request) });
   }

@@ -26,10 +26,7 @@ export function contractsModule(contracts: readonly AnyResourceContract[] = RESO
               `the resource "${contract.name}" has no handlers: a server must load the module that binds them`,
             );
           }
-          const joined = routesOf(routes, handlers as RouteHandlers<RouteContracts> | undefined);
-          if (!RESOURCE_CONTRACTS.some((builtIn) => builtIn === contract)) return { routes: joined };
-          // The built-in handlers decode as leniently as Nomad, and answer with its messages.
-          return { routes: joined.map((route) => ({ validatesOwnBody: true, ...route })) };
+          return { routes: routesOf(routes, handlers as RouteHandlers<RouteContracts> | undefined) };
         },
       );
     }

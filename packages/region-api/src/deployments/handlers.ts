@@ -1,8 +1,7 @@
-import type { Acl } from '@steppe/acl';
 import type { Allocation, Deployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, json, namespaceOf } from '@steppe/http';
+import { json, namespaceOf } from '@steppe/http';
 import type { Deployments, DeploymentWrite, StateReads } from '@steppe/region';
 import type { JobAuthor } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
@@ -13,18 +12,17 @@ import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { asAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { existenceOf, listed, ofJob, onlyRows } from '../shared/watch-targets.js';
-import type { DeploymentAction } from './capabilities.js';
-import { capabilitiesFor } from './capabilities.js';
-import type { DEPLOYMENTS_API } from './contract.js';
-import { decodeHealth, decodePause, decodePromote, assertUnblock } from './deployment-requests.js';
+import type { DeploymentAction, DEPLOYMENTS_API } from './contract.js';
+import { READ_DEPLOYMENT, WRITE_DEPLOYMENT } from './contract.js';
+import { HEALTH_BODY, PAUSE_BODY, PROMOTE_BODY, UNBLOCK_BODY } from './deployment-requests.js';
 
-const READ_JOB = 'read-job';
 const ORDER = creationOrder<Deployment>('created');
 
 const NOTHING_WRITTEN: DeploymentWrite = {
@@ -54,7 +52,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
       {
         tables: [DEPLOYMENTS],
         waitsFor: ({ query, common }) => [listed(DEPLOYMENTS, namespaceOf(query), common.prefix.toLowerCase())],
-        operation: READ_JOB,
+        permission: READ_JOBS,
       },
       deps,
     );
@@ -75,8 +73,9 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   async read(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [{ table: DEPLOYMENTS, key: idOf(request) }]);
     const deployment = read.value.get(DEPLOYMENTS, idOf(request));
-    const acl = await request.permissions();
-    if (deployment === undefined || !mayRead(acl, deployment)) {
+    const mayRead = READ_DEPLOYMENT.predicate(request, await request.permissions());
+    // Deployments in namespaces that the caller may not read appear not to exist.
+    if (deployment === undefined || !mayRead(deployment.namespace)) {
       throw regionError('DEPLOYMENT_NOT_FOUND');
     }
     return json(DEPLOYMENT_WIRE.encode(deployment), readHeaders(read));
@@ -85,8 +84,8 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   async allocations(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, (snapshot) => allocationTargets(snapshot, idOf(request)));
     const deployment = read.value.get(DEPLOYMENTS, idOf(request));
-    const acl = await request.permissions();
-    if (deployment === undefined || !mayRead(acl, deployment)) return json([], readHeaders(read));
+    const mayRead = READ_DEPLOYMENT.predicate(request, await request.permissions());
+    if (deployment === undefined || !mayRead(deployment.namespace)) return json([], readHeaders(read));
     const { id, namespace, jobId } = deployment;
     return this.#allocations.reply(request, { read, parameters: [id] }, () => {
       const all = read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }));
@@ -96,12 +95,12 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   }
 
   async promote(request: ApiRequest): Promise<Reply> {
-    const options = decodePromote(await request.body(), idOf(request));
+    const options = await PROMOTE_BODY.read(request);
     return this.#write(request, 'promote', (id) => this.#deps.deployments.promote(id, options));
   }
 
   async pause(request: ApiRequest): Promise<Reply> {
-    const isPaused = decodePause(await request.body(), idOf(request));
+    const isPaused = await PAUSE_BODY.read(request);
     return this.#write(request, 'pause', (id) => this.#deps.deployments.pause(id, isPaused));
   }
 
@@ -112,14 +111,14 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   }
 
   async setHealth(request: ApiRequest): Promise<Reply> {
-    const health = decodeHealth(await request.body(), idOf(request));
+    const health = await HEALTH_BODY.read(request);
     return this.#write(request, 'allocation-health', (id, author) =>
       this.#deps.deployments.setHealth(id, health, author),
     );
   }
 
   async unblock(request: ApiRequest): Promise<Reply> {
-    assertUnblock(await request.body(), idOf(request));
+    await UNBLOCK_BODY.read(request);
     return this.#write(request, 'unblock', async (id) => {
       const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
       if (deployment !== undefined && isActiveDeployment(deployment)) return NOTHING_WRITTEN;
@@ -132,7 +131,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     const id = idOf(request);
     const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
     if (deployment === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
-    await request.authorize(anyOf(deployment.namespace, capabilitiesFor(action)));
+    await WRITE_DEPLOYMENT[action].authorize(request, deployment.namespace);
     const { index, ...written } = await asAuthor(request, (author) => write(id, author));
     return json(
       {
@@ -155,6 +154,3 @@ function allocationTargets(reader: StateReader, id: string): readonly WatchTarge
   const own = { table: ALLOCATIONS, matters: onlyRows<Allocation>(({ deploymentId }) => deploymentId === id) };
   return [existenceOf(DEPLOYMENTS, id), ofJob(own, { namespace: deployment.namespace, id: deployment.jobId })];
 }
-
-/** Deployments in namespaces that the caller may not read appear not to exist. */
-const mayRead = (acl: Acl, { namespace }: Deployment): boolean => acl.allowNamespaceOperation(namespace, READ_JOB);

@@ -1,12 +1,17 @@
-import { defineContract, inNamespace, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { inRequestedNamespace, namespacePermission, wireBody, withChecks } from '@steppe/http/internal';
 import { FILTER, FLAG, listOf, NAMESPACE, PREFIX, TEXT } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
+import { READ_JOBS, withCauseFilters } from '../shared/permissions.js';
 import { EVALUATION_ERRORS } from './errors.js';
-import { DELETE_REQUEST, EVALUATION, EVALUATION_COUNT, EVALUATIONS_DELETED } from './schemas.js';
+import { DELETE_REQUEST, DELETE_WIRE, EVALUATION, EVALUATION_COUNT, EVALUATIONS_DELETED } from './schemas.js';
+
+export const READ_EVALUATION = namespacePermission('namespace of the evaluation', 'read-job');
+export const DELETE_BODY = wireBody(DELETE_REQUEST, DELETE_WIRE);
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
-const READ_JOB = inNamespace('read-job');
+const READ_JOB = inRequestedNamespace(READ_JOBS);
 const SELECTION = { ...NAMESPACE, job: TEXT, status: TEXT };
 
 /** `/v1/evaluations` and `/v1/evaluation/…`. */
@@ -27,7 +32,8 @@ export const EVALUATIONS_API = defineResource({
       path: '/v1/evaluations',
       methods: ['DELETE'],
       summary: 'Delete evaluations while scheduling is paused.',
-      describes: { body: DELETE_REQUEST, reply: EVALUATIONS_DELETED },
+      body: DELETE_BODY,
+      describes: { reply: EVALUATIONS_DELETED },
       acl: MANAGEMENT,
     }),
     count: defineContract({
@@ -44,7 +50,7 @@ export const EVALUATIONS_API = defineResource({
       methods: ['GET'],
       summary: 'Read an evaluation.',
       describes: { query: { related: FLAG }, blocks: true, reply: EVALUATION },
-      acl: READ_JOB,
+      acl: withCauseFilters(withChecks(READ_JOB, READ_EVALUATION)),
     }),
     allocations: defineContract({
       ...COMMON,
@@ -52,7 +58,7 @@ export const EVALUATIONS_API = defineResource({
       methods: ['GET'],
       summary: 'List the allocations that an evaluation created or changed.',
       describes: { blocks: true, reply: listOf(ALLOCATION_STUB) },
-      acl: READ_JOB,
+      acl: withChecks(READ_JOB, READ_EVALUATION),
     }),
   }),
 });

@@ -1,7 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, apiError, json, jsonBody, namespaceOf } from '@steppe/http';
+import { apiError, json, namespaceOf } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { EvaluationDeletes, StateReads } from '@steppe/region';
 import { MAX_DELETED, regionError } from '@steppe/region';
@@ -12,6 +12,7 @@ import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
@@ -19,9 +20,9 @@ import { queryMeta, readRows, visibleNamespaces } from '../shared/scheduling-rea
 import { TableList } from '../shared/table-list.js';
 import { listed, ofJob } from '../shared/watch-targets.js';
 import type { EVALUATIONS_API } from './contract.js';
+import { DELETE_BODY, READ_EVALUATION } from './contract.js';
 import { evaluationError } from './errors.js';
-import { DELETE_WIRE } from './schemas.js';
-import { encodeEvaluationFor } from './shown-causes.js';
+import { causeReader, encodeEvaluationFor } from './shown-causes.js';
 
 const ORDER = creationOrder<Evaluation>('created');
 
@@ -37,7 +38,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
 
   constructor(deps: EvaluationHandlersDeps) {
     this.#deps = deps;
-    this.#list = new TableList({ tables: [EVALUATIONS], waitsFor: listTargets, operation: 'read-job' }, deps);
+    this.#list = new TableList({ tables: [EVALUATIONS], waitsFor: listTargets, permission: READ_JOBS }, deps);
   }
 
   list(request: ApiRequest): Reply | Promise<Reply> {
@@ -50,7 +51,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   }
 
   async delete(request: ApiRequest): Promise<Reply> {
-    const { ids, filter } = DELETE_WIRE.decode(jsonBody(await request.body()), 'Request');
+    const { ids, filter } = await DELETE_BODY.read(request);
     if (ids.length > 0 && filter !== '') {
       throw evaluationError('EVALS_DELETE_REFUSED', 'evals cannot be deleted by both ID and filter');
     }
@@ -71,7 +72,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   async count(request: ApiRequest): Promise<Reply> {
     const selected = selectionOf(request);
     const read = await readRows(this.#deps.reads, request, listTargets(request));
-    const options = listOptions(selected, await visibleNamespaces(request, 'read-job'));
+    const options = listOptions(selected, await visibleNamespaces(request, READ_JOBS));
     const { filter, prefix } = request.common;
     const page = listSteps(read.value, EVALUATIONS, { filter, prefix: prefix.toLowerCase() }, options);
     const { rows } = await REQUEST_SLICER.run(page, request);
@@ -88,11 +89,11 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     );
     const evaluation = read.value.get(EVALUATIONS, idOf(request));
     if (evaluation === undefined) throw regionError('EVAL_NOT_FOUND');
-    await request.authorize(anyOf(evaluation.namespace, ['read-job']));
+    await READ_EVALUATION.authorize(request, evaluation.namespace);
     const related = withRelated ? relatedTo(read.value, evaluation) : [];
     return json(
       {
-        ...encodeEvaluationFor(await request.permissions(), evaluation),
+        ...encodeEvaluationFor(causeReader(request, await request.permissions()), evaluation),
         ...(related.length === 0 ? {} : { RelatedEvals: related.map(encodeEvaluationStub) }),
       },
       readHeaders(read),
@@ -109,7 +110,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     );
     // Allocations can outlive their evaluation.
     const namespaces = new Set([evaluation ?? [], page.rows].flat().map(({ namespace }) => namespace));
-    for (const namespace of namespaces) await request.authorize(anyOf(namespace, ['read-job']));
+    for (const namespace of namespaces) await READ_EVALUATION.authorize(request, namespace);
     return this.#allocations.reply(request, { read, parameters: [idOf(request)] }, () =>
       shownAs(page, (each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
     );

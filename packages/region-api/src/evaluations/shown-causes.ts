@@ -3,15 +3,19 @@ import type { Evaluation } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
 import type { CauseReader } from '@steppe/domain/internal';
 import { causeMessage } from '@steppe/domain/internal';
+import type { ApiRequest } from '@steppe/http';
+import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
+
+/** What the caller may learn from the causes of placement failures. */
+export const causeReader = (request: ApiRequest, acl: Acl): CauseReader => ({
+  mayReadNodes: READ_NODES.predicate(request, acl)(),
+  mayReadJobs: READ_JOBS.predicate(request, acl),
+});
 
 /** Gives the causes of an evaluation's placement failures the fullest messages that a caller may see. */
-export function withCausesFor(acl: Acl, evaluation: Evaluation): Evaluation {
+export function withCausesFor(reader: CauseReader, evaluation: Evaluation): Evaluation {
   const failed = Object.entries(evaluation.failedTgAllocs);
   if (failed.length === 0) return evaluation;
-  const reader: CauseReader = {
-    mayReadNodes: acl.allowNodeRead(),
-    mayReadJobs: (namespace) => acl.allowNamespaceOperation(namespace, 'read-job'),
-  };
   const shown = failed.map(([group, metric]) => {
     const causes = metric.causes?.map((cause) => ({ ...cause, message: causeMessage(cause, reader) }));
     return [group, { ...metric, causes }] as const;
@@ -20,5 +24,5 @@ export function withCausesFor(acl: Acl, evaluation: Evaluation): Evaluation {
 }
 
 /** An evaluation as a caller may see it. */
-export const encodeEvaluationFor = (acl: Acl, evaluation: Evaluation): Record<string, unknown> =>
-  EVALUATION_WIRE.encodeSparse(withCausesFor(acl, evaluation));
+export const encodeEvaluationFor = (reader: CauseReader, evaluation: Evaluation): Record<string, unknown> =>
+  EVALUATION_WIRE.encodeSparse(withCausesFor(reader, evaluation));

@@ -1,40 +1,60 @@
-import type { AclRule, Query } from '@steppe/http';
+import type { AclRule, Query, RequestRequirement } from '@steppe/http';
 import { defineContract, namespaceOf, SERVER_OF_REGION } from '@steppe/http';
+import { Permission, withChecks } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { EventFilter } from '@steppe/region-client';
 import { defineResource } from '../resource.js';
-import { READ_CAPABILITY as READ_VOLUME } from '../volumes/contract.js';
+import { MANAGE, READ_NODES } from '../shared/permissions.js';
+import { EACH_VARIABLE } from '../variables/contract.js';
 import { EVENT_ERRORS, eventError } from './errors.js';
 import { EVENTS } from './schemas.js';
 
-export const READ_JOB = 'read-job';
-/** The required permissions depend on the requested topics. */
-const BY_TOPIC: AclRule = {
-  requires: [
-    {
-      label: 'NsOp(namespace, read-job) for jobs, evaluations, allocations and deployments',
-      of: ({ query }) =>
-        filterOf(query).hasNamespaced
-          ? { check: 'NsOp', namespace: namespaceOf(query), operation: READ_JOB }
-          : undefined,
-    },
-    {
-      label: `NsOp(namespace, ${READ_VOLUME}) for host volumes`,
-      of: ({ query }) =>
-        hasVolumes(query) ? { check: 'NsOp', namespace: namespaceOf(query), operation: READ_VOLUME } : undefined,
-    },
-    {
-      label: 'NodeRead for nodes',
-      of: ({ query }) => (filterOf(query).hasNodes ? { check: 'NodeRead' } : undefined),
-    },
-    {
-      label: 'Mgmt for everything',
-      of: ({ query }) => (needsManagement(query) ? { check: 'Mgmt' } : undefined),
-    },
-  ],
-  later: 'of each variable Var(namespace, path, list)',
-  tokenErrors: 'denied',
-};
+const capability = (operation: string): Permission<string> =>
+  new Permission((namespace: string) => ({ check: 'NsOp', namespace, operation }), 'namespace');
+
+export const READ_JOB_EVENTS = capability('read-job');
+export const READ_VOLUME_EVENTS = capability('host-volume-read');
+
+/** Limits a requirement to requests for one of the topics. */
+const forTopics = (
+  { label, of }: RequestRequirement,
+  topics: string,
+  isRequested: (query: Query) => boolean,
+): RequestRequirement => ({
+  label: `${label} for ${topics}`,
+  of: (target) => (isRequested(target.query) ? of(target) : undefined),
+});
+
+const BY_TOPIC: AclRule = withChecks(
+  {
+    requires: [
+      forTopics(
+        READ_JOB_EVENTS.required(({ query }) => namespaceOf(query)),
+        'jobs, evaluations, allocations, deployments and services',
+        (query) => filterOf(query).hasNamespaced,
+      ),
+      forTopics(
+        READ_VOLUME_EVENTS.required(({ query }) => namespaceOf(query)),
+        'host volumes',
+        (query) => hasVolumes(query),
+      ),
+      forTopics(
+        READ_NODES.required(() => undefined),
+        'nodes',
+        (query) => filterOf(query).hasNodes,
+      ),
+      forTopics(
+        MANAGE.required(() => undefined),
+        'other topics',
+        needsManagement,
+      ),
+    ],
+    // With `*`, the handler repeats these for each namespace.
+    handlerChecks: [READ_JOB_EVENTS, READ_VOLUME_EVENTS],
+    tokenErrors: 'denied',
+  },
+  EACH_VARIABLE,
+);
 
 const QUERY = {
   index: { type: 'integer', minimum: 0, description: 'Starts with the write that has this index.' },

@@ -10,9 +10,9 @@ import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
-import { READ_CAPABILITY as READ_VOLUME } from '../volumes/contract.js';
+import { LIST_VARIABLE } from '../variables/contract.js';
 import type { EVENTS_API } from './contract.js';
-import { filterOf, hasVolumes, READ_JOB } from './contract.js';
+import { filterOf, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS } from './contract.js';
 import { eventError } from './errors.js';
 
 interface EventHandlersDeps {
@@ -39,18 +39,16 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     const { state } = this.#deps;
     const filter = filterOf(query);
     const namespace = namespaceOf(query);
-    const mayRead = (name: string): Promise<boolean> =>
-      request.allows({ check: 'NsOp', namespace: name, operation: READ_JOB });
-    const mayReadVolumes = (name: string): Promise<boolean> =>
-      request.allows({ check: 'NsOp', namespace: name, operation: READ_VOLUME });
+    const mayRead = (name: string): Promise<boolean> => READ_JOB_EVENTS.allows(request, name);
+    const mayReadVolumes = (name: string): Promise<boolean> => READ_VOLUME_EVENTS.allows(request, name);
     const { workload } = await request.caller();
     const mayList = (variable: VariableKey): Promise<boolean> =>
-      request.allows({ check: 'Var', ...variable, operation: 'list', claim: workload });
+      LIST_VARIABLE.allows(request, { ...variable, claim: workload });
     if (namespace === '*') {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
-        if (filter.hasNamespaced) await request.authorize({ check: 'NsOp', namespace: name, operation: READ_JOB });
-        if (hasVolumes(query)) await request.authorize({ check: 'NsOp', namespace: name, operation: READ_VOLUME });
+        if (filter.hasNamespaced) await READ_JOB_EVENTS.authorize(request, name);
+        if (hasVolumes(query)) await READ_VOLUME_EVENTS.authorize(request, name);
       }
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.

@@ -2,7 +2,8 @@ import { defineContract, LEADER_OF_REGION, MANAGEMENT, ONLY_LEADER_OF_REGION } f
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { IMPORT_ERRORS } from './errors.js';
-import { HELD_JOB, IMPORT_KIND, IMPORT_REQUEST, IMPORT_RESULT, RELEASE_REQUEST, RELEASE_RESULT } from './schemas.js';
+import { IMPORT_BODY, RELEASE_BODY } from './requests.js';
+import { HELD_JOB, IMPORT_KIND, IMPORT_RESULT, RELEASE_RESULT } from './schemas.js';
 
 const READ = { methods: ['GET'], commonParameters: true, answeredBy: LEADER_OF_REGION, acl: MANAGEMENT } as const;
 const WRITE = { ...READ, methods: ['PUT', 'POST'], answeredBy: ONLY_LEADER_OF_REGION } as const;
@@ -16,7 +17,8 @@ export const IMPORT_API = defineResource({
       ...WRITE,
       path: '/v1/operator/import',
       summary: 'Import objects of one kind from Nomad, with their IDs, secrets and history.',
-      describes: { body: IMPORT_REQUEST, reply: listOf(IMPORT_RESULT) },
+      body: IMPORT_BODY,
+      describes: { reply: listOf(IMPORT_RESULT) },
     }),
     listKeys: defineContract({
       ...READ,
@@ -35,7 +37,8 @@ export const IMPORT_API = defineResource({
       ...WRITE,
       path: '/v1/operator/import/release',
       summary: 'Let held jobs run.',
-      describes: { body: RELEASE_REQUEST, reply: listOf(RELEASE_RESULT) },
+      body: RELEASE_BODY,
+      describes: { reply: listOf(RELEASE_RESULT) },
     }),
   }),
 });

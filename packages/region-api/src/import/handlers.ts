@@ -1,11 +1,9 @@
-import type { JobKey } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, flag, goQuote, isSteppeError, list, text, wireSchema } from '@steppe/domain';
+import { isSteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { json, jsonBody, namespaceOf } from '@steppe/http';
-import { fieldsOf } from '@steppe/http/internal';
+import { json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { jobOfRow } from '@steppe/region';
-import type { ImportKind, JobAuthor, RegionImports } from '@steppe/region/internal';
+import type { JobAuthor, RegionImports } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { mapLimit } from '@steppe/runtime/internal';
@@ -16,7 +14,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { IMPORT_API } from './contract.js';
 import { importError } from './errors.js';
-import { IMPORT_KINDS } from './schemas.js';
+import { IMPORT_BODY, RELEASE_BODY, requireKind } from './requests.js';
 
 interface ImportHandlersDeps {
   readonly reads: StateReads;
@@ -25,14 +23,9 @@ interface ImportHandlersDeps {
   readonly clock: Clock;
 }
 
-/** Holds one job with many large versions and their sources. */
-const MAX_BODY_BYTES = 64 * 1_024 * 1_024;
 const MAX_OBJECTS = 1_000;
 /** Concurrent writes share a commit. */
 const CONCURRENCY = 32;
-
-const IMPORT_WIRE = wireSchema({ kind: text('Kind'), overwrite: flag('Overwrite') });
-const RELEASE_WIRE = wireSchema({ jobs: list('Jobs', wireSchema({ namespace: text('Namespace'), id: text('ID') })) });
 
 export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   readonly #deps: ImportHandlersDeps;
@@ -42,11 +35,7 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   }
 
   async write(request: ApiRequest): Promise<Reply> {
-    const body = jsonBody(await request.body({ maxBytes: MAX_BODY_BYTES }));
-    const { kind: name, overwrite } = IMPORT_WIRE.decode(body, 'Request');
-    const kind = requireKind(name);
-    const objects = fieldsOf(body)?.get('objects');
-    if (!Array.isArray(objects)) throw importError('IMPORT_REQUEST_INVALID', 'Objects must be a list');
+    const { kind, overwrite, objects } = await IMPORT_BODY.read(request);
     const imports = await this.#deps.imports();
     return this.#replyForEach(request, objects, async (object, author) => {
       const { key, outcome, reason = '', omissions = [] } = await imports.import(kind, object, { overwrite, author });
@@ -82,10 +71,8 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   }
 
   async release(request: ApiRequest): Promise<Reply> {
-    const { jobs } = RELEASE_WIRE.decode(jsonBody(await request.body()), 'Request');
-    if (jobs.length === 0) throw importError('IMPORT_REQUEST_INVALID', 'Jobs must name at least one job');
+    const keys = await RELEASE_BODY.read(request);
     const imports = await this.#deps.imports();
-    const keys = jobs.map(({ namespace, id }): JobKey => ({ namespace: namespace || DEFAULT_NAMESPACE, id }));
     return this.#replyForEach(request, keys, async (key, author) => {
       const result = { ID: key.id, Namespace: key.namespace, EvalID: '', Reason: '', Warnings: [] };
       try {
@@ -118,13 +105,4 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
     );
     return json(results);
   }
-}
-
-function requireKind(name: string): ImportKind {
-  const kind = IMPORT_KINDS.find((each) => each === name);
-  if (kind !== undefined) return kind;
-  throw importError(
-    'IMPORT_REQUEST_INVALID',
-    `kind must be one of ${IMPORT_KINDS.join(', ')}; got ${goQuote(name.slice(0, 64))}`,
-  );
 }

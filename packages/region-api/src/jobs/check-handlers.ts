@@ -2,7 +2,7 @@ import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
 import { EVALUATION_WIRE, isSteppeError, JsonSnapshot, problemText, warningText } from '@steppe/domain';
 import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { anyOf, bytes, json, namespaceOf } from '@steppe/http';
+import { bytes, json, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
 import { regionError } from '@steppe/region';
@@ -12,12 +12,11 @@ import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { withCausesFor } from '../evaluations/shown-causes.js';
-import { authorizedJob, largeBody } from './authorized-job.js';
+import { causeReader, withCausesFor } from '../evaluations/shown-causes.js';
 import type { CHECK_ROUTES } from './check-contract.js';
-import { PLAN_CAPABILITIES } from './check-contract.js';
+import { PLAN_JOB, VALIDATE_JOB } from './check-contract.js';
 import { admissionCaller } from './job-author.js';
-import { decodeParse, requirePlannedId } from './job-requests.js';
+import { PARSE_BODY, PLAN_BODY, VALIDATE_BODY } from './job-requests.js';
 
 interface CheckHandlersDeps {
   readonly settings: JobSettings;
@@ -48,7 +47,7 @@ export const checkHandlers = ({
     ),
 
   parse: async (request) => {
-    const parse = decodeParse(await largeBody(request));
+    const parse = await PARSE_BODY.read(request);
     const answer = await parser.parse(
       { ...parse, isPretty: request.query.pretty },
       request.query.get('namespace'),
@@ -59,8 +58,8 @@ export const checkHandlers = ({
   },
 
   plan: async (request) => {
-    const check = (given: Job): void => requirePlannedId(given, request.path['id']);
-    const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
+    const { job, diff, warnings } = await PLAN_BODY.read(request);
+    await PLAN_JOB.authorize(request, job.namespace);
     const plan = await plans.plan(job, {
       diff,
       signal: request.signal,
@@ -68,21 +67,21 @@ export const checkHandlers = ({
       callerSignal: () => request.signal,
     });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
-    const evaluation = withCausesFor(await request.permissions(), plan.evaluation);
+    const evaluation = withCausesFor(causeReader(request, await request.permissions()), plan.evaluation);
     return planReply({ ...plan, evaluation, warnings: [...plan.warnings, ...warnings] }, encoded);
   },
 });
 
 async function validate(request: ApiRequest, examine: (job: Job) => Promise<ExaminedJob>): Promise<Reply> {
   try {
-    // Nomad: its command line sends the namespace of its environment, even if the job names another one.
-    const { job, warnings } = await authorizedJob(request, { capabilities: ['read-job'], prefersJobNamespace: true });
+    const { job, warnings } = await VALIDATE_BODY.read(request);
+    await VALIDATE_JOB.authorize(request, job.namespace);
     const examined = await examine(job);
     return validationReply({ ...examined, warnings: [...examined.warnings, ...warnings] });
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
     // After an error status, Nomad's command line validates the job itself, and would call it valid.
-    await request.authorize(anyOf(namespaceOf(request.query), ['read-job']));
+    await VALIDATE_JOB.authorize(request, namespaceOf(request.query));
     return validationReply({ problems: [error.message], warnings: [] });
   }
 }

@@ -1,15 +1,14 @@
-import { apiError, defineContract, inNamespace } from '@steppe/http';
-import { flagParameter, inSomeNamespace } from '@steppe/http/internal';
+import { apiError, defineContract } from '@steppe/http';
+import { flagParameter, inRequestedNamespace, inSomeNamespace, namespacePermission } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf } from '@steppe/http/schema';
+import { LIST_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
-import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
-import { VOLUME_CHECKS } from './volume-checks.js';
+import { REGISTER_BODY } from './job-requests.js';
+import { JOB_COUNT, JOB_STUB, JOB_WRITTEN } from './schemas.js';
+import { withVolumeChecks } from './volume-checks.js';
 
-export const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
-const REGISTER = inSomeNamespace(
-  REGISTER_CAPABILITIES,
-  `NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`,
-);
+export const REGISTER_JOB = namespacePermission('namespace of the job', 'submit-job', 'register-job');
+const REGISTER = withVolumeChecks(inSomeNamespace(REGISTER_JOB));
 
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {
@@ -19,7 +18,7 @@ export const COLLECTION_ROUTES = {
     methods: ['GET'],
     summary: 'List jobs.',
     describes: { query: { ...NAMESPACE, meta: FLAG }, blocks: true, isPaged: true, reply: listOf(JOB_STUB) },
-    acl: inNamespace('list-jobs'),
+    acl: inRequestedNamespace(LIST_JOBS),
     parameters: (query) => ({ meta: flagParameter(query, 'meta') }),
   }),
   count: defineContract({
@@ -38,7 +37,7 @@ export const COLLECTION_ROUTES = {
       blocks: true,
       reply: listOf(JOB_COUNT),
     },
-    acl: inNamespace('list-jobs'),
+    acl: inRequestedNamespace(LIST_JOBS),
     parameters: (query) => ({ isByHealth: isByHealth(query.get('by')) }),
   }),
   register: defineContract({
@@ -46,7 +45,8 @@ export const COLLECTION_ROUTES = {
     path: '/v1/jobs',
     methods: ['PUT', 'POST'],
     summary: 'Register a job; requires permission in its namespace.',
-    describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_WRITTEN },
+    body: REGISTER_BODY,
+    describes: { query: NAMESPACE, reply: JOB_WRITTEN },
     acl: REGISTER,
   }),
   registerById: defineContract({
@@ -54,7 +54,8 @@ export const COLLECTION_ROUTES = {
     path: '/v1/job/:id+',
     methods: ['PUT', 'POST'],
     summary: 'Register the job with this id.',
-    describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_WRITTEN },
+    body: REGISTER_BODY,
+    describes: { query: NAMESPACE, reply: JOB_WRITTEN },
     acl: REGISTER,
   }),
 };

@@ -1,4 +1,3 @@
-import type { Job } from '@steppe/domain';
 import { JOB_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
@@ -7,15 +6,15 @@ import { jobOfRow } from '@steppe/region';
 import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { shownAs } from '../shared/listing.js';
+import { LIST_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
-import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
-import { REGISTER_CAPABILITIES } from './collection-contract.js';
+import { REGISTER_JOB } from './collection-contract.js';
 import { countHandler } from './count-handler.js';
 import type { HealthDeps } from './health-read.js';
 import { asAuthor } from './job-author.js';
-import { requireJobId } from './job-requests.js';
+import { REGISTER_BODY } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
 
@@ -32,14 +31,14 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
         ({ query, common }) =>
         (snapshot) =>
           jobPrefixTargets(snapshot, namespaceOf(query), common.prefix),
-      operation: 'list-jobs',
+      permission: LIST_JOBS,
     },
     { reads },
   );
 
-  async function register(request: ApiRequest, id: string | undefined): Promise<Reply> {
-    const check = (given: Job): void => requireJobId(given, id);
-    const { job, ...options } = await authorizedJob(request, { capabilities: REGISTER_CAPABILITIES, check });
+  async function register(request: ApiRequest): Promise<Reply> {
+    const { job, ...options } = await REGISTER_BODY.read(request);
+    await REGISTER_JOB.authorize(request, job.namespace);
     return jobWritten(await asAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
   }
 
@@ -66,7 +65,7 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
     },
 
     count: countHandler(deps),
-    register: (request) => register(request, undefined),
-    registerById: (request) => register(request, request.path['id']),
+    register,
+    registerById: register,
   };
 }

@@ -9,6 +9,7 @@ import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import type { Listing } from '../shared/listing.js';
 import { shownAs } from '../shared/listing.js';
+import { LIST_JOBS } from '../shared/permissions.js';
 import { TableList } from '../shared/table-list.js';
 import { inNamespace } from '../shared/watch-targets.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
@@ -28,7 +29,7 @@ export function countHandler(deps: HealthDeps): RouteHandlers<typeof COLLECTION_
     {
       tables: [JOBS],
       waitsFor: ({ query }) => [inNamespace(JOB_STATUSES, namespaceOf(query))],
-      operation: 'list-jobs',
+      permission: LIST_JOBS,
     },
     deps,
   );

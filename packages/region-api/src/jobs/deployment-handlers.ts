@@ -13,7 +13,7 @@ import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { DEPLOYMENT_ROUTES } from './deployment-contract.js';
-import { keyOf } from './job-in-path.js';
+import { keyOf } from './job-requests.js';
 import { rowsOfJob } from './job-targets.js';
 
 interface DeploymentHandlersDeps {

@@ -1,6 +1,8 @@
 import { goQuote } from '@steppe/domain';
 import { apiError, defineContract, inNamespace } from '@steppe/http';
+import { inRequestedNamespace, withFilters } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 
 const STATUSES: readonly string[] = ['healthy', 'deploying', 'degraded', 'failing', 'blocked', 'complete', 'stopped'];
@@ -53,7 +55,10 @@ export const HEALTH_ROUTES = {
       isPaged: true,
       reply: listOf(JOB_HEALTH),
     },
-    acl: inNamespace('list-jobs'),
+    acl: withFilters(
+      inRequestedNamespace(LIST_JOBS),
+      READ_JOBS.labeled((check) => `${check} for reasons and details`),
+    ),
     parameters: (query) => ({ statuses: statusesIn(query.get('status')) }),
   }),
   health: defineContract({

@@ -11,12 +11,14 @@ import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import type { HEALTH_ROUTES } from './health-contract.js';
 import type { HealthDeps } from './health-read.js';
 import { readHealth, readHealthList } from './health-read.js';
-import { jobIn, keyOf } from './job-in-path.js';
+import { jobIn } from './job-in-path.js';
+import { keyOf } from './job-requests.js';
 
 export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_ROUTES> {
   const { health: cache } = deps;
@@ -28,6 +30,7 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
       const named = namespaceOf(request.query);
       const { read: found, isVisible } = await readHealthList(request, statuses, deps);
       const acl = await request.permissions();
+      const mayRead = READ_JOBS.predicate(request, acl);
       const { value: snapshot, index } = found;
       const source = {
         read: found,
@@ -46,8 +49,10 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
         };
         const view = (row: JobRow): object => {
           const health = selected.get(row) as JobHealth;
-          const mayRead = acl.allowNamespaceOperation(row.namespace, 'read-job');
-          return encodeHealth(jobOfRow(snapshot, row), mayRead ? health : { status: health.status, reason: '' });
+          return encodeHealth(
+            jobOfRow(snapshot, row),
+            mayRead(row.namespace) ? health : { status: health.status, reason: '' },
+          );
         };
         const query = { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` };
         return shownAs(listSteps(snapshot, JOBS, query, { where, view }), view);

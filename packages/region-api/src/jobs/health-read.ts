@@ -5,6 +5,7 @@ import { awaitHealth } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
+import { LIST_JOBS } from '../shared/permissions.js';
 import { blockingReadOptions, readOptions } from '../shared/read-options.js';
 import { visibleNamespaces } from '../shared/scheduling-reads.js';
 
@@ -32,8 +33,8 @@ export async function readHealthList(
   statuses: readonly string[],
   deps: HealthDeps,
 ): Promise<{ readonly read: StateRead<StateSnapshot>; readonly isVisible: (namespace: string) => boolean }> {
-  const wasVisible = await visibleNamespaces(request, 'list-jobs');
+  const wasVisible = await visibleNamespaces(request, LIST_JOBS);
   const read = await readHealth(request, { indexNow: () => deps.health.listIndex(wasVisible, statuses) }, deps);
   // The caller's policies may have changed during the wait.
-  return { read, isVisible: await visibleNamespaces(request, 'list-jobs') };
+  return { read, isVisible: await visibleNamespaces(request, LIST_JOBS) };
 }

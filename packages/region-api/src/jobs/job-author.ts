@@ -1,17 +1,16 @@
-import type { AclCheck } from '@steppe/acl';
-import { allows } from '@steppe/acl';
 import type { Job } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { JobAuthor } from '@steppe/region/internal';
-import { volumeChecks } from './volume-checks.js';
+import type { Mount } from './volume-checks.js';
+import { deniedMount, MOUNT_VOLUME } from './volume-checks.js';
 
 class MissingCapability extends Error {
-  readonly check: AclCheck;
+  readonly mount: Mount;
 
-  constructor(check: AclCheck) {
+  constructor(mount: Mount) {
     super('Permission denied');
-    this.check = check;
+    this.mount = mount;
   }
 }
 
@@ -30,7 +29,7 @@ export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor
   const caller = await admissionCaller(request);
   const { acl } = caller;
   const authorize = (job: Job): void => {
-    const missing = volumeChecks(job, acl).find((check) => !allows(acl, check));
+    const missing = deniedMount(job, MOUNT_VOLUME.predicate(request, acl));
     if (missing !== undefined) throw new MissingCapability(missing);
   };
   try {
@@ -38,7 +37,7 @@ export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor
   } catch (error) {
     if (!(error instanceof MissingCapability)) throw error;
     // Logs the denial like any other.
-    await request.authorize(error.check);
+    await MOUNT_VOLUME.authorize(request, error.mount);
     throw apiError('PERMISSION_DENIED');
   }
 }

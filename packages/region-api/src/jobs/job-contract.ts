@@ -5,8 +5,9 @@ import { ALL, FLAG, INTEGER, listOf, NAMESPACE, written } from '@steppe/http/sch
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
 import { EVALUATION } from '../evaluations/schemas.js';
 import { SERVICE } from '../services/schemas.js';
+import { withCauseFilters } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
-import { EVALUATE_REQUEST, REVERT_REQUEST, SCALE_REQUEST } from './request-schemas.js';
+import { EVALUATE_BODY, REVERT_BODY, SCALE_BODY } from './job-requests.js';
 import { JOB_ACTION, JOB_SCALE, JOB_SOURCE, JOB_SUMMARY, JOB_WRITTEN } from './schemas.js';
 import { withVolumeChecks } from './volume-checks.js';
 
@@ -15,14 +16,16 @@ const REVERT = withVolumeChecks(inNamespace('submit-job', 'revert-job'));
 const EVALUATE = inNamespace('submit-job', 'evaluate-job');
 const SCALE = withVolumeChecks(inNamespace('scale-job', 'submit-job'));
 const SCALE_STATUS = inNamespace('read-job', 'read-job-scaling');
+const PURGING = ['submit-job', 'purge-job'];
+const STOPPING = 'deregister-job';
 /** Purging a job requires stronger permissions than stopping it. */
 const DEREGISTER: AclRule = {
   requires: [
     {
-      label: 'NsOpAnyOf(namespace, submit-job, purge-job, without purge also deregister-job)',
+      label: `NsOpAnyOf(namespace, ${PURGING.join(', ')}, without purge also ${STOPPING})`,
       of: ({ query }) => {
         const isPurge = parseGoBool(query.get('purge')) === true;
-        return anyOf(namespaceOf(query), ['submit-job', 'purge-job', ...(isPurge ? [] : ['deregister-job'])]);
+        return anyOf(namespaceOf(query), isPurge ? PURGING : [...PURGING, STOPPING]);
       },
     },
   ],
@@ -64,7 +67,7 @@ export const JOB_ROUTES = {
     methods: ['GET'],
     summary: 'List the evaluations of a job.',
     describes: { query: NAMESPACE, blocks: true, reply: listOf(EVALUATION) },
-    acl: READ_JOB,
+    acl: withCauseFilters(READ_JOB),
   }),
   summary: defineContract({
     ...COMMON,
@@ -107,7 +110,8 @@ export const JOB_ROUTES = {
     path: '/v1/job/:id+/evaluate',
     methods: ['PUT', 'POST'],
     summary: 'Create a new evaluation for a job.',
-    describes: { query: NAMESPACE, body: EVALUATE_REQUEST, bodyIsOptional: true, reply: JOB_WRITTEN },
+    body: EVALUATE_BODY,
+    describes: { query: NAMESPACE, reply: JOB_WRITTEN },
     acl: EVALUATE,
   }),
   revert: defineContract({
@@ -115,7 +119,8 @@ export const JOB_ROUTES = {
     path: '/v1/job/:id+/revert',
     methods: ['PUT', 'POST'],
     summary: 'Revert a job to an older version.',
-    describes: { query: NAMESPACE, body: REVERT_REQUEST, reply: JOB_WRITTEN },
+    body: REVERT_BODY,
+    describes: { query: NAMESPACE, reply: JOB_WRITTEN },
     acl: REVERT,
   }),
   scale: defineContract({
@@ -123,7 +128,8 @@ export const JOB_ROUTES = {
     path: '/v1/job/:id+/scale',
     methods: ['PUT', 'POST'],
     summary: 'Change the count of a group.',
-    describes: { query: NAMESPACE, body: SCALE_REQUEST, reply: JOB_WRITTEN },
+    body: SCALE_BODY,
+    describes: { query: NAMESPACE, reply: JOB_WRITTEN },
     acl: SCALE,
   }),
   scaleStatus: defineContract({

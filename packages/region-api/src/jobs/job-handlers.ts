@@ -8,7 +8,7 @@ import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { ALLOCATIONS, EVALUATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { encodeEvaluationFor } from '../evaluations/shown-causes.js';
+import { causeReader, encodeEvaluationFor } from '../evaluations/shown-causes.js';
 import { servicesOfJob } from '../services/instances.js';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
@@ -19,8 +19,8 @@ import { ofJob } from '../shared/watch-targets.js';
 import { jobError } from './errors.js';
 import { asAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
-import { jobIn, keyOf } from './job-in-path.js';
-import { decodeEvaluate, decodeRevert, decodeScale, integerParameter, submissionVersion } from './job-requests.js';
+import { jobIn } from './job-in-path.js';
+import { EVALUATE_BODY, integerParameter, keyOf, REVERT_BODY, SCALE_BODY, submissionVersion } from './job-requests.js';
 import { scaleStatus } from './job-scale-status.js';
 import { jobWritten } from './job-shapes.js';
 import { jobRow, rowsOfJob, scaleStatusTargets, summaryTargets } from './job-targets.js';
@@ -68,8 +68,9 @@ export const jobHandlers = (
     const key = keyOf(request);
     const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
     const acl = await request.permissions();
+    const reader = causeReader(request, acl);
     return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id, acl] }, () =>
-      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(acl, each)),
+      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(reader, each)),
     );
   },
 
@@ -108,18 +109,18 @@ export const jobHandlers = (
 
   evaluate: async (request) => {
     const key = keyOf(request);
-    return jobWritten(await jobs.evaluate(key, decodeEvaluate(await request.body(), key.id)));
+    return jobWritten(await jobs.evaluate(key, await EVALUATE_BODY.read(request)));
   },
 
   revert: async (request) => {
     const key = keyOf(request);
-    const options = decodeRevert(await request.body(), key.id);
+    const options = await REVERT_BODY.read(request);
     return jobWritten(await asAuthor(request, (author) => jobs.revert(key, { ...options, ...author })));
   },
 
   scale: async (request) => {
     const key = keyOf(request);
-    const options = decodeScale(await request.body(), key);
+    const options = await SCALE_BODY.read(request);
     return jobWritten(await asAuthor(request, (author) => jobs.scale(key, { ...options, ...author })));
   },
 

@@ -4,6 +4,7 @@ import {
   flag,
   goQuote,
   integer,
+  isSteppeError,
   JOB_SUBMISSION_WIRE,
   JOB_WIRE,
   object,
@@ -13,14 +14,32 @@ import {
   wireSchema,
 } from '@steppe/domain';
 import { jobSizeProblem, unknownFieldWarnings } from '@steppe/domain/internal';
-import type { Query } from '@steppe/http';
-import { apiError, jsonBody } from '@steppe/http';
-import { fieldsOf } from '@steppe/http/internal';
-import type { ParseRequest } from '@steppe/region';
-import type { ScaleRequest } from '@steppe/region/internal';
+import type { ApiRequest, Query } from '@steppe/http';
+import { apiError, jsonBody, namespaceOf } from '@steppe/http';
+import { decodedBody, fieldsOf, RequestBody } from '@steppe/http/internal';
+import type { Shape } from '@steppe/http/schema';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
-import { boundedJsonBody } from './large-job-body.js';
-import { EVALUATE_WIRE, PARSE_WIRE, REVERT_WIRE, SCALE_WIRE, STABLE_WIRE, TAG_WIRE } from './request-schemas.js';
+import { boundedJsonBody, throttleLargeBody } from './large-job-body.js';
+import {
+  DISPATCH_REQUEST,
+  DISPATCH_WIRE,
+  EVALUATE_REQUEST,
+  EVALUATE_WIRE,
+  PARSE_REQUEST,
+  PARSE_WIRE,
+  REVERT_REQUEST,
+  REVERT_WIRE,
+  SCALE_REQUEST,
+  SCALE_WIRE,
+  SELECTION_REQUEST,
+  SELECTION_WIRE,
+  STABLE_REQUEST,
+  STABLE_WIRE,
+  TAG_REQUEST,
+  TAG_WIRE,
+} from './request-schemas.js';
+import { PLAN_REQUEST, REGISTER_REQUEST } from './schemas.js';
 
 const REGISTER_WIRE = wireSchema({
   region: text('Region'),
@@ -36,7 +55,7 @@ const REGISTER_WIRE = wireSchema({
 });
 
 /** A job with its registration options. */
-export interface RegisterRequest {
+interface RegisterRequest {
   readonly job: Job;
   /** Warnings about parts of the request that the decoded job no longer shows. */
   readonly warnings: readonly string[];
@@ -48,9 +67,11 @@ export interface RegisterRequest {
   readonly diff: boolean;
 }
 
-export interface DecodeOptions {
+interface DecodeOptions {
   /** Whether the namespace of the job takes precedence over that of the request. Default false. */
   readonly prefersJobNamespace?: boolean;
+  /** Throws if the job does not match the ID in the path. */
+  readonly checkId?: (job: Job, id: string | undefined) => void;
 }
 
 /**
@@ -58,17 +79,66 @@ export interface DecodeOptions {
  * event loop.
  */
 const MAX_GROUPS = 1_000;
+/** Decoding a job with this many groups is slow enough to yield to the event loop afterwards. */
+const MANY_GROUPS = 50;
+/** The limit for a job in JSON, which includes its source. */
+const JOB_LIMITS = { maxBytes: 8 * 1_024 * 1_024 };
+
+/** The job in the path of a request. */
+export const keyOf = ({ path, query }: Pick<ApiRequest, 'path' | 'query'>): JobKey => ({
+  namespace: namespaceOf(query),
+  id: path['id'] ?? '',
+});
+
+export const REGISTER_BODY = jobBody(REGISTER_REQUEST, { checkId: requireJobId });
+export const PLAN_BODY = jobBody(PLAN_REQUEST, { checkId: requirePlannedId });
+// Nomad: its command line sends the namespace of its environment, even if the job names another one.
+export const VALIDATE_BODY = jobBody(REGISTER_REQUEST, { prefersJobNamespace: true });
+export const PARSE_BODY = decodedBody(PARSE_REQUEST, decodeParse, { limits: JOB_LIMITS });
+export const EVALUATE_BODY = decodedBody(EVALUATE_REQUEST, (body, target) => decodeEvaluate(body, keyOf(target).id), {
+  isOptional: true,
+});
+export const SCALE_BODY = decodedBody(SCALE_REQUEST, (body, target) => decodeScale(body, keyOf(target)));
+export const REVERT_BODY = decodedBody(REVERT_REQUEST, (body, target) => decodeRevert(body, keyOf(target).id));
+export const STABLE_BODY = decodedBody(STABLE_REQUEST, (body, target) => decodeStable(body, keyOf(target).id));
+export const TAG_BODY = decodedBody(TAG_REQUEST, decodeTag);
+export const PAYLOAD_BODY = decodedBody({ media: 'application/octet-stream' }, (body) => body.toString('base64'), {
+  isOptional: true,
+});
+
+export const DISPATCH_BODY = decodedBody(DISPATCH_REQUEST, (body, target) => {
+  const { jobId, payload = '', ...rest } = DISPATCH_WIRE.decode(jsonBody(body), 'Request');
+  if (jobId !== '') assertNamed(jobId, keyOf(target).id);
+  return { ...rest, payload };
+});
+
+export const SELECTION_BODY = decodedBody(SELECTION_REQUEST, (body): readonly JobKey[] => {
+  const { jobs } = SELECTION_WIRE.decode(jsonBody(body), 'Request');
+  if (jobs.length === 0) throw apiError('JOB_REQUEST_INVALID', 'no jobs in request');
+  return jobs;
+});
+
+/** A body with a complete job. Reading it throws JOB_TOO_LARGE, and as {@link decodeRegister}. */
+function jobBody(shape: Shape, options: DecodeOptions): RequestBody<RegisterRequest> {
+  const read = async (request: ApiRequest): Promise<RegisterRequest> => {
+    const body = await request.body(JOB_LIMITS).catch((error: unknown) => {
+      throw isSteppeError(error, 'BODY_TOO_LARGE') ? jobError('JOB_TOO_LARGE', JOB_LIMITS.maxBytes) : error;
+    });
+    await throttleLargeBody(body);
+    const decoded = decodeRegister(body, request.query, options);
+    if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
+    options.checkId?.(decoded.job, request.path['id']);
+    return decoded;
+  };
+  return new RequestBody({ shape, read });
+}
 
 /**
  * Decodes the body of requests that contain a complete job. The region and namespace of the request take precedence
  * over those of the job.
  * @throws BODY_EMPTY, BODY_INVALID, FIELD_INVALID, JOB_MISSING, JOB_GROUPS_TOO_MANY, JOB_REQUEST_INVALID
  */
-export function decodeRegister(
-  body: Buffer,
-  query: Query,
-  { prefersJobNamespace = false }: DecodeOptions = {},
-): RegisterRequest {
+function decodeRegister(body: Buffer, query: Query, { prefersJobNamespace = false }: DecodeOptions): RegisterRequest {
   const json = boundedJsonBody(body);
   const { region, namespace, submission, enforceIndex, jobModifyIndex, ...rest } = REGISTER_WIRE.decode(
     json,
@@ -95,19 +165,19 @@ export function decodeRegister(
 }
 
 /** @param id - the id in the path; `undefined` if the path has none. @throws JOB_ID_MISSING, JOB_ID_MISMATCH */
-export function requireJobId(job: Job, id: string | undefined): void {
+function requireJobId(job: Job, id: string | undefined): void {
   if (job.id === '') throw jobError('JOB_ID_MISSING');
   if (id !== undefined && job.id !== id) throw jobError('JOB_ID_MISMATCH');
 }
 
 /** Checks the id of a planned job, with the error texts of plans. @throws JOB_PLAN_ID_MISSING, JOB_PLAN_ID_MISMATCH */
-export function requirePlannedId(job: Job, id: string | undefined): void {
+function requirePlannedId(job: Job, id: string | undefined): void {
   if (job.id === '') throw jobError('JOB_PLAN_ID_MISSING');
   if (job.id !== id) throw jobError('JOB_PLAN_ID_MISMATCH');
 }
 
 /** Decodes the body of `/v1/job/:id/evaluate`; an empty one uses the defaults. */
-export function decodeEvaluate(body: Buffer, id: string): { readonly forceReschedule: boolean } {
+function decodeEvaluate(body: Buffer, id: string): { readonly forceReschedule: boolean } {
   if (body.length === 0) return { forceReschedule: false };
   const { jobId, options } = EVALUATE_WIRE.decode(jsonBody(body), 'Request');
   assertSame(jobId, id);
@@ -118,7 +188,7 @@ export function decodeEvaluate(body: Buffer, id: string): { readonly forceResche
 const MAX_EVENT_BYTES = 16 * 1_024;
 
 /** Decodes the body of `/v1/job/:id/scale`. @throws JOB_REQUEST_INVALID naming the missing or conflicting field */
-export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<ScaleRequest, 'isManagement'> {
+function decodeScale(body: Buffer, { namespace, id }: JobKey) {
   const { count, target, jobModifyIndex, ...event } = SCALE_WIRE.decode(jsonBody(body), 'Request');
   if (target['Job'] !== undefined) assertSame(target['Job'], id);
   if ((target['Namespace'] || namespace) !== namespace) {
@@ -138,7 +208,7 @@ export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<Scale
 }
 
 /** Decodes the body of `/v1/job/:id/revert`. */
-export function decodeRevert(body: Buffer, id: string) {
+function decodeRevert(body: Buffer, id: string) {
   const { jobId, ...rest } = REVERT_WIRE.decode(jsonBody(body), 'Request');
   // Differs from Nomad: earlier versions of Steppe did not ask for the id.
   if (jobId !== '') assertNamed(jobId, id);
@@ -146,14 +216,14 @@ export function decodeRevert(body: Buffer, id: string) {
 }
 
 /** Decodes the body of `/v1/job/:id/stable`. */
-export function decodeStable(body: Buffer, id: string) {
+function decodeStable(body: Buffer, id: string) {
   const { jobId, ...rest } = STABLE_WIRE.decode(jsonBody(body), 'Request');
   assertNamed(jobId, id);
   return rest;
 }
 
 /** Decodes the body of `/v1/job/:id/versions/:tag/tag`. The version is `undefined` for the newest one. */
-export function decodeTag(body: Buffer): { readonly version: number | undefined; readonly description: string } {
+function decodeTag(body: Buffer): { readonly version: number | undefined; readonly description: string } {
   const { version, isLatest, description } = TAG_WIRE.decode(jsonBody(body), 'Request');
   if (isLatest && version !== 0) {
     throw apiError('JOB_REQUEST_INVALID', `version must be zero when tagging latest, got: ${version}`);
@@ -165,7 +235,7 @@ export function decodeTag(body: Buffer): { readonly version: number | undefined;
 const MAX_SOURCE_BYTES = 2 * 1_024 * 1_024;
 
 /** Decodes the body of `/v1/jobs/parse`. @throws JOB_SOURCE_EMPTY, JOB_SOURCE_TOO_LARGE */
-export function decodeParse(body: Buffer): Omit<ParseRequest, 'isPretty'> {
+function decodeParse(body: Buffer) {
   const request = PARSE_WIRE.decode(boundedJsonBody(body), 'Request');
   if (request.source === '') throw jobError('JOB_SOURCE_EMPTY');
   const size = Buffer.byteLength(request.source) + Buffer.byteLength(request.variables);

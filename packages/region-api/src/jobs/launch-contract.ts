@@ -1,7 +1,7 @@
 import { defineContract, inNamespace } from '@steppe/http';
 import { NAMESPACE, TEXT } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
-import { DISPATCH_REQUEST } from './request-schemas.js';
+import { DISPATCH_BODY, PAYLOAD_BODY } from './job-requests.js';
 import { DISPATCHED, FORCED } from './schemas.js';
 import { withVolumeChecks } from './volume-checks.js';
 
@@ -25,7 +25,8 @@ export const LAUNCH_ROUTES = {
     path: '/v1/job/:id+/dispatch',
     methods: ['PUT', 'POST'],
     summary: 'Run a parameterized job with a payload and metadata.',
-    describes: { query: DISPATCH, body: DISPATCH_REQUEST, reply: DISPATCHED },
+    body: DISPATCH_BODY,
+    describes: { query: DISPATCH, reply: DISPATCHED },
     acl: withVolumeChecks(inNamespace('dispatch-job')),
   }),
   dispatchPayload: defineContract({
@@ -33,12 +34,8 @@ export const LAUNCH_ROUTES = {
     path: '/v1/job/:id+/dispatch/payload',
     methods: ['PUT', 'POST'],
     summary: 'Run a parameterized job with the body of the request as its payload.',
-    describes: {
-      query: DISPATCH,
-      body: { media: 'application/octet-stream' },
-      bodyIsOptional: true,
-      reply: DISPATCHED,
-    },
+    body: PAYLOAD_BODY,
+    describes: { query: DISPATCH, reply: DISPATCHED },
     acl: withVolumeChecks(inNamespace('dispatch-job')),
   }),
 };

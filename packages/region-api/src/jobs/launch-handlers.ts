@@ -1,10 +1,9 @@
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, json, jsonBody } from '@steppe/http';
+import { json } from '@steppe/http';
 import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region';
 import { asAuthor } from './job-author.js';
-import { keyOf } from './job-in-path.js';
+import { DISPATCH_BODY, keyOf, PAYLOAD_BODY } from './job-requests.js';
 import type { LAUNCH_ROUTES } from './launch-contract.js';
-import { DISPATCH_WIRE } from './request-schemas.js';
 
 interface LaunchHandlersDeps {
   readonly periodic: PeriodicJobs;
@@ -31,14 +30,10 @@ export function launchHandlers({ periodic, dispatches }: LaunchHandlersDeps): Ro
       return written({ EvalID: evalId, EvalCreateIndex: evalCreateIndex }, index);
     },
 
-    dispatch: async (request) => {
-      const { jobId, payload = '', ...rest } = DISPATCH_WIRE.decode(jsonBody(await request.body()), 'Request');
-      if (jobId !== '' && jobId !== request.path['id']) throw apiError('JOB_REQUEST_INVALID', 'Job ID does not match');
-      return dispatch(request, { ...rest, payload });
-    },
+    dispatch: async (request) => dispatch(request, await DISPATCH_BODY.read(request)),
 
     dispatchPayload: async (request) => {
-      const payload = (await request.body()).toString('base64');
+      const payload = await PAYLOAD_BODY.read(request);
       return dispatch(request, { payload, meta: {}, idPrefix: '', priority: 0 });
     },
   };

@@ -1,11 +1,12 @@
-import { defineContract, inNamespace } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
+import { defineContract } from '@steppe/http';
+import { flagParameter, inRequestedNamespace } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
+import { READ_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
-import { SELECTION_REQUEST } from './request-schemas.js';
+import { SELECTION_BODY } from './job-requests.js';
 import { JOB_WITH_STATUSES } from './statuses-schemas.js';
 
-const STATUSES = { ...COMMON, path: '/v1/jobs/statuses', acl: inNamespace('read-job') } as const;
+const STATUSES = { ...COMMON, path: '/v1/jobs/statuses', acl: inRequestedNamespace(READ_JOBS) } as const;
 
 /** `/v1/jobs/statuses`: jobs with the status of their allocations, for the job list of Nomad's web UI. */
 export const STATUS_ROUTES = {
@@ -25,6 +26,7 @@ export const STATUS_ROUTES = {
     ...STATUSES,
     methods: ['POST'],
     summary: 'Read the status of the allocations of some jobs.',
-    describes: { query: NAMESPACE, blocks: true, body: SELECTION_REQUEST, reply: listOf(JOB_WITH_STATUSES) },
+    body: SELECTION_BODY,
+    describes: { query: NAMESPACE, blocks: true, reply: listOf(JOB_WITH_STATUSES) },
   }),
 };

@@ -1,7 +1,7 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isCanarying, isLaunchedOnly, JOB_WIRE, unixNanoseconds } from '@steppe/domain';
 import type { RouteHandlers } from '@steppe/http';
-import { apiError, jsonBody, namespaceOf } from '@steppe/http';
+import { namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob } from '@steppe/region';
 import type { JobRow, StateReader } from '@steppe/state';
@@ -10,18 +10,18 @@ import { listSteps } from '@steppe/state/internal';
 import { arrayField } from '../shared/json-steps.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
+import { SELECTION_BODY } from './job-requests.js';
 import { statusListTargets, statusTargets } from './job-targets.js';
-import { SELECTION_WIRE } from './request-schemas.js';
 import type { STATUS_ROUTES } from './status-contract.js';
 
 interface StatusHandlersDeps {
   readonly reads: StateReads;
 }
 
-const READ_JOB = 'read-job';
 const BY_CHANGE = modificationOrder<JobRow>('modified');
 
 export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typeof STATUS_ROUTES> {
@@ -29,7 +29,7 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
     {
       tables: [JOBS, JOB_VERSIONS, ALLOCATIONS, DEPLOYMENTS],
       waitsFor: ({ query }) => statusListTargets(namespaceOf(query)),
-      operation: READ_JOB,
+      permission: READ_JOBS,
     },
     { reads },
   );
@@ -54,12 +54,11 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
     },
 
     selectStatuses: async (request) => {
-      const { jobs } = SELECTION_WIRE.decode(jsonBody(await request.body()), 'Request');
-      if (jobs.length === 0) throw apiError('JOB_REQUEST_INVALID', 'no jobs in request');
+      const jobs = await SELECTION_BODY.read(request);
       const read = await readRows(reads, request, (snapshot) => jobs.flatMap((key) => statusTargets(snapshot, key)));
-      const acl = await request.permissions();
+      const mayRead = READ_JOBS.predicate(request, await request.permissions());
       const found = jobs.flatMap((key) => {
-        if (!acl.allowNamespaceOperation(key.namespace, READ_JOB)) return [];
+        if (!mayRead(key.namespace)) return [];
         return readJob(read.value, key) ?? [];
       });
       return jsonList(

@@ -3,7 +3,7 @@ import { FLAG, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { INDEX } from '../shared/read-meta.js';
 import { COMMON } from './common-contract.js';
 import { jobError } from './errors.js';
-import { STABLE_REQUEST, TAG_REQUEST } from './request-schemas.js';
+import { STABLE_BODY, TAG_BODY } from './job-requests.js';
 import { JOB_VERSIONS, TAGGED } from './schemas.js';
 import { withVolumeChecks } from './volume-checks.js';
 
@@ -31,7 +31,8 @@ export const VERSION_ROUTES = {
     path: '/v1/job/:id+/stable',
     methods: ['PUT', 'POST'],
     summary: 'Mark a version of a job as stable or not.',
-    describes: { query: NAMESPACE, body: STABLE_REQUEST, reply: INDEX },
+    body: STABLE_BODY,
+    describes: { query: NAMESPACE, reply: INDEX },
     acl: STABLE,
   }),
   tag: defineContract({
@@ -39,7 +40,8 @@ export const VERSION_ROUTES = {
     path: '/v1/job/:id+/versions/:tag/tag',
     methods: ['PUT', 'POST'],
     summary: 'Give a version of a job a tag.',
-    describes: { query: NAMESPACE, body: TAG_REQUEST, reply: TAGGED },
+    body: TAG_BODY,
+    describes: { query: NAMESPACE, reply: TAGGED },
     acl: TAG,
   }),
   untag: defineContract({

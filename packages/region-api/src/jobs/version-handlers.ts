@@ -7,8 +7,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import { jobError } from './errors.js';
 import { asAuthor } from './job-author.js';
-import { keyOf } from './job-in-path.js';
-import { decodeStable, decodeTag } from './job-requests.js';
+import { keyOf, STABLE_BODY, TAG_BODY } from './job-requests.js';
 import { jobRow } from './job-targets.js';
 import type { VERSION_ROUTES } from './version-contract.js';
 import { comparisonOf, versionDiffs } from './version-diffs.js';
@@ -36,13 +35,13 @@ export const versionHandlers = ({ reads, jobs }: VersionHandlersDeps): RouteHand
 
   setStable: async (request) => {
     const key = keyOf(request);
-    const mark = decodeStable(await request.body(), key.id);
+    const mark = await STABLE_BODY.read(request);
     const { index } = await asAuthor(request, ({ authorize }) => jobs.setStable(key, { ...mark, authorize }));
     return json({ Index: index }, { 'X-Nomad-Index': `${index}` });
   },
 
   tag: async (request) => {
-    const options = { ...decodeTag(await request.body()), name: tagOf(request) };
+    const options = { ...(await TAG_BODY.read(request)), name: tagOf(request) };
     const { tag, index } = await jobs.tagVersion(keyOf(request), options);
     return tagWritten(index, { Name: tag.name, Description: tag.description, TaggedTime: tag.taggedTimeNs });
   },

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { allows, compileAcl, parsePolicy } from '@steppe/acl';
 import { JOB_WIRE } from '@steppe/domain';
-import { volumeChecks } from './volume-checks.js';
+import { deniedMount, MOUNT_VOLUME } from './volume-checks.js';
 
 const acl = compileAcl([
   parsePolicy('host_volume "logs*" { policy = "read" } host_volume "data" { policy = "write" }'),
@@ -15,7 +15,8 @@ function isAllowed(volume: object, mount: object = {}): boolean {
       Tasks: [{ Name: 'main', VolumeMounts: [{ Volume: 'v', ...mount }] }],
     },
   ];
-  return volumeChecks(JOB_WIRE.decode({ ID: 'web', TaskGroups }, 'Job'), acl).every((check) => allows(acl, check));
+  const job = JOB_WIRE.decode({ ID: 'web', TaskGroups }, 'Job');
+  return deniedMount(job, (each) => allows(acl, MOUNT_VOLUME.of(each))) === undefined;
 }
 
 test('a job may only use the host volumes that its submitter may mount', () => {

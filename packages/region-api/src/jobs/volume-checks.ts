@@ -1,28 +1,34 @@
-import type { Acl, AclCheck } from '@steppe/acl';
 import type { Job, TaskGroup, VolumeRequest } from '@steppe/domain';
 import type { AclRule } from '@steppe/http';
+import { Permission, withChecks } from '@steppe/http/internal';
 
 const READ = 'mount-readonly';
 const WRITE = 'mount-readwrite';
 
-/** Describes the check that `asAuthor` adds. */
-export const VOLUME_CHECKS = 'HvOp(host volumes of the job)';
+export interface Mount {
+  readonly volume: string;
+  readonly operation: string;
+}
+
+/** Host volumes give the tasks of a job access to directories of the nodes. */
+export const MOUNT_VOLUME = new Permission((mount: Mount) => ({ check: 'HvOp', ...mount }), {
+  volume: 'host volumes of the job',
+  operation: `${WRITE} or ${READ}`,
+});
 
 /** The rule of a route whose handler uses `asAuthor`. */
-export const withVolumeChecks = (rule: AclRule): AclRule => ({ ...rule, later: VOLUME_CHECKS });
+export const withVolumeChecks = (rule: AclRule): AclRule => withChecks(rule, MOUNT_VOLUME);
 
-/** The ACL checks for a job's host volumes, which give its tasks access to directories of the nodes. */
-export const volumeChecks = ({ taskGroups }: Job, acl: Acl): readonly AclCheck[] =>
-  taskGroups.flatMap((group) =>
-    Object.entries(group.volumes)
-      .filter(([, { type }]) => type === 'host')
-      .map(([name, request]) => {
-        const { source: volume } = request;
-        // Write access implies read access.
-        const mayWrite = acl.allowHostVolumeOperation(volume, WRITE);
-        return { check: 'HvOp', volume, operation: mayWrite || writes(group, name, request) ? WRITE : READ } as const;
-      }),
-  );
+/** The first mount of a job's host volumes that is not allowed. */
+export const deniedMount = ({ taskGroups }: Job, mayMount: (mount: Mount) => boolean): Mount | undefined =>
+  taskGroups
+    .flatMap((group) =>
+      Object.entries(group.volumes)
+        .filter(([, { type }]) => type === 'host')
+        .map(([name, request]) => ({ volume: request.source, operation: writes(group, name, request) ? WRITE : READ })),
+    )
+    // Write access implies read access.
+    .find((mount) => !mayMount({ ...mount, operation: WRITE }) && !mayMount(mount));
 
 const writes = ({ tasks }: TaskGroup, name: string, { readOnly }: VolumeRequest): boolean =>
   !readOnly ||

@@ -1,20 +1,17 @@
 import type { AclRule } from '@steppe/http';
-import { checkedByHandler, defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { checkedLater, plainPermission, withChecks } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { MANAGE } from '../shared/permissions.js';
 import { JOIN_ERRORS } from './errors.js';
-import {
-  ENROLLMENT,
-  ENROLLMENT_REQUEST,
-  JOIN_CA,
-  JOIN_TOKEN,
-  JOIN_TOKEN_REQUEST,
-  NEW_JOIN_TOKEN,
-  RENEWAL,
-  RENEWAL_REQUEST,
-} from './schemas.js';
+import { ENROLLMENT_BODY, RENEWAL_BODY, TOKEN_BODY } from './requests.js';
+import { ENROLLMENT, JOIN_CA, JOIN_TOKEN, NEW_JOIN_TOKEN, RENEWAL } from './schemas.js';
 
-const BY_ROLE: AclRule = { ...NODE_WRITE, later: 'for server tokens Mgmt' };
+export const WRITE_NODES = plainPermission('NodeWrite');
+
+const SERVER_TOKENS = MANAGE.labeled((check) => `for server tokens ${check}`);
+const BY_ROLE: AclRule = withChecks(NODE_WRITE, SERVER_TOKENS);
 const WRITE = { commonParameters: true, answeredBy: ONLY_LEADER_OF_REGION, acl: BY_ROLE } as const;
 /** Never forwarded, so that no client agent sees the secrets. The body has the credential. */
 const FOR_MACHINES = { role: { needs: 'server', otherwise: 'SERVER_ONLY' }, acl: undefined } as const;
@@ -39,8 +36,9 @@ export const JOIN_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create a token with which servers or clients join the region.',
       // The body decides, so that a refusal names the permission that suffices.
-      acl: checkedByHandler('NodeWrite, for server tokens Mgmt'),
-      describes: { body: JOIN_TOKEN_REQUEST, reply: NEW_JOIN_TOKEN },
+      acl: checkedLater(WRITE_NODES, SERVER_TOKENS),
+      body: TOKEN_BODY,
+      describes: { reply: NEW_JOIN_TOKEN },
       confidential: true,
     }),
     revokeToken: defineContract({
@@ -62,7 +60,8 @@ export const JOIN_API = defineResource({
       path: '/v1/join/enroll',
       methods: ['PUT', 'POST'],
       summary: "Exchange a join token for a certificate and the region's settings.",
-      describes: { body: ENROLLMENT_REQUEST, reply: ENROLLMENT },
+      body: ENROLLMENT_BODY,
+      describes: { reply: ENROLLMENT },
       confidential: true,
     }),
     renew: defineContract({
@@ -70,7 +69,8 @@ export const JOIN_API = defineResource({
       path: '/v1/join/renew',
       methods: ['PUT', 'POST'],
       summary: 'Exchange the secret of a registered node for a certificate, after the last one has expired.',
-      describes: { body: RENEWAL_REQUEST, reply: RENEWAL },
+      body: RENEWAL_BODY,
+      describes: { reply: RENEWAL },
     }),
   }),
 });

@@ -15,13 +15,15 @@ import { JOIN_TOKENS } from '@steppe/state/internal';
 import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import type { HandlersOf } from '../resource.js';
+import { MANAGE } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { JOIN_API } from './contract.js';
+import { WRITE_NODES } from './contract.js';
 import type { Enrollment } from './enrollment.js';
 import { joinError } from './errors.js';
 import type { JoinEndpoints } from './join-endpoints.js';
-import { decodeEnrollment, decodeRenewal, decodeTokenRequest, readFields } from './requests.js';
+import { asksForServerToken, ENROLLMENT_BODY, RENEWAL_BODY, TOKEN_BODY } from './requests.js';
 
 const NO_STORE = { 'Cache-Control': 'no-store' };
 
@@ -54,11 +56,9 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async createToken(request: ApiRequest): Promise<Reply> {
     const { config, tokens, endpoints, logger } = this.#deps;
-    const fields = readFields(request);
-    // A refusal takes precedence over an error in the body.
-    const wantedRole = (await fields.catch(() => undefined))?.get('role');
-    await request.authorize(wantedRole === 'server' ? 'Mgmt' : 'NodeWrite');
-    const asked = decodeTokenRequest(await fields);
+    const permission = (await asksForServerToken(request)) ? MANAGE : WRITE_NODES;
+    await permission.authorize(request);
+    const asked = await TOKEN_BODY.read(request);
     const { role } = asked;
     const { address, pin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
@@ -89,7 +89,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   async enroll(request: ApiRequest): Promise<Reply> {
     const { enrollment, endpoints, config } = this.#deps;
     const from = tlsCaller(request);
-    const asked = decodeEnrollment(await readFields(request));
+    const asked = await ENROLLMENT_BODY.read(request);
     const { certificate, ca, secrets, introduction } = await enrollment.enroll(asked, from);
     const { acl, region, datacenter, server, tls } = config();
     const reply = {
@@ -115,7 +115,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async renew(request: ApiRequest): Promise<Reply> {
     const from = tlsCaller(request);
-    const { certificate, ca } = await this.#deps.enrollment.renew(decodeRenewal(await readFields(request)), from);
+    const { certificate, ca } = await this.#deps.enrollment.renew(await RENEWAL_BODY.read(request), from);
     return json({ CA: ca, Certificate: certificate });
   }
 
@@ -134,7 +134,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 }
 
 const managedRoles = async (request: ApiRequest): Promise<readonly AgentRole[]> =>
-  (await request.allows('Mgmt')) ? ['server', 'client'] : ['client'];
+  (await MANAGE.allows(request)) ? ['server', 'client'] : ['client'];
 
 /** The address of the caller. @throws TLS_REQUIRED */
 function tlsCaller({ connection }: ApiRequest): string {

@@ -11,7 +11,9 @@ import {
 } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
+import type { Shape } from '@steppe/http/schema';
+import { ENROLLMENT_REQUEST, JOIN_TOKEN_REQUEST, RENEWAL_REQUEST } from './schemas.js';
 
 /** Anybody can send these requests. */
 const MAX_BODY_BYTES = 32_768;
@@ -35,12 +37,23 @@ export interface EnrollmentRequest {
 
 const invalid = (problem: string): Error => apiError('BODY_INVALID', problem);
 
+const fieldsBody = <Value>(shape: Shape, decode: (fields: Fields) => Value): RequestBody<Value> =>
+  new RequestBody({ shape, read: async (request) => decode(await readFields(request)) });
+
+export const TOKEN_BODY = fieldsBody(JOIN_TOKEN_REQUEST, decodeTokenRequest);
+export const ENROLLMENT_BODY = fieldsBody(ENROLLMENT_REQUEST, decodeEnrollment);
+export const RENEWAL_BODY = fieldsBody(RENEWAL_REQUEST, decodeRenewal);
+
+/** Never rejects, because a refusal takes precedence over an error in the body. */
+export const asksForServerToken = async (request: ApiRequest): Promise<boolean> =>
+  (await readFields(request).catch(() => undefined))?.get('role') === 'server';
+
 /** @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE */
-export async function readFields(request: ApiRequest): Promise<Fields> {
+async function readFields(request: ApiRequest): Promise<Fields> {
   return decodeJsonObject(await request.body({ maxBytes: MAX_BODY_BYTES }));
 }
 
-export function decodeTokenRequest(fields: Fields): {
+function decodeTokenRequest(fields: Fields): {
   readonly role: AgentRole;
   readonly nodePool: string;
   readonly description: string;
@@ -52,7 +65,7 @@ export function decodeTokenRequest(fields: Fields): {
   return { role, nodePool: poolOf(fields, role), description, ttlMs };
 }
 
-export function decodeEnrollment(fields: Fields): EnrollmentRequest {
+function decodeEnrollment(fields: Fields): EnrollmentRequest {
   const role = roleOf(fields);
   return {
     token: new Secret(text(fields, 'Token')),
@@ -64,11 +77,13 @@ export function decodeEnrollment(fields: Fields): EnrollmentRequest {
   };
 }
 
-export const decodeRenewal = (fields: Fields): RenewalRequest => ({
-  nodeId: line(fields, 'NodeID'),
-  secretId: text(fields, 'SecretID'),
-  request: text(fields, 'CSR'),
-});
+function decodeRenewal(fields: Fields): RenewalRequest {
+  return {
+    nodeId: line(fields, 'NodeID'),
+    secretId: text(fields, 'SecretID'),
+    request: text(fields, 'CSR'),
+  };
+}
 
 /** @param fallback - without it, the field is required */
 function text(fields: Fields, name: string, fallback?: string): string {

@@ -11,7 +11,7 @@ import { loginError, quoted } from './errors.js';
 import { loggedClaims, subjectOf } from './logged-claims.js';
 import { LoginQueue } from './login-queue.js';
 import { LOGIN_METRICS } from './metrics.js';
-import { decodeBegin, decodeComplete, decodeLogin, readFields } from './requests.js';
+import { BEGIN_BODY, COMPLETE_BODY, LOGIN_BODY } from './requests.js';
 
 /** Nomad: logins report no index. */
 const HEADERS = { ...writeHeaders(0), 'Cache-Control': 'no-store' };
@@ -47,21 +47,21 @@ export class Logins {
   }
 
   async logIn(request: ApiRequest): Promise<Reply> {
-    const { authMethod, jwt } = decodeLogin(await readFields(request));
+    const { authMethod, jwt } = await LOGIN_BODY.read(request);
     return this.#attempt({ request, step: 'login', authMethod }, async (method, issue) =>
       issue(await this.#authenticator.verifyJwt(method, jwt)),
     );
   }
 
   async begin(request: ApiRequest): Promise<Reply> {
-    const asked = decodeBegin(await readFields(request));
+    const asked = await BEGIN_BODY.read(request);
     return this.#attempt({ request, step: 'auth-url', authMethod: asked.authMethod }, async (method) =>
       json({ AuthURL: await this.#authenticator.begin(method, asked) }, HEADERS),
     );
   }
 
   async complete(request: ApiRequest): Promise<Reply> {
-    const asked = decodeComplete(await readFields(request));
+    const asked = await COMPLETE_BODY.read(request);
     return this.#attempt({ request, step: 'complete-auth', authMethod: asked.authMethod }, async (method, issue) =>
       issue(await this.#authenticator.complete(method, asked, request.signal)),
     );

@@ -2,8 +2,10 @@ import { problemList } from '@steppe/acl/internal';
 import { Secret } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
+import type { Shape } from '@steppe/http/schema';
 import { loginError } from './errors.js';
+import { AUTH_URL_REQUEST, COMPLETE_AUTH_REQUEST, LOGIN_REQUEST } from './schemas.js';
 
 /** Anybody can send these requests. A JWT with hundreds of groups still fits. */
 const MAX_BODY_BYTES = 65_536;
@@ -35,6 +37,13 @@ export interface CompleteRequest extends BeginRequest {
   readonly issuer: string | undefined;
 }
 
+const fieldsBody = <Value>(shape: Shape, decode: (fields: Fields) => Value): RequestBody<Value> =>
+  new RequestBody({ shape, read: async (request) => decode(await readFields(request)) });
+
+export const LOGIN_BODY = fieldsBody(LOGIN_REQUEST, decodeLogin);
+export const BEGIN_BODY = fieldsBody(AUTH_URL_REQUEST, decodeBegin);
+export const COMPLETE_BODY = fieldsBody(COMPLETE_AUTH_REQUEST, decodeComplete);
+
 /** @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE */
 export async function readFields(request: ApiRequest): Promise<Fields> {
   const body = await request.body({ maxBytes: MAX_BODY_BYTES });
@@ -46,18 +55,18 @@ export async function readFields(request: ApiRequest): Promise<Fields> {
   }
 }
 
-export function decodeLogin(fields: Fields): { readonly authMethod: string; readonly jwt: Secret } {
+function decodeLogin(fields: Fields): { readonly authMethod: string; readonly jwt: Secret } {
   requireFields(fields, 'login', ['AuthMethodName', 'LoginToken']);
   // Tokens from files often end with a newline.
   return { authMethod: text(fields, 'AuthMethodName'), jwt: new Secret(text(fields, 'LoginToken').trim()) };
 }
 
-export function decodeBegin(fields: Fields): BeginRequest {
+function decodeBegin(fields: Fields): BeginRequest {
   requireFields(fields, 'OIDC auth-url', ['AuthMethodName', 'ClientNonce', 'RedirectURI']);
   return termsOf(fields);
 }
 
-export function decodeComplete(fields: Fields): CompleteRequest {
+function decodeComplete(fields: Fields): CompleteRequest {
   requireFields(fields, 'OIDC complete-auth', ['AuthMethodName', 'ClientNonce', 'State', 'Code', 'RedirectURI']);
   return {
     ...termsOf(fields),

@@ -1,11 +1,18 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import { parseGoBool } from '@steppe/domain';
+import { parseGoBool, Secret } from '@steppe/domain';
 import type { AgentName, Query, RoleRule } from '@steppe/http';
-import { AGENT_WRITE, defineContract } from '@steppe/http';
+import { AGENT_WRITE, apiError, defineContract } from '@steppe/http';
+import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { MEMBER_ERRORS, memberError } from './errors.js';
 import { GOSSIP, JOINED, KEYRING, KEYRING_REQUEST, MEMBERS } from './schemas.js';
+
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+const KEY_BYTES = new Set([16, 24, 32]);
+
+/** Only the list needs no key. */
+export const KEY_BODY = decodedBody(KEYRING_REQUEST, decodeKey, { isOptional: true });
 
 export const KEY_CHANGES = ['install', 'use', 'remove', 'rotate'] as const;
 const SERVER_ROLE: RoleRule = { needs: 'server', otherwise: 'ROLE_MISSING' };
@@ -107,12 +114,11 @@ export const MEMBERS_API = defineResource({
       // Nomad: every method is accepted.
       methods: 'any',
       summary: 'List, install, use or remove a gossip encryption key, or rotate to a new one.',
+      body: KEY_BODY,
       describes: {
         methods: ['GET', 'PUT'],
         path: { '*': oneOf('list', ...KEY_CHANGES) },
         query: SERVER_QUERY,
-        body: KEYRING_REQUEST,
-        bodyIsOptional: true,
         reply: KEYRING,
       },
       role: SERVER_ROLE,
@@ -123,3 +129,13 @@ export const MEMBERS_API = defineResource({
     }),
   }),
 });
+
+function decodeKey(body: Buffer): Secret {
+  const key = decodeJsonObject(body).get('key') ?? '';
+  if (typeof key !== 'string') throw apiError('BODY_INVALID', 'Key must be a string');
+  // The keyring rejects invalid base64 itself, but would send a key of any length to all members.
+  if (BASE64.test(key) && !KEY_BYTES.has(Buffer.from(key, 'base64').length)) {
+    throw apiError('BODY_INVALID', 'Key must be 16, 24 or 32 bytes in base64');
+  }
+  return new Secret(key);
+}

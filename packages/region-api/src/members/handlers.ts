@@ -1,18 +1,16 @@
-import { encodeMember, JsonSnapshot, msToNanoseconds, Secret } from '@steppe/domain';
+import { encodeMember, JsonSnapshot, msToNanoseconds } from '@steppe/domain';
 import type { KeyringReply, Membership, SuspicionRecord } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { apiError, empty, json } from '@steppe/http';
-import { decodeJsonObject, whenReady } from '@steppe/http/internal';
+import { empty, json } from '@steppe/http';
+import { whenReady } from '@steppe/http/internal';
 import type { Logger } from '@steppe/runtime';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView, MembersView } from '../shared/cluster-view.js';
 import { readOptions } from '../shared/read-options.js';
 import type { MEMBERS_API } from './contract.js';
-import { KEY_CHANGES } from './contract.js';
+import { KEY_BODY, KEY_CHANGES } from './contract.js';
 import { memberError } from './errors.js';
 
-const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
-const KEY_BYTES = new Set([16, 24, 32]);
 const ANONYMOUS_JOIN = 'anonymous server join is deprecated and will be removed in a future version of Nomad';
 
 interface MemberHandlersDeps {
@@ -74,7 +72,7 @@ export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
     const { operation } = request.parameters;
     if (operation === 'list') return keyringReply(await keyring.list());
     if (!isChange(operation)) throw memberError('KEYRING_OPERATION_UNKNOWN');
-    return keyringReply(await keyring[operation](decodeKey(await request.body())));
+    return keyringReply(await keyring[operation](await KEY_BODY.read(request)));
   }
 
   /** Adds the region of this server to a name that lacks it. */
@@ -112,16 +110,6 @@ const encodeSuspicion = ({ accusers, incarnation, outcome, since, endedAt }: Sus
 
 const isChange = (operation: string): operation is (typeof KEY_CHANGES)[number] =>
   KEY_CHANGES.some((change) => change === operation);
-
-function decodeKey(body: Buffer): Secret {
-  const key = decodeJsonObject(body).get('key') ?? '';
-  if (typeof key !== 'string') throw apiError('BODY_INVALID', 'Key must be a string');
-  // The keyring rejects invalid base64 itself, but would send a key of any length to all members.
-  if (BASE64.test(key) && !KEY_BYTES.has(Buffer.from(key, 'base64').length)) {
-    throw apiError('BODY_INVALID', 'Key must be 16, 24 or 32 bytes in base64');
-  }
-  return new Secret(key);
-}
 
 /** The keys are in plain text. */
 function keyringReply({ keys, primaryKeys, messages, numNodes }: KeyringReply): Reply {

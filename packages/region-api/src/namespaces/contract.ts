@@ -1,15 +1,22 @@
+import { NAMESPACE_WIRE } from '@steppe/domain';
 import type { AclRule } from '@steppe/http';
-import { AUTHORITATIVE, checkedByHandler, defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { AUTHORITATIVE, defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import type { HandlerCheck } from '@steppe/http/internal';
+import { checkedLater, Permission, wireBody } from '@steppe/http/internal';
 import { FILTER, listOf, PREFIX } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { NAMESPACE_ERRORS } from './errors.js';
 import { NAMESPACE_INPUT, NAMESPACE_OUTPUT } from './schemas.js';
 
+export const USE_NAMESPACE = new Permission((namespace: string) => ({ check: 'Ns', namespace }), 'name');
+export const EACH_NAMESPACE: HandlerCheck = USE_NAMESPACE.labeled((check) => `of each namespace ${check}`);
+export const NAMESPACE_BODY = wireBody(NAMESPACE_INPUT, NAMESPACE_WIRE, { name: 'Namespace' });
+
 const READ = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const WRITE = { commonParameters: true, answeredBy: AUTHORITATIVE } as const;
 
 const ANY_CAPABILITY: AclRule = {
-  requires: [{ label: 'Ns(name)', of: ({ path }) => ({ check: 'Ns', namespace: path['name'] ?? '' }) }],
+  requires: [USE_NAMESPACE.required(({ path }) => path['name'] ?? '')],
   tokenErrors: 'plain',
 };
 
@@ -24,14 +31,15 @@ export const NAMESPACES_API = defineResource({
       methods: ['GET'],
       summary: 'List the namespaces in which the caller has any permission.',
       describes: { query: { ...PREFIX, ...FILTER }, blocks: true, reply: listOf(NAMESPACE_OUTPUT) },
-      acl: checkedByHandler('of each namespace Ns(name)'),
+      acl: checkedLater(EACH_NAMESPACE),
     }),
     upsert: defineContract({
       ...WRITE,
       path: '/v1/namespace',
       methods: ['PUT', 'POST'],
       summary: 'Create or replace a namespace.',
-      describes: { body: NAMESPACE_INPUT },
+      body: NAMESPACE_BODY,
+      describes: {},
       acl: MANAGEMENT,
     }),
     read: defineContract({
@@ -47,7 +55,8 @@ export const NAMESPACES_API = defineResource({
       path: '/v1/namespace/:name',
       methods: ['PUT', 'POST'],
       summary: 'Create or replace the namespace with this name.',
-      describes: { body: NAMESPACE_INPUT },
+      body: NAMESPACE_BODY,
+      describes: {},
       acl: MANAGEMENT,
     }),
     delete: defineContract({

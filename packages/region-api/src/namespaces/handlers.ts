@@ -1,6 +1,6 @@
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, jsonBody } from '@steppe/http';
+import { empty, json } from '@steppe/http';
 import type { Namespaces, StateReads } from '@steppe/region';
 import { namespacesOf, regionError } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
@@ -10,6 +10,7 @@ import { filterRows } from '../shared/filter-rows.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { NAMESPACES_API } from './contract.js';
+import { NAMESPACE_BODY, USE_NAMESPACE } from './contract.js';
 
 interface NamespaceHandlersDeps {
   readonly reads: StateReads;
@@ -25,10 +26,10 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
 
   async list(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, prefix: request.common.prefix }]);
-    const acl = await request.permissions();
+    const mayUse = USE_NAMESPACE.predicate(request, await request.permissions());
     const { prefix, filter } = request.common;
     const visible = namespacesOf(read.value)
-      .filter(({ name }) => name.startsWith(prefix) && acl.allowNamespace(name))
+      .filter(({ name }) => name.startsWith(prefix) && mayUse(name))
       .map((each) => NAMESPACE_WIRE.encode(each));
     const shown = await REQUEST_SLICER.run(
       filterRows(visible, filter, (each) => each),
@@ -57,7 +58,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
   }
 
   async #upsert(request: ApiRequest, name: string | undefined): Promise<Reply> {
-    const namespace = NAMESPACE_WIRE.decode(jsonBody(await request.body()), 'Namespace');
+    const namespace = await NAMESPACE_BODY.read(request);
     if (name !== undefined && namespace.name !== name) {
       throw regionError('NAMESPACE_REFUSED', 'Namespace name does not match request path');
     }

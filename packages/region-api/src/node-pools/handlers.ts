@@ -1,7 +1,7 @@
 import type { Node } from '@steppe/domain';
 import { ALL_NODE_POOL, NODE_POOL_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, jsonBody, namespaceOf } from '@steppe/http';
+import { empty, json, namespaceOf } from '@steppe/http';
 import type { NodePools, StateReads } from '@steppe/region';
 import { jobOfRow, nodePoolsOf, regionError } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
@@ -15,10 +15,12 @@ import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
+import { LIST_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
 import { existenceOf } from '../shared/watch-targets.js';
 import type { NODE_POOLS_API } from './contract.js';
+import { POOL_BODY, READ_POOL, WRITE_POOL } from './contract.js';
 
 interface NodePoolHandlersDeps {
   readonly reads: StateReads;
@@ -34,13 +36,13 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
 
   async list(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [{ table: NODE_POOLS, prefix: request.common.prefix }]);
-    const acl = await request.permissions();
+    const mayRead = READ_POOL.predicate(request, await request.permissions());
     const { prefix, filter, nextToken, perPage, reverse } = request.common;
     const all = reverse ? nodePoolsOf(read.value).toReversed() : nodePoolsOf(read.value);
     const visible = all
       .filter(({ name }) => name.startsWith(prefix))
       .filter(({ name }) => (reverse && nextToken !== '' ? name <= nextToken : name >= nextToken))
-      .filter(({ name }) => acl.allowNodePoolOperation(name, 'read'));
+      .filter(({ name }) => mayRead(name));
     const pools = await REQUEST_SLICER.run(
       filterRows(visible, filter, (pool) => NODE_POOL_WIRE.encode(pool)),
       request,
@@ -75,15 +77,12 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
       existenceOf(NODE_POOLS, nameOf(request)),
       ...jobListTargets(namespaceOf(request.query)),
     ]);
-    const isVisible = await visibleNamespaces(request, 'list-jobs');
-    const acl = await request.permissions();
+    const isVisible = await visibleNamespaces(request, LIST_JOBS);
+    const mayList = LIST_JOBS.predicate(request, await request.permissions());
     const { name } = poolIn(read.value, request);
     const jobs = rowsWhere(
       read.value.range(JOBS),
-      (row) =>
-        isVisible(row.namespace) &&
-        acl.allowNamespaceOperation(row.namespace, 'list-jobs') &&
-        jobOfRow(read.value, row).nodePool === name,
+      (row) => isVisible(row.namespace) && mayList(row.namespace) && jobOfRow(read.value, row).nodePool === name,
     );
     const stubs = shownAs(jobs, (row) => jobStub(read.value, jobOfRow(read.value, row), read.index));
     return jsonList(request, read, stubs);
@@ -104,11 +103,11 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   }
 
   async #upsert(request: ApiRequest, name: string | undefined): Promise<Reply> {
-    const pool = NODE_POOL_WIRE.decode(jsonBody(await request.body()), 'NodePool');
+    const pool = await POOL_BODY.read(request);
     if (name !== undefined && pool.name !== name) {
       throw regionError('NODE_POOL_REFUSED', 'Node pool name does not match request path');
     }
-    await request.authorize({ check: 'PoolOp', pool: pool.name, operation: 'write' });
+    await WRITE_POOL.authorize(request, pool.name);
     return done(await this.#deps.pools.upsert(pool));
   }
 }

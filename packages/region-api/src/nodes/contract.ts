@@ -1,19 +1,13 @@
 import { apiError, defineContract, defineRoute, LEADER_OF_REGION, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { withFilters } from '@steppe/http/internal';
 import { FLAG, listOf } from '@steppe/http/schema';
+import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
 import { NODE_ERRORS } from './errors.js';
 import { nodeStubOptions } from './node-stub.js';
-import {
-  DRAIN_REQUEST,
-  ELIGIBILITY_REQUEST,
-  INTRODUCTION_REQUEST,
-  INTRODUCTION_TOKEN,
-  NODE,
-  NODE_CHANGED,
-  NODE_COUNT,
-  NODE_STUB,
-} from './schemas.js';
+import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
+import { INTRODUCTION_TOKEN, NODE, NODE_CHANGED, NODE_COUNT, NODE_STUB } from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const INTRODUCTION_PATH = '/v1/acl/identity/client-introduction-token';
@@ -53,7 +47,8 @@ export const NODES_API = defineResource({
       path: '/v1/node/:id/eligibility',
       methods: ['PUT', 'POST'],
       summary: 'Change the scheduling eligibility of a node.',
-      describes: { body: ELIGIBILITY_REQUEST, reply: NODE_CHANGED },
+      body: ELIGIBILITY_BODY,
+      describes: { reply: NODE_CHANGED },
       acl: NODE_WRITE,
     }),
     setDrain: defineContract({
@@ -61,7 +56,8 @@ export const NODES_API = defineResource({
       path: '/v1/node/:id/drain',
       methods: ['PUT', 'POST'],
       summary: 'Start, change or cancel the drain of a node.',
-      describes: { body: DRAIN_REQUEST, reply: NODE_CHANGED },
+      body: DRAIN_BODY,
+      describes: { reply: NODE_CHANGED },
       acl: NODE_WRITE,
     }),
     listAllocations: defineContract({
@@ -70,7 +66,7 @@ export const NODES_API = defineResource({
       methods: ['GET'],
       summary: 'List the allocations of a node in the namespaces that the caller may read.',
       describes: { blocks: true, reply: listOf(ALLOCATION) },
-      acl: NODE_READ,
+      acl: withFilters(NODE_READ, READ_ALLOCATION),
     }),
     evaluate: defineContract({
       ...COMMON,
@@ -93,7 +89,8 @@ export const NODES_API = defineResource({
       path: INTRODUCTION_PATH,
       methods: ['PUT', 'POST'],
       summary: 'Create a token with which new client nodes can register.',
-      describes: { body: INTRODUCTION_REQUEST, reply: INTRODUCTION_TOKEN },
+      body: INTRODUCTION_BODY,
+      describes: { reply: INTRODUCTION_TOKEN },
       acl: NODE_WRITE,
     }),
     refuseIntroductionMethod: defineRoute({

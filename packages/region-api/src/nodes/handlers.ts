@@ -7,6 +7,7 @@ import { regionError } from '@steppe/region';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
+import { READ_ALLOCATION } from '../allocations/contract.js';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
@@ -20,7 +21,7 @@ import type { NODES_API } from './contract.js';
 import { nodeCounts } from './node-counts.js';
 import type { NodeStubOptions } from './node-stub.js';
 import { nodeStub } from './node-stub.js';
-import { decodeDrain, decodeEligibility, decodeIntroduction } from './requests.js';
+import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
 
 interface NodeHandlersDeps {
   readonly view: ClusterView;
@@ -63,12 +64,12 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   }
 
   async setEligibility(request: ApiRequest): Promise<Reply> {
-    const eligibility = decodeEligibility(await request.body());
+    const eligibility = await ELIGIBILITY_BODY.read(request);
     return nodeChanged(await this.#deps.availability.setEligibility(idOf(request), eligibility));
   }
 
   async setDrain(request: ApiRequest): Promise<Reply> {
-    const drain = decodeDrain(await request.body());
+    const drain = await DRAIN_BODY.read(request);
     return nodeChanged(await this.#deps.availability.setDrain(idOf(request), drain));
   }
 
@@ -78,10 +79,8 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
       { table: ALLOCATIONS, where: { index: 'node', value: id } },
       ...includedJobs(snapshot, snapshot.find(ALLOCATIONS, 'node', id)),
     ]);
-    const acl = await request.permissions();
-    const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) =>
-      acl.allowNamespaceOperation(namespace, 'read-job'),
-    );
+    const mayRead = READ_ALLOCATION.predicate(request, await request.permissions());
+    const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) => mayRead(namespace));
     const namespaces = new Set(allocations.map(({ namespace }) => namespace));
     return this.#allocations.reply(request, { read, parameters: [id, ...namespaces] }, () =>
       shownAs(oldestFirst(allocations), (each) => fullAllocation(read.value, each)),
@@ -97,7 +96,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   }
 
   async createIntroductionToken(request: ApiRequest): Promise<Reply> {
-    const token = await this.#deps.introductions.create(decodeIntroduction(await request.body()));
+    const token = await this.#deps.introductions.create(await INTRODUCTION_BODY.read(request));
     return json({ JWT: token.reveal() });
   }
 }

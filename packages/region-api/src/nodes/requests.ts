@@ -1,17 +1,20 @@
 import type { SchedulingEligibility } from '@steppe/domain';
 import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
-import { decodeJsonObject, fieldsOf } from '@steppe/http/internal';
-import type { DrainRequest } from '@steppe/region';
-import type { IntroductionRequest } from '@steppe/region/internal';
+import { decodedBody, decodeJsonObject, fieldsOf } from '@steppe/http/internal';
 import { nodeError } from './errors.js';
+import { DRAIN_REQUEST, ELIGIBILITY_REQUEST, INTRODUCTION_REQUEST } from './schemas.js';
 
 type Fields = ReadonlyMap<string, unknown>;
 
 /** Keeps a token within the size that a registration may carry. */
 const MAX_NAME_LENGTH = 512;
 
+export const ELIGIBILITY_BODY = decodedBody(ELIGIBILITY_REQUEST, decodeEligibility);
+export const DRAIN_BODY = decodedBody(DRAIN_REQUEST, decodeDrain);
+export const INTRODUCTION_BODY = decodedBody(INTRODUCTION_REQUEST, decodeIntroduction);
+
 /** Decodes the body of an eligibility request. @throws BODY_EMPTY, BODY_INVALID, NODE_CHANGE_INVALID */
-export function decodeEligibility(body: Buffer): SchedulingEligibility {
+function decodeEligibility(body: Buffer): SchedulingEligibility {
   const eligibility = decodeJsonObject(body).get('eligibility') ?? '';
   if (eligibility === 'eligible' || eligibility === 'ineligible') return eligibility;
   throw invalid(
@@ -22,7 +25,7 @@ export function decodeEligibility(body: Buffer): SchedulingEligibility {
 }
 
 /** Decodes the body of a drain request. @throws BODY_EMPTY, BODY_INVALID, NODE_CHANGE_INVALID naming the field */
-export function decodeDrain(body: Buffer): DrainRequest {
+function decodeDrain(body: Buffer) {
   const fields = decodeJsonObject(body);
   const spec = fields.get('drainspec');
   return {
@@ -32,7 +35,7 @@ export function decodeDrain(body: Buffer): DrainRequest {
   };
 }
 
-function decodeSpec(value: unknown): DrainRequest['spec'] {
+function decodeSpec(value: unknown): { readonly deadlineMs: number; readonly ignoreSystemJobs: boolean } {
   const fields = fieldsOf(value);
   if (fields === undefined) throw invalid(`DrainSpec must be an object, got ${JSON.stringify(value)}`);
   return {
@@ -60,7 +63,7 @@ function decodeDuration(value: unknown, name: string): number {
 }
 
 /** Decodes the body of a request for an introduction token. @throws BODY_EMPTY, BODY_INVALID, NODE_CHANGE_INVALID */
-export function decodeIntroduction(body: Buffer): IntroductionRequest {
+function decodeIntroduction(body: Buffer) {
   const fields = decodeJsonObject(body);
   const ttlMs = decodeDuration(fields.get('ttl') || 0, 'TTL');
   // Differs from Nomad, where such a token never expires.

@@ -1,8 +1,7 @@
-import type { AclCheck } from '@steppe/acl';
 import type { ScalingPolicy } from '@steppe/domain';
 import { SCALING_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, json, namespaceOf } from '@steppe/http';
+import { json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { SCALING_POLICIES } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
@@ -13,8 +12,8 @@ import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { ofJob } from '../shared/watch-targets.js';
-import { FALLBACK, LIST, READ } from './capabilities.js';
 import type { SCALING_API } from './contract.js';
+import { LIST_POLICIES, READ_POLICY } from './contract.js';
 import { scalingError } from './errors.js';
 
 interface ScalingHandlersDeps {
@@ -37,12 +36,9 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
         : ofJob({ table: SCALING_POLICIES }, { namespace: named, id: jobId });
     const read = await readRows(this.#deps.reads, request, [target]);
     const { acl } = await request.caller();
-    const mayUse = (namespace: string, capability: string): boolean =>
-      acl.allowNamespaceOperation(namespace, capability);
+    const checks = LIST_POLICIES.map((permission) => permission.predicate(request, acl));
     const isVisible = (namespace: string): boolean =>
-      named === '*'
-        ? mayUse(namespace, LIST) || FALLBACK.every((each) => mayUse(namespace, each))
-        : namespace === named;
+      named === '*' ? checks.every((isAllowed) => isAllowed(namespace)) : namespace === named;
     const page = listSteps(read.value, SCALING_POLICIES, listQuery(common), {
       where: (policy) =>
         isVisible(namespaceIn(policy)) &&
@@ -58,14 +54,10 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
     const read = await readRows(this.#deps.reads, request, [{ table: SCALING_POLICIES, key }]);
     const policy = read.value.get(SCALING_POLICIES, key);
     if (policy === undefined) throw scalingError('SCALING_POLICY_UNKNOWN');
-    for (const check of checksFor(namespaceIn(policy), READ)) await request.authorize(check);
+    for (const permission of READ_POLICY) await permission.authorize(request, namespaceIn(policy));
     return json(encodePolicy(policy), readHeaders(read));
   }
 }
-
-/** The checks that a caller must pass to use a capability for scaling policies in a namespace. */
-const checksFor = (namespace: string, capability: string): readonly AclCheck[] =>
-  FALLBACK.map((other) => anyOf(namespace, [capability, other]));
 
 const namespaceIn = ({ target }: ScalingPolicy): string => target['Namespace'] ?? '';
 

@@ -1,5 +1,4 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import type { RoleRule } from '@steppe/http';
 import {
   AGENT_READ,
@@ -10,11 +9,11 @@ import {
   OPERATOR_READ,
   OPERATOR_WRITE,
 } from '@steppe/http';
-import { accepted } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
 import { SCHEDULER_ERRORS } from './errors.js';
-import { CHANGED, CONFIGURATION, WORKER_CONFIGURATION, WORKER_CONFIGURATION_REQUEST, WORKERS } from './schemas.js';
+import { CONFIGURATION_BODY, WORKERS_BODY } from './requests.js';
+import { CHANGED, CONFIGURATION, WORKER_CONFIGURATION, WORKERS } from './schemas.js';
 
 const SERVER_ROLE: RoleRule = { needs: 'server', otherwise: 'SERVER_ONLY', beforeMethod: true };
 const NAMED_SERVER = { ...NAMED_AGENT, answeredBy: { ...NAMED_AGENT.answeredBy, olderServersForward: true } };
@@ -46,7 +45,8 @@ export const SCHEDULERS_API = defineResource({
       path: '/v1/agent/schedulers/config',
       methods: ['PUT', 'POST'],
       summary: 'Change the scheduler workers of a server until it restarts.',
-      describes: { query: NAMED_AGENT_QUERY, body: WORKER_CONFIGURATION_REQUEST, reply: WORKER_CONFIGURATION },
+      body: WORKERS_BODY,
+      describes: { query: NAMED_AGENT_QUERY, reply: WORKER_CONFIGURATION },
       ...NAMED_SERVER,
       role: SERVER_ROLE,
       acl: AGENT_WRITE,
@@ -64,7 +64,8 @@ export const SCHEDULERS_API = defineResource({
       path: '/v1/operator/scheduler/configuration',
       methods: ['PUT', 'POST'],
       summary: 'Replace the scheduler configuration of the region.',
-      describes: { query: CAS, body: accepted(SCHEDULER_CONFIGURATION_WIRE), reply: CHANGED },
+      body: CONFIGURATION_BODY,
+      describes: { query: CAS, reply: CHANGED },
       commonParameters: true,
       answeredBy: LEADER_OF_REGION,
       acl: OPERATOR_WRITE,

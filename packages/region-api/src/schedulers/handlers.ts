@@ -1,7 +1,6 @@
 import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE, SteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, jsonBody } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { empty, json } from '@steppe/http';
 import type { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
 import { schedulerConfiguration } from '@steppe/region';
 import type { WorkerPool } from '@steppe/scheduler';
@@ -11,6 +10,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import type { SCHEDULERS_API } from './contract.js';
 import { schedulerError } from './errors.js';
+import { CONFIGURATION_BODY, WORKERS_BODY } from './requests.js';
 
 const SETTINGS = { table: SCHEDULER_CONFIGURATION, key: SCHEDULER_CONFIGURATION_KEY };
 
@@ -44,7 +44,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
   }
 
   async writeWorkerConfig(request: ApiRequest): Promise<Reply> {
-    const { numSchedulers, enabledSchedulers } = decodeConfiguration(await request.body());
+    const { numSchedulers, enabledSchedulers } = await WORKERS_BODY.read(request);
     try {
       this.#deps.pool.reconfigure({ numSchedulers, enabledSchedulers });
     } catch (error) {
@@ -63,7 +63,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
   }
 
   async writeConfig(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
-    const configuration = SCHEDULER_CONFIGURATION_WIRE.decode(jsonBody(await request.body()), 'SchedulerConfig');
+    const configuration = await CONFIGURATION_BODY.read(request);
     const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas);
     return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }
@@ -85,26 +85,4 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
       server_id: this.#deps.serverName,
     });
   }
-}
-
-/** @throws SCHEDULERS_BODY_INVALID, SCHEDULERS_VALUES_INVALID */
-function decodeConfiguration(body: Buffer): { numSchedulers: number; enabledSchedulers: readonly string[] } {
-  let fields: ReadonlyMap<string, unknown>;
-  try {
-    fields = decodeJsonObject(body);
-  } catch (error) {
-    if (isSteppeError(error, 'BODY_EMPTY') || isSteppeError(error, 'BODY_INVALID')) {
-      throw schedulerError('SCHEDULERS_BODY_INVALID', error.message);
-    }
-    throw error;
-  }
-  const count = fields.get('num_schedulers') ?? 0;
-  if (typeof count !== 'number' || !Number.isInteger(count)) {
-    throw schedulerError('SCHEDULERS_BODY_INVALID', `num_schedulers must be an integer, got ${JSON.stringify(count)}`);
-  }
-  const types = fields.get('enabled_schedulers') ?? [];
-  if (!Array.isArray(types) || !types.every((type) => typeof type === 'string')) {
-    throw schedulerError('SCHEDULERS_BODY_INVALID', 'enabled_schedulers must be a list of strings');
-  }
-  return { numSchedulers: count, enabledSchedulers: types };
 }

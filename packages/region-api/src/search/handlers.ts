@@ -1,7 +1,6 @@
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { json, jsonBody } from '@steppe/http';
-import { SMALL_BODY } from '@steppe/http/internal';
+import { json } from '@steppe/http';
 import type { Found, FuzzyMatch, FuzzySearchOptions, SearchContext, StateReads } from '@steppe/region';
 import { searchContexts, SearchScope } from '@steppe/region';
 import { fuzzySearchSteps, prefixSearchSteps } from '@steppe/region/internal';
@@ -13,8 +12,8 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readOptions } from '../shared/read-options.js';
 import { queryMeta } from '../shared/scheduling-reads.js';
 import type { SEARCH_API } from './contract.js';
+import { FUZZY_BODY, PREFIX_BODY } from './contract.js';
 import { searchError } from './errors.js';
-import { FUZZY_WIRE, PREFIX_WIRE } from './schemas.js';
 
 interface SearchOptions extends FuzzySearchOptions {
   /** `server.search.fuzzy_enabled`. */
@@ -37,14 +36,14 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
   }
 
   async prefix(request: ApiRequest): Promise<Reply> {
-    const { prefix, ...wanted } = PREFIX_WIRE.decode(jsonBody(await request.body(SMALL_BODY)), 'Search');
+    const { prefix, ...wanted } = await PREFIX_BODY.read(request);
     return this.#search(request, wanted, (snapshot, contexts, scope) =>
       prefixSearchSteps(snapshot, prefix, contexts, scope),
     );
   }
 
   async fuzzy(request: ApiRequest): Promise<Reply> {
-    const { text: term, ...wanted } = FUZZY_WIRE.decode(jsonBody(await request.body(SMALL_BODY)), 'Search');
+    const { text: term, ...wanted } = await FUZZY_BODY.read(request);
     const { fuzzyEnabled, minTermLength, ...limits } = this.#deps.options;
     if (!fuzzyEnabled) throw searchError('SEARCH_FUZZY_DISABLED');
     if (term.length < minTermLength) throw searchError('SEARCH_TERM_SHORT', minTermLength, term);

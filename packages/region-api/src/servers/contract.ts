@@ -1,8 +1,10 @@
-import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
+import type { AutopilotConfiguration } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, errorMessage } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import {
   ANY_SERVER,
   defineContract,
+  jsonBody,
   LEADER_OF_REGION,
   MANAGEMENT,
   ONLY_LEADER_OF_REGION,
@@ -10,6 +12,7 @@ import {
   OPERATOR_WRITE,
   SERVER_OF_REGION,
 } from '@steppe/http';
+import { decodedBody } from '@steppe/http/internal';
 import { accepted, FLAG, listOf, TEXT, written } from '@steppe/http/schema';
 import { isIP } from 'node:net';
 import { defineResource } from '../resource.js';
@@ -27,6 +30,8 @@ export interface ServerChoice {
 export const UNHEALTHY = 429;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const UUID_LENGTH = 36;
+
+export const AUTOPILOT_BODY = decodedBody(accepted(AUTOPILOT_CONFIGURATION_WIRE), decodeAutopilot);
 
 /** Open to all callers, even with an invalid token. */
 const PUBLIC = { methods: ['GET'], commonParameters: true, acl: undefined } as const;
@@ -107,7 +112,8 @@ export const SERVERS_API = defineResource({
       path: '/v1/operator/autopilot/configuration',
       methods: ['PUT', 'POST'],
       summary: 'Replace the autopilot configuration.',
-      describes: { query: CAS, body: accepted(AUTOPILOT_CONFIGURATION_WIRE), reply: FLAG },
+      body: AUTOPILOT_BODY,
+      describes: { query: CAS, reply: FLAG },
       commonParameters: true,
       answeredBy: ONLY_LEADER_OF_REGION,
       acl: OPERATOR_WRITE,
@@ -153,4 +159,13 @@ function successor(query: Query): ServerChoice {
 function isIpWithPort(address: string): boolean {
   const [, ipv6 = '', ipv4 = '', port] = /^(?:\[(.+)\]|([^:]+)):(\d{1,5})$/.exec(address) ?? [];
   return (isIP(ipv6) === 6 || isIP(ipv4) === 4) && Number(port) < 65_536;
+}
+
+/** @throws AUTOPILOT_CONFIG_INVALID */
+function decodeAutopilot(body: Buffer): AutopilotConfiguration {
+  try {
+    return AUTOPILOT_CONFIGURATION_WIRE.decode(jsonBody(body), 'AutopilotConfig');
+  } catch (error) {
+    throw serverError('AUTOPILOT_CONFIG_INVALID', errorMessage(error));
+  }
 }

@@ -1,8 +1,7 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
-import type { AutopilotConfiguration } from '@steppe/domain';
-import { AUTOPILOT_CONFIGURATION_WIRE, encodeJson, errorMessage } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, encodeJson } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { bytes, empty, json, jsonBody } from '@steppe/http';
+import { bytes, empty, json } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { AutopilotSettings, HealthWatch, RegionHealth, ServerHealth, StateReads } from '@steppe/region';
 import { autopilotSettings } from '@steppe/region';
@@ -15,8 +14,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readOptions } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { ServerChoice, SERVERS_API } from './contract.js';
-import { UNHEALTHY } from './contract.js';
-import { serverError } from './errors.js';
+import { AUTOPILOT_BODY, UNHEALTHY } from './contract.js';
 import type { ServerChanges } from './server-changes.js';
 
 const SETTINGS = { table: AUTOPILOT_CONFIGURATION, key: AUTOPILOT_CONFIGURATION_KEY };
@@ -88,10 +86,7 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
   }
 
   async writeAutopilot(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
-    const { index, value } = await this.#deps.settings.set(
-      decodeAutopilot(await request.body()),
-      request.parameters.cas,
-    );
+    const { index, value } = await this.#deps.settings.set(await AUTOPILOT_BODY.read(request), request.parameters.cas);
     return json(value, { 'X-Nomad-Index': `${index}` });
   }
 
@@ -99,15 +94,6 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
     const latest = await this.#deps.health.latest();
     const value = encodeHealth(latest, this.#deps);
     return latest.isHealthy ? json(value) : bytes(encodeJson(value), JSON_HEADERS, UNHEALTHY);
-  }
-}
-
-/** @throws AUTOPILOT_CONFIG_INVALID */
-function decodeAutopilot(body: Buffer): AutopilotConfiguration {
-  try {
-    return AUTOPILOT_CONFIGURATION_WIRE.decode(jsonBody(body), 'AutopilotConfig');
-  } catch (error) {
-    throw serverError('AUTOPILOT_CONFIG_INVALID', errorMessage(error));
   }
 }
 

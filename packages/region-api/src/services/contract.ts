@@ -1,12 +1,19 @@
-import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { checkedLater, Permission } from '@steppe/http/internal';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { SERVICE_ERRORS, serviceError } from './errors.js';
 import { SERVICE, SERVICE_NAMES } from './schemas.js';
 
 /** A workload may read the services of any namespace that it requests by name. */
-const READ = checkedByHandler(
-  'Svc(namespace, whether the caller is a task), with * of each namespace NsOp(name, read-job)',
+export const READ_SERVICES = new Permission(
+  (subject: { readonly namespace: string; readonly isWorkload: boolean }) => ({ check: 'Svc', ...subject }),
+  { namespace: 'namespace', isWorkload: false },
+);
+const READ = checkedLater(
+  READ_SERVICES,
+  READ_JOBS.labeled((check) => `with * of each namespace ${check}`),
 );
 
 const CHOOSE = {

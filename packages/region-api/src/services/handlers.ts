@@ -1,4 +1,3 @@
-import type { AclCheck } from '@steppe/acl';
 import type { StoredService } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
@@ -14,10 +13,12 @@ import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import type { Page } from '../shared/listing.js';
 import { shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
+import { READ_SERVICES } from './contract.js';
 import { serviceError } from './errors.js';
 import { encodeInstance, encodeWithHealth, instancesNamed, serviceList } from './instances.js';
 
@@ -89,9 +90,9 @@ const serviceTarget = (namespace: string, serviceName: string): WatchTarget =>
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
   const named = namespaceOf(request.query);
   // Nomad: a workload can read a namespace by name, but needs a policy to discover namespaces.
-  if (named === '*') return visibleNamespaces(request, 'read-job');
+  if (named === '*') return visibleNamespaces(request, READ_JOBS);
   const isWorkload = (await request.caller()).workload !== undefined;
-  await request.authorize({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
+  await READ_SERVICES.authorize(request, { namespace: named, isWorkload });
   return (namespace) => namespace === named;
 }
 

@@ -1,5 +1,6 @@
 import type { ApiRequest } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
 import type { StateRead } from './cluster-view.js';
@@ -19,16 +20,15 @@ export const readRows = (
 
 /**
  * Returns whether the rows of a namespace are visible: those of the requested namespace, or with `*` of all namespaces
- * in which the caller may perform the operation.
+ * in which the caller has the permission.
  */
 export async function visibleNamespaces(
   request: ApiRequest,
-  operation: string,
+  permission: Permission<string>,
 ): Promise<(namespace: string) => boolean> {
   const named = namespaceOf(request.query);
   if (named !== '*') return (namespace) => namespace === named;
-  const acl = await request.permissions();
-  return (namespace) => acl.allowNamespaceOperation(namespace, operation);
+  return permission.predicate(request, await request.permissions());
 }
 
 /** Query metadata for replies that contain it in their body. */

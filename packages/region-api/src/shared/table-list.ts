@@ -1,5 +1,6 @@
 import type { ApiRequest, Reply } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
 import { whenReady } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import type { Steps } from '@steppe/runtime/internal';
@@ -16,8 +17,8 @@ export interface TableListOptions {
   readonly tables: readonly Table[];
   /** The rows that a blocking query waits for. */
   readonly waitsFor: (request: ApiRequest) => Targets;
-  /** The operation that a caller must be allowed to perform in the namespace of a row. */
-  readonly operation: string;
+  /** What a caller needs in the namespace of a row. */
+  readonly permission: Permission<string>;
 }
 
 /** The inputs of a list, besides the parameters of its request. */
@@ -51,7 +52,7 @@ export class TableList {
     parameters: ListIdentity['query'],
     list: (view: ListView) => Steps<Listing>,
   ): Reply | Promise<Reply> {
-    const { operation, waitsFor } = this.#options;
+    const { permission, waitsFor } = this.#options;
     const named = namespaceOf(request.query);
     return whenReady(readRows(this.#reads, request, waitsFor(request)), (read) => {
       const { value: snapshot, index } = read;
@@ -61,9 +62,7 @@ export class TableList {
           list({ snapshot, index, isVisible }),
         );
       if (named !== '*') return replyTo((namespace) => namespace === named, undefined);
-      return whenReady(request.caller(), ({ acl }) =>
-        replyTo((namespace) => acl.allowNamespaceOperation(namespace, operation), acl),
-      );
+      return whenReady(request.caller(), ({ acl }) => replyTo(permission.predicate(request, acl), acl));
     });
   }
 

@@ -1,10 +1,18 @@
 import type { AclRule } from '@steppe/http';
 import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { RequestBody } from '@steppe/http/internal';
 import { listOf, named, objectOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SNAPSHOT_ERRORS } from './errors.js';
 
 const SNAPSHOT = { media: 'application/x-gzip' };
+/** Maximum size of a snapshot to restore, bytes; well above the commit limit of every engine. */
+const MAX_SNAPSHOT_BYTES = 1_024 * 1_024 * 1_024;
+export const SNAPSHOT_BODY = new RequestBody({
+  shape: SNAPSHOT,
+  read: async (request) => request.bodyStream({ maxBytes: MAX_SNAPSHOT_BYTES }),
+});
+
 const SAVE_SNAPSHOT: AclRule = {
   requires: [{ check: 'OperatorOp', capability: 'snapshot-save' }],
   tokenErrors: 'plain',
@@ -36,7 +44,8 @@ export const SNAPSHOTS_API = defineResource({
       path: '/v1/operator/snapshot',
       methods: ['PUT', 'POST'],
       summary: 'Restore the state of the region from a snapshot.',
-      describes: { body: SNAPSHOT },
+      body: SNAPSHOT_BODY,
+      describes: {},
       commonParameters: true,
       answeredBy: LEADER_OF_REGION,
       acl: MANAGEMENT,

@@ -10,10 +10,8 @@ import { Readable, Writable } from 'node:stream';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import type { SNAPSHOTS_API } from './contract.js';
+import { SNAPSHOT_BODY } from './contract.js';
 import { snapshotError } from './errors.js';
-
-/** Maximum size of a snapshot to restore, bytes; well above the commit limit of every engine. */
-const MAX_SNAPSHOT_BYTES = 1_024 * 1_024 * 1_024;
 
 interface SnapshotHandlersDeps {
   readonly state: StateStore;
@@ -60,7 +58,7 @@ export class SnapshotHandlers implements HandlersOf<typeof SNAPSHOTS_API> {
     if (this.#isRestoring) throw snapshotError('RESTORE_RUNNING');
     this.#isRestoring = true;
     try {
-      const input = request.bodyStream({ maxBytes: MAX_SNAPSHOT_BYTES });
+      const input = await SNAPSHOT_BODY.read(request);
       const index = await restoreRegion(input, { state, random: this.#deps.random });
       return empty(200, { 'X-Nomad-Index': `${index}` });
     } catch (error) {

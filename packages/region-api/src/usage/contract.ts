@@ -1,8 +1,10 @@
 import { USAGE_HISTORY } from '@steppe/agent-core/internal';
 import type { Query } from '@steppe/http';
 import { defineContract, inNamespace, NODE_READ, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { inRequestedNamespace } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { READ_JOBS } from '../shared/permissions.js';
 import { USAGE_ERRORS, usageError } from './errors.js';
 import { JOB_USAGE, NODE_USAGE } from './schemas.js';
 
@@ -50,7 +52,7 @@ export const USAGE_API = defineResource({
       path: '/v1/jobs/usage',
       summary: 'List jobs with their current CPU and memory usage.',
       describes: { query: { ...NAMESPACE, ...IDS }, isPaged: true, reply: listOf(JOB_USAGE) },
-      acl: inNamespace('read-job'),
+      acl: inRequestedNamespace(READ_JOBS),
       parameters: selection,
     }),
   }),

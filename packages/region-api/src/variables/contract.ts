@@ -1,8 +1,14 @@
+import type { WorkloadClaim } from '@steppe/acl';
+import type { Variable, VariableKey } from '@steppe/domain';
+import { VARIABLE_WIRE } from '@steppe/domain';
 import type { Query } from '@steppe/http';
-import { checkedByHandler, defineContract, defineRoute, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
+import { defineContract, defineRoute, jsonBody, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
+import type { HandlerCheck } from '@steppe/http/internal';
+import { checkedLater, decodedBody, Permission, withFilters } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
+import { MANAGE } from '../shared/permissions.js';
 import { VARIABLE_ERRORS, variableError } from './errors.js';
 import { VARIABLE, VARIABLE_INPUT, VARIABLE_METADATA } from './schemas.js';
 
@@ -22,6 +28,35 @@ export interface WriteParameters {
   readonly lockOperation?: (typeof LOCK_OPERATIONS)[number] | undefined;
 }
 
+interface VariableAccess extends VariableKey {
+  /** Of a task, which may read and list the variables of its own job. */
+  readonly claim?: WorkloadClaim | undefined;
+}
+
+const variablePermission = (operation: string, placeholder = 'namespace'): Permission<VariableAccess> =>
+  new Permission<VariableAccess>(
+    ({ namespace, path, claim }) => ({ check: 'Var', namespace, path, operation, claim }),
+    { namespace: placeholder, path: 'path' },
+  );
+
+export const LIST_VARIABLE = variablePermission('list');
+export const READ_VARIABLE = variablePermission('read');
+export const WRITE_VARIABLE = variablePermission('write', 'namespace of the variable');
+export const DESTROY_VARIABLE = variablePermission('destroy');
+export const EACH_VARIABLE: HandlerCheck = LIST_VARIABLE.labeled((check) => `of each variable ${check}`);
+const LOCK_FILTER = MANAGE.labeled((check) => `${check} for locks`);
+const CONFLICT_FILTERS = [READ_VARIABLE.labeled((check) => `${check} for the items in a conflict`), LOCK_FILTER];
+
+const decodeVariable = (body: Buffer): Variable => VARIABLE_WIRE.decode(jsonBody(body) ?? {}, 'Variable');
+
+export const VARIABLE_BODY = decodedBody(VARIABLE_INPUT, decodeVariable);
+/** To delete a locked variable, the holder names its lock as in a write. */
+export const LOCK_BODY = decodedBody(
+  VARIABLE_INPUT,
+  (body) => (body.length === 0 ? undefined : decodeVariable(body).lock),
+  { isOptional: true },
+);
+
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION, cors: true, confidential: true } as const;
 const ONE = { ...COMMON, path: '/v1/var/:path+' } as const;
 
@@ -36,37 +71,27 @@ export const VARIABLES_API = defineResource({
       methods: ['GET'],
       summary: 'List variables without their items.',
       describes: { query: NAMESPACE, blocks: true, isPaged: true, reply: listOf(VARIABLE_METADATA) },
-      acl: checkedByHandler('of each variable Var(namespace, path, list)'),
+      acl: withFilters(checkedLater(EACH_VARIABLE), LOCK_FILTER),
     }),
     read: defineContract({
       ...ONE,
       methods: ['GET'],
       summary: 'Read a variable.',
       describes: { query: NAMESPACE, blocks: true, reply: VARIABLE },
-      acl: checkedByHandler('Var(namespace, path, read)'),
+      acl: withFilters(checkedLater(READ_VARIABLE), LOCK_FILTER),
     }),
     write: defineContract({
       ...ONE,
       methods: ['PUT', 'POST'],
       summary: 'Create a variable, or replace its items; acquire, renew or release its lock.',
-      describes: {
-        query: { ...NAMESPACE, ...CAS, ...LOCKS },
-        body: VARIABLE_INPUT,
-        reply: VARIABLE,
-        otherReplies: CONFLICT,
-      },
+      body: VARIABLE_BODY,
+      describes: { query: { ...NAMESPACE, ...CAS, ...LOCKS }, reply: VARIABLE, otherReplies: CONFLICT },
       acl: {
-        ...checkedByHandler('Var(namespace of the variable, path, write)'),
+        ...withFilters(checkedLater(WRITE_VARIABLE), ...CONFLICT_FILTERS),
         precheck: (acl, { query, path }) =>
           acl.allowVariableSearch('*')
             ? undefined
-            : {
-                check: 'Var',
-                namespace: namespaceOf(query),
-                path: path['path'] ?? '',
-                operation: 'write',
-                claim: undefined,
-              },
+            : WRITE_VARIABLE.of({ namespace: namespaceOf(query), path: path['path'] ?? '' }),
       },
       parameters: writeParameters,
     }),
@@ -74,14 +99,9 @@ export const VARIABLES_API = defineResource({
       ...ONE,
       methods: ['DELETE'],
       summary: 'Delete a variable.',
-      describes: {
-        query: { ...NAMESPACE, ...CAS },
-        body: VARIABLE_INPUT,
-        bodyIsOptional: true,
-        status: 204,
-        otherReplies: CONFLICT,
-      },
-      acl: checkedByHandler('Var(namespace, path, destroy)'),
+      body: LOCK_BODY,
+      describes: { query: { ...NAMESPACE, ...CAS }, status: 204, otherReplies: CONFLICT },
+      acl: withFilters(checkedLater(DESTROY_VARIABLE), ...CONFLICT_FILTERS),
       parameters: (query) => ({
         checkIndex: casParameter(query, (reason) => variableError('VARIABLE_CAS_INVALID', reason)),
       }),

@@ -2,7 +2,7 @@ import type { Acl } from '@steppe/acl';
 import type { Variable, VariableKey, VariableMetadata } from '@steppe/domain';
 import { encodeJson, encodeVariable, VARIABLE_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { bytes, empty, json, jsonBody, namespaceOf } from '@steppe/http';
+import { bytes, empty, json, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
 import { readVariable, variableMetadata } from '@steppe/region';
@@ -12,11 +12,20 @@ import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
+import { MANAGE } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { listed, onlyRows } from '../shared/watch-targets.js';
 import type { VARIABLES_API, WriteParameters } from './contract.js';
+import {
+  DESTROY_VARIABLE,
+  LIST_VARIABLE,
+  LOCK_BODY,
+  READ_VARIABLE,
+  VARIABLE_BODY,
+  WRITE_VARIABLE,
+} from './contract.js';
 import { VARIABLE_ERRORS, variableError } from './errors.js';
 
 interface VariableHandlersDeps {
@@ -24,8 +33,6 @@ interface VariableHandlersDeps {
   readonly variables: Variables;
   readonly locks: VariableLocks;
 }
-
-type Operation = 'read' | 'write' | 'destroy';
 
 export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
   readonly #deps: VariableHandlersDeps;
@@ -38,6 +45,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const { common, query } = request;
     const { workload } = await request.caller();
     const acl = await request.permissions();
+    const mayList = LIST_VARIABLE.predicate(request, acl);
     const namespace = namespaceOf(query);
     const prefix = namespace === '*' ? '' : variableKey({ namespace, path: common.prefix });
     const hasPrefix = ({ path }: VariableRow): boolean => path.startsWith(common.prefix);
@@ -51,7 +59,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
       VARIABLES,
       { ...listQuery(common), prefix },
       {
-        where: (row) => hasPrefix(row) && acl.allowVariableOperation(row.namespace, row.path, 'list', workload),
+        where: (row) => hasPrefix(row) && mayList({ namespace: row.namespace, path: row.path, claim: workload }),
         view: (row) => {
           const metadata = encodeVariable(variableMetadata(row));
           // Nomad's filters have to name the fields in this way.
@@ -59,13 +67,15 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
         },
       },
     );
-    const shown = shownAs(page, (row) => encodeVariable(seenBy(acl, variableMetadata(row))));
+    const redact = lockFilter(request, acl);
+    const shown = shownAs(page, (row) => encodeVariable(redact(variableMetadata(row))));
     return jsonList(request, read, shown);
   }
 
   async read(request: ApiRequest): Promise<Reply> {
     const variable = keyOf(request);
-    await check(request, variable, 'read');
+    const { acl, workload } = await request.caller();
+    await READ_VARIABLE.authorize(request, { ...variable, claim: workload });
     const key = variableKey(variable);
     const read = await readRows(this.#deps.reads, request, [{ table: VARIABLES, key }]);
     const row = read.value.get(VARIABLES, key);
@@ -74,14 +84,13 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
       // With the index, the caller can wait until the variable exists.
       return bytes(text, { 'Content-Type': 'text/plain; charset=utf-8', ...readHeaders(read) }, status);
     }
-    const { acl } = await request.caller();
-    return json(encodeVariable(seenBy(acl, readVariable(read.value, row))), readHeaders(read));
+    return json(encodeVariable(lockFilter(request, acl)(readVariable(read.value, row))), readHeaders(read));
   }
 
   async write(request: ApiRequest<WriteParameters>): Promise<Reply> {
-    const given = VARIABLE_WIRE.decode(jsonBody(await request.body()) ?? {}, 'Variable');
+    const given = await VARIABLE_BODY.read(request);
     const variable = { ...keyOf(request), ...(given.namespace === '' ? {} : { namespace: given.namespace }) };
-    await check(request, variable, 'write');
+    await WRITE_VARIABLE.authorize(request, variable);
     const { checkIndex, lockOperation } = request.parameters;
     if (lockOperation === 'lock-renew') {
       return json(encodeVariable(this.#deps.locks.renew(variable, given.lock?.id ?? '')));
@@ -112,10 +121,8 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
 
   async delete(request: ApiRequest<WriteParameters>): Promise<Reply> {
     const variable = keyOf(request);
-    await check(request, variable, 'destroy');
-    const body = await request.body();
-    // The holder of a lock names it, as in a write.
-    const { lock = NO_LOCK } = body.length === 0 ? {} : VARIABLE_WIRE.decode(jsonBody(body) ?? {}, 'Variable');
+    await DESTROY_VARIABLE.authorize(request, variable);
+    const lock = (await LOCK_BODY.read(request)) ?? NO_LOCK;
     const { checkIndex } = request.parameters;
     const outcome = await this.#deps.variables.delete(variable, { checkIndex, lockId: lock.id });
     if (outcome.kind !== 'done') return this.#conflict(request, variable, outcome);
@@ -127,8 +134,8 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const current = obstacle.kind === 'changed' ? obstacle.current : undefined;
     const shown = current ?? { ...VARIABLE_WIRE.empty, ...variable };
     const { acl, workload } = await request.caller();
-    const mayRead = acl.allowVariableOperation(variable.namespace, variable.path, 'read', workload);
-    const body = encodeJson(encodeVariable(seenBy(acl, mayRead ? shown : { ...shown, items: {} })));
+    const mayRead = READ_VARIABLE.predicate(request, acl)({ ...variable, claim: workload });
+    const body = encodeJson(encodeVariable(lockFilter(request, acl)(mayRead ? shown : { ...shown, items: {} })));
     return bytes(body, { ...JSON_HEADERS, ...indexHeader(shown.modifyIndex) }, 409);
   }
 }
@@ -140,17 +147,11 @@ const keyOf = ({ query, path }: ApiRequest): VariableKey => ({
   path: path['path'] ?? '',
 });
 
-/** @throws PERMISSION_DENIED, TOKEN_REFUSED */
-async function check(request: ApiRequest, variable: VariableKey, operation: Operation): Promise<void> {
-  const { workload } = await request.caller();
-  // Tasks may read the variables of their own job.
-  const claim = operation === 'read' ? workload : undefined;
-  await request.authorize({ check: 'Var', ...variable, operation, claim });
-}
-
 /** The id of a lock is the right to it, so only management tokens see it. */
-const seenBy = <T extends VariableMetadata>(acl: Acl, variable: T): T =>
-  acl.isManagement() ? variable : { ...variable, lock: undefined };
+function lockFilter(request: ApiRequest, acl: Acl): <T extends VariableMetadata>(variable: T) => T {
+  const maySeeLocks = MANAGE.predicate(request, acl)();
+  return (variable) => (maySeeLocks ? variable : { ...variable, lock: undefined });
+}
 
 const indexHeader = (index: number) => ({ 'X-Nomad-Index': `${index}` });
 

@@ -1,14 +1,41 @@
+import type { DynamicVolume } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
 import type { RouteContract } from '@steppe/http';
-import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
-import { flagParameter, inSomeNamespace } from '@steppe/http/internal';
+import { defineContract, defineRoute, inNamespace, jsonBody, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
+import {
+  checkedLater,
+  decodedBody,
+  flagParameter,
+  inRequestedNamespace,
+  inSomeNamespace,
+  namespacePermission,
+} from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
+import { isObject } from '@steppe/values/internal';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';
 import { VOLUME_ERRORS, volumeError } from './errors.js';
 import { VOLUME, VOLUME_CLAIM, VOLUME_REQUEST, VOLUME_STUB, VOLUME_WRITTEN } from './schemas.js';
 
-export const CSI_LIST_CAPABILITIES = ['csi-list-volume', 'csi-read-volume', 'csi-mount-volume', 'list-jobs'];
-export const READ_CAPABILITY = 'host-volume-read';
+export const LIST_CSI_VOLUMES = namespacePermission(
+  'namespace',
+  'csi-list-volume',
+  'csi-read-volume',
+  'csi-mount-volume',
+  'list-jobs',
+);
+export const READ_VOLUMES = namespacePermission('namespace', 'host-volume-read');
+export const DELETE_CLAIM = namespacePermission('namespace of the claim', 'host-volume-delete');
+export const WRITE_VOLUME = {
+  create: namespacePermission('namespace of the volume', 'host-volume-create'),
+  register: namespacePermission('namespace of the volume', 'host-volume-register'),
+} as const;
+
+export const VOLUME_BODY = decodedBody(VOLUME_REQUEST, (body, { query }): DynamicVolume => {
+  const json = jsonBody(body);
+  const given = DYNAMIC_VOLUME_WIRE.decode((isObject(json) ? json['Volume'] : undefined) ?? {}, 'Volume');
+  return { ...given, namespace: given.namespace || namespaceOf(query) };
+});
 
 const WITH_SUFFIX = '/v1/volume/host/*';
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
@@ -28,8 +55,9 @@ export const VOLUMES_API = defineResource({
         blocks: true,
         reply: listOf(VOLUME_STUB),
       },
-      acl: checkedByHandler(
-        `with type=csi NsOpAnyOf(namespace, ${CSI_LIST_CAPABILITIES.join(', ')}), with type=host NsOpAnyOf(namespace, ${READ_CAPABILITY})`,
+      acl: checkedLater(
+        LIST_CSI_VOLUMES.labeled((check) => `with type=csi ${check}`),
+        READ_VOLUMES.labeled((check) => `with type=host ${check}`),
       ),
     }),
     listClaims: defineContract({
@@ -42,7 +70,7 @@ export const VOLUMES_API = defineResource({
         blocks: true,
         reply: listOf(VOLUME_CLAIM),
       },
-      acl: checkedByHandler(`NsOpAnyOf(namespace, ${READ_CAPABILITY})`),
+      acl: checkedLater(READ_VOLUMES),
     }),
     deleteClaim: defineContract({
       ...COMMON,
@@ -50,7 +78,7 @@ export const VOLUMES_API = defineResource({
       methods: ['DELETE'],
       summary: 'Delete a claim, so that its group may use another volume.',
       describes: { query: NAMESPACE, reply: INDEX },
-      acl: checkedByHandler('NsOpAnyOf(namespace of the claim, host-volume-delete)'),
+      acl: checkedLater(DELETE_CLAIM),
     }),
     create: writeContract('create', 'Create a volume on a node.'),
     register: writeContract('register', 'Offer a directory of a node as a volume.'),
@@ -87,14 +115,15 @@ export const VOLUMES_API = defineResource({
 });
 
 function writeContract(operation: 'create' | 'register', summary: string, suffix = ''): RouteContract<undefined> {
-  return {
+  return defineContract({
     ...COMMON,
     path: `/v1/volume/host/${operation}${suffix}`,
     methods: ['PUT', 'POST'],
     summary,
-    describes: { query: NAMESPACE, body: VOLUME_REQUEST, reply: VOLUME_WRITTEN },
-    acl: inSomeNamespace([`host-volume-${operation}`], `NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
-  };
+    body: VOLUME_BODY,
+    describes: { query: NAMESPACE, reply: VOLUME_WRITTEN },
+    acl: inSomeNamespace(WRITE_VOLUME[operation]),
+  });
 }
 
 function readContract(path: string, summary: string): RouteContract<undefined> {
@@ -104,7 +133,7 @@ function readContract(path: string, summary: string): RouteContract<undefined> {
     methods: ['GET'],
     summary,
     describes: { query: NAMESPACE, blocks: true, reply: VOLUME },
-    acl: inNamespace(READ_CAPABILITY),
+    acl: inRequestedNamespace(READ_VOLUMES),
   };
 }
 

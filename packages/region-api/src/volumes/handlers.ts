@@ -1,9 +1,9 @@
 import type { DynamicVolume, StoredVolume } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, apiError, json, jsonBody, namespaceOf } from '@steppe/http';
+import { apiError, json, namespaceOf } from '@steppe/http';
 import type { HostVolumes, StateReads } from '@steppe/region';
-import { decodeVolume, unknownClaim, usersOf, withState } from '@steppe/region';
+import { unknownClaim, usersOf, withState } from '@steppe/region';
 import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
@@ -13,7 +13,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
 import { listed } from '../shared/watch-targets.js';
 import type { VOLUMES_API } from './contract.js';
-import { CSI_LIST_CAPABILITIES, READ_CAPABILITY } from './contract.js';
+import { DELETE_CLAIM, LIST_CSI_VOLUMES, READ_VOLUMES, VOLUME_BODY, WRITE_VOLUME } from './contract.js';
 import { volumeError } from './errors.js';
 import { nodesOf, volumeTargets } from './volume-targets.js';
 
@@ -37,13 +37,13 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
         await request.permissions();
         return json([]);
       case 'csi': {
-        await request.authorize(anyOf(namespaceOf(query), CSI_LIST_CAPABILITIES));
+        await LIST_CSI_VOLUMES.authorize(request, namespaceOf(query));
         const read = await readRows(this.#deps.reads, request, []);
         return json([], readHeaders(read));
       }
       case 'host': {
-        if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
-        const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
+        if (namespaceOf(query) !== '*') await READ_VOLUMES.authorize(request, namespaceOf(query));
+        const isVisible = await visibleNamespaces(request, READ_VOLUMES);
         const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
         const isListed = (volume: StoredVolume): boolean =>
           isVisible(volume.namespace) &&
@@ -65,8 +65,8 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
 
   async listClaims(request: ApiRequest): Promise<Reply> {
     const { query, common } = request;
-    if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
-    const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
+    if (namespaceOf(query) !== '*') await READ_VOLUMES.authorize(request, namespaceOf(query));
+    const isVisible = await visibleNamespaces(request, READ_VOLUMES);
     const read = await readRows(this.#deps.reads, request, [listed(VOLUME_CLAIMS, namespaceOf(query), common.prefix)]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
     const matches = (filter: string | undefined, value: string): boolean => !filter || filter === value;
@@ -87,7 +87,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const id = request.path['id'] ?? '';
     const read = await readRows(this.#deps.reads, request, [{ table: VOLUME_CLAIMS, key: id }]);
     const claim = read.value.get(VOLUME_CLAIMS, id);
-    await request.authorize(anyOf(claim?.namespace ?? namespaceOf(request.query), ['host-volume-delete']));
+    await DELETE_CLAIM.authorize(request, claim?.namespace ?? namespaceOf(request.query));
     if (claim === undefined) throw unknownClaim();
     const { index } = await this.#deps.volumes.releaseClaim(claim);
     return json({ Index: index }, indexHeader(index));
@@ -136,12 +136,9 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
   }
 
   async #write(request: ApiRequest, operation: 'create' | 'register'): Promise<Reply> {
-    // The body may be `null`.
-    const body = jsonBody(await request.body()) as { readonly Volume?: unknown } | null;
-    const given = decodeVolume(body?.Volume ?? {});
-    const namespace = given.namespace || request.query.get('namespace') || DEFAULT_NAMESPACE;
-    await request.authorize(anyOf(namespace, [`host-volume-${operation}`]));
-    const { index, value } = await this.#deps.volumes[operation]({ ...given, namespace }, { signal: request.signal });
+    const volume = await VOLUME_BODY.read(request);
+    await WRITE_VOLUME[operation].authorize(request, volume.namespace);
+    const { index, value } = await this.#deps.volumes[operation](volume, { signal: request.signal });
     return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings: '' }, indexHeader(index));
   }
 }

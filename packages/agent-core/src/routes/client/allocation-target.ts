@@ -1,5 +1,6 @@
 import type { PathParameters } from '@steppe/http';
-import { checkedByHandler } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
+import { namespacePermission } from '@steppe/http/internal';
 
 interface AllocationTarget {
   readonly id: string;
@@ -8,4 +9,9 @@ interface AllocationTarget {
 export const allocationTarget = (path: PathParameters): AllocationTarget => ({ id: (path['id'] ?? '').toLowerCase() });
 
 export const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
-export const READ_JOB = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-job)');
+
+/** One of these capabilities in the namespace of the allocation. */
+export const allocationPermission = (...capabilities: readonly string[]): Permission<string> =>
+  namespacePermission('namespace of the allocation', ...capabilities);
+
+export const READ_JOB = allocationPermission('read-job');

@@ -2,16 +2,16 @@ import type { ClientRuntime, ContainerReadings, TaskLoad } from '@steppe/client'
 import type { CheckResult } from '@steppe/domain';
 import { CHECK_RESULT_WIRE } from '@steppe/domain';
 import type { HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { checkedByHandler, defineRoute, json } from '@steppe/http';
-import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
+import { defineRoute, json } from '@steppe/http';
+import { checkedLater } from '@steppe/http/internal';
+import { INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
 import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
-import { decodeRestart, decodeSignal } from './allocation-requests.js';
-import { ALLOCATION_NODE, allocationTarget, READ_JOB } from './allocation-target.js';
+import { RESTART_BODY, SIGNAL_BODY } from './allocation-requests.js';
+import { ALLOCATION_NODE, allocationPermission, allocationTarget, READ_JOB } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
 
-const LIFECYCLE = checkedByHandler('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
-const COLLECTING = ['submit-job', 'gc-allocation'];
-const COLLECT = checkedByHandler(`NsOpAnyOf(namespace of the allocation, ${COLLECTING.join(', ')})`);
+const LIFECYCLE = allocationPermission('alloc-lifecycle');
+const COLLECT = allocationPermission('submit-job', 'gc-allocation');
 
 /** `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. Handled by the node of the allocation. */
 export class ClientAllocationRoutes implements HttpRouteContribution {
@@ -34,11 +34,11 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           query: { task: { ...TEXT, description: 'Returns only the usage of this task.' } },
           reply: ALLOCATION_USAGE,
         },
-        acl: READ_JOB,
+        acl: checkedLater(READ_JOB),
         parameters: (query, path) => ({ ...allocationTarget(path), task: query.get('task') }),
         handle: async (request) => {
           const { task } = request.parameters;
-          const { id } = await requireAllocation(client(), request, ['read-job']);
+          const { id } = await requireAllocation(client(), request, READ_JOB);
           const { atMs, tasks: all } = await client().usage(id);
           const loads = Object.entries(all).filter(([name]) => task === '' || name === task);
           const timestamp = atMs * 1_000_000;
@@ -60,9 +60,9 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           confidential: true,
           summary: 'Show the latest results of the health checks of an allocation, by id.',
           describes: { reply: mapOf(writtenSparsely(CHECK_RESULT_WIRE)) },
-          acl: READ_JOB,
+          acl: checkedLater(READ_JOB),
           handle: async (request) => {
-            const { id } = await requireAllocation(client(), request, ['read-job']);
+            const { id } = await requireAllocation(client(), request, READ_JOB);
             const results = client().checks(id);
             return json(Object.fromEntries(results.map((result) => [result.id, encodeCheck(result)])));
           },
@@ -76,9 +76,9 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         mutates: true,
         summary: 'Remove the data of a terminal allocation from its node.',
         describes: { reply: objectOf({}) },
-        acl: COLLECT,
+        acl: checkedLater(COLLECT),
         handle: async (request) => {
-          const { id } = await requireAllocation(client(), request, COLLECTING);
+          const { id } = await requireAllocation(client(), request, COLLECT);
           await client().collect(id);
           // Nomad's clients require a body.
           return json({});
@@ -89,16 +89,12 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         path: '/v1/client/allocation/:id/restart',
         methods: ['PUT', 'POST'],
         summary: 'Restart tasks of an allocation.',
-        validatesOwnBody: true,
-        describes: {
-          body: objectOf({}, { AllTasks: FLAG, TaskName: { ...TEXT, description: 'Default: all running tasks.' } }),
-          bodyIsOptional: true,
-          reply: WRITTEN,
-        },
-        acl: LIFECYCLE,
+        body: RESTART_BODY,
+        describes: { reply: WRITTEN },
+        acl: checkedLater(LIFECYCLE),
         handle: async (request) => {
-          const { id } = await requireAllocation(client(), request, ['alloc-lifecycle']);
-          await client().restart(id, decodeRestart(await request.body()));
+          const { id } = await requireAllocation(client(), request, LIFECYCLE);
+          await client().restart(id, await RESTART_BODY.read(request));
           return json(NOTHING_WRITTEN);
         },
       }),
@@ -107,15 +103,12 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         path: '/v1/client/allocation/:id/signal',
         methods: ['PUT', 'POST'],
         summary: 'Send a signal to tasks of an allocation.',
-        validatesOwnBody: true,
-        describes: {
-          body: objectOf({ Signal: TEXT }, { Task: { ...TEXT, description: 'Default: all running tasks.' } }),
-          reply: WRITTEN,
-        },
-        acl: LIFECYCLE,
+        body: SIGNAL_BODY,
+        describes: { reply: WRITTEN },
+        acl: checkedLater(LIFECYCLE),
         handle: async (request) => {
-          const { id } = await requireAllocation(client(), request, ['alloc-lifecycle']);
-          await client().signal(id, decodeSignal(await request.body()));
+          const { id } = await requireAllocation(client(), request, LIFECYCLE);
+          await client().signal(id, await SIGNAL_BODY.read(request));
           return json(NOTHING_WRITTEN);
         },
       }),

@@ -1,13 +1,15 @@
 import type { AllocFile, AllocFiles, ClientRuntime } from '@steppe/client';
 import { encodeTimestamp, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { checkedByHandler, defineRoute, json } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
+import { defineRoute, json } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
+import { checkedLater, flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { agentError } from '../errors.js';
 import { FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';
+import { allocationPermission } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
 import { byteStream, followed } from './file-stream.js';
 
@@ -21,8 +23,8 @@ interface AllocationTarget {
 }
 
 const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
-const READ_FS = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-fs)');
-const READ_LOGS = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-fs, read-logs)');
+const READ_FS = allocationPermission('read-fs');
+const READ_LOGS = allocationPermission('read-fs', 'read-logs');
 
 const PATH = { path: { ...TEXT, isRequired: true } };
 const COUNT = { type: 'integer', minimum: 0 };
@@ -64,11 +66,11 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           },
           reply: FRAMES_OR_TEXT,
         },
-        acl: READ_LOGS,
+        acl: checkedLater(READ_LOGS),
         parameters: (query, path) => ({ ...allocationTarget(path), ...logParameters(query) }),
         handle: async (request) => {
           const { id: _, plain, ...wanted } = request.parameters;
-          const files = await this.#require(request, ['read-fs', 'read-logs']);
+          const files = await this.#require(request, READ_LOGS);
           // Must be checked before the reply begins.
           if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
           return followed((signal) => files.logs(wanted, { signal }), { plain, clock });
@@ -82,7 +84,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           query: { ...PATH, follow: { ...FLAG, description: 'Default: `true`.' }, ...PLAIN, ...RANGE },
           reply: FRAMES_OR_TEXT,
         },
-        acl: READ_FS,
+        acl: checkedLater(READ_FS),
         parameters: (query, path) => ({
           ...allocationTarget(path),
           path: pathParameter(query),
@@ -92,7 +94,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         }),
         handle: async (request) => {
           const { id: _, plain, ...wanted } = request.parameters;
-          const files = await this.#require(request, ['read-fs']);
+          const files = await this.#require(request, READ_FS);
           await requireFile(files, wanted.path).catch((error: unknown) => {
             // Only this route responds with 400, as in Nomad.
             throw isSteppeError(error, 'CLIENT_FILE_NOT_FOUND')
@@ -107,10 +109,10 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         path: '/v1/client/fs/cat/:id',
         summary: 'Read a file of an allocation.',
         describes: { query: PATH, reply: CONTENT },
-        acl: READ_FS,
+        acl: checkedLater(READ_FS),
         parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
-          const files = await this.#require(request, ['read-fs']);
+          const files = await this.#require(request, READ_FS);
           const { path } = request.parameters;
           await requireFile(files, path);
           return byteStream(() => files.read(path));
@@ -128,7 +130,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           },
           reply: CONTENT,
         },
-        acl: READ_FS,
+        acl: checkedLater(READ_FS),
         parameters: (query, path) => ({
           ...allocationTarget(path),
           path: pathParameter(query),
@@ -136,7 +138,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           ...limitParameter(query),
         }),
         handle: async (request) => {
-          const files = await this.#require(request, ['read-fs']);
+          const files = await this.#require(request, READ_FS);
           const { path, ...range } = request.parameters;
           await requireFile(files, path);
           return byteStream(() => files.read(path, range));
@@ -147,10 +149,10 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         path: '/v1/client/fs/stat/:id',
         summary: 'Read the metadata of a file of an allocation.',
         describes: { query: PATH, reply: FILE_INFO },
-        acl: READ_FS,
+        acl: checkedLater(READ_FS),
         parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
-          const files = await this.#require(request, ['read-fs']);
+          const files = await this.#require(request, READ_FS);
           return json(encodeInfo(await files.stat(request.parameters.path)));
         },
       }),
@@ -159,18 +161,18 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         path: '/v1/client/fs/ls/:id',
         summary: 'List the files in a directory of an allocation.',
         describes: { query: { path: { ...TEXT, description: 'Default: `/`.' } }, reply: listOf(FILE_INFO) },
-        acl: READ_FS,
+        acl: checkedLater(READ_FS),
         parameters: (query, path) => ({ ...allocationTarget(path), path: query.get('path') || '/' }),
         handle: async (request) => {
-          const files = await this.#require(request, ['read-fs']);
+          const files = await this.#require(request, READ_FS);
           return json((await files.list(request.parameters.path)).map(encodeInfo));
         },
       }),
     ];
   }
 
-  async #require(request: ApiRequest<AllocationTarget>, capabilities: readonly string[]): Promise<AllocFiles> {
-    const { id } = await requireAllocation(this.#deps.client(), request, capabilities);
+  async #require(request: ApiRequest<AllocationTarget>, permission: Permission<string>): Promise<AllocFiles> {
+    const { id } = await requireAllocation(this.#deps.client(), request, permission);
     return this.#deps.client().files(id);
   }
 }

@@ -2,6 +2,7 @@ import type { ClientRuntime } from '@steppe/client';
 import type { UsageSampler } from '@steppe/client/internal';
 import type { HttpRouteContribution } from '@steppe/http';
 import { apiError, defineRoute, json, NODE_READ } from '@steppe/http';
+import { checkedLater } from '@steppe/http/internal';
 import { TEXT } from '@steppe/http/schema';
 import { agentError } from '../errors.js';
 import { encodeUsageHistory, USAGE_HISTORY } from '../schemas/usage-history.js';
@@ -44,12 +45,12 @@ export class ClientUsageRoutes implements HttpRouteContribution {
           query: { task: { ...TEXT, description: 'Default: the sum of all tasks.' } },
           reply: USAGE_HISTORY,
         },
-        acl: READ_JOB,
+        acl: checkedLater(READ_JOB),
         parameters: (query, path) => ({ ...allocationTarget(path), task: query.get('task') }),
         answeredBy: ALLOCATION_NODE,
         handle: async (request) => {
           const { task } = request.parameters;
-          const { id, allocatedResources } = await requireAllocation(client(), request, ['read-job']);
+          const { id, allocatedResources } = await requireAllocation(client(), request, READ_JOB);
           if (task !== '' && !Object.hasOwn(allocatedResources?.tasks ?? {}, task)) {
             throw agentError('ALLOC_TASK_UNKNOWN', task);
           }

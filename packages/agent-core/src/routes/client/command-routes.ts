@@ -3,11 +3,13 @@ import type { ClientRuntime, HostedTask } from '@steppe/client';
 import type { Task } from '@steppe/domain';
 import { errorMessage, goQuote, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query, Reply } from '@steppe/http';
-import { anyOf, apiError, checkedByHandler, defineRoute, stream } from '@steppe/http';
+import { apiError, defineRoute, stream } from '@steppe/http';
+import { checkedLater } from '@steppe/http/internal';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import type { Logger } from '@steppe/runtime';
 import { agentError } from '../errors.js';
 import { COMMAND_INPUT, COMMAND_OUTPUT } from '../schemas/streams.js';
+import { allocationPermission } from './allocation-target.js';
 import { CommandSession } from './command-session.js';
 import { requireAllocation } from './require-allocation.js';
 
@@ -27,8 +29,11 @@ interface ExecTarget {
   readonly hasTerminal: boolean;
 }
 
-const EXEC_RULE = checkedByHandler(
-  'NsOpAnyOf(namespace of the allocation, alloc-exec), and alloc-node-exec for tasks that see the files of the node',
+const EXEC = allocationPermission('alloc-exec');
+const NODE_EXEC = allocationPermission('alloc-node-exec');
+const EXEC_RULE = checkedLater(
+  EXEC,
+  NODE_EXEC.labeled((check) => `${check} for tasks that see the files of the node`),
 );
 
 const TASK = {
@@ -90,13 +95,13 @@ export class CommandRoutes implements HttpRouteContribution {
   async #run(request: ApiRequest<ExecTarget>, commandFor: (task: Task) => readonly string[]): Promise<Reply> {
     const client = this.#deps.client();
     const { hasTerminal, jobId, task: name } = request.parameters;
-    const { id, namespace, jobId: ownJobId } = await requireAllocation(client, request, ['alloc-exec']);
+    const { id, namespace, jobId: ownJobId } = await requireAllocation(client, request, EXEC);
     if (this.#deps.isDisabled === true) throw agentError('REMOTE_EXEC_DISABLED');
     if (jobId !== undefined && jobId !== ownJobId) {
       throw agentError('COMMAND_INVALID', `job ${jobId} does not have allocation ${id}`);
     }
     const task = client.task(id, name);
-    if (!task.hasOwnFiles) await request.authorize(anyOf(namespace, ['alloc-node-exec']));
+    if (!task.hasOwnFiles) await NODE_EXEC.authorize(request, namespace);
     // Browsers and scripts that forget the upgrade would wait forever.
     if (request.header('upgrade') !== 'websocket') throw apiError('WEB_SOCKET_MISSING');
     const command = commandFor(task.definition);

@@ -1,10 +1,13 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { AnyHttpRoute } from '@steppe/http';
 import { defineRoute, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { decodedBody } from '@steppe/http/internal';
 import { objectOf } from '@steppe/http/schema';
 import { agentError } from '../errors.js';
 import { NODE_IDENTITY, NODE_IDENTITY_RENEWAL } from '../schemas/node-usage.js';
-import { NODE_ID, parameters, TARGET_NODE, TARGET_NODE_IN_BODY } from './node-target.js';
+import { decodeNodeId, NODE_ID, parameters, TARGET_NODE } from './node-target.js';
+
+const RENEWAL_BODY = decodedBody(NODE_IDENTITY_RENEWAL, decodeNodeId, { isOptional: true });
 
 /** `/v1/client/identity`. @param client - `undefined` without the client role */
 export const nodeIdentityRoutes = (client: ClientRuntime | undefined): readonly AnyHttpRoute[] => [
@@ -28,12 +31,12 @@ export const nodeIdentityRoutes = (client: ClientRuntime | undefined): readonly 
     path: '/v1/client/identity/renew',
     methods: ['PUT', 'POST'],
     summary: 'Make a node renew its identity.',
-    describes: { query: NODE_ID, body: NODE_IDENTITY_RENEWAL, bodyIsOptional: true, reply: objectOf({}) },
+    body: RENEWAL_BODY,
+    describes: { query: NODE_ID, reply: objectOf({}) },
     commonParameters: true,
     acl: NODE_WRITE,
     parameters,
-    validatesOwnBody: true,
-    answeredBy: TARGET_NODE_IN_BODY,
+    answeredBy: { ...TARGET_NODE, nodeInBody: (request) => RENEWAL_BODY.read(request) },
     handle: async () => {
       if (client?.renewIdentity === undefined) throw agentError('IDENTITY_NODE_MISSING');
       client.renewIdentity();

@@ -1,10 +1,12 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { AnyHttpRoute, Reply } from '@steppe/http';
 import { apiError, defineRoute, json, NODE_READ, NODE_WRITE } from '@steppe/http';
-import { decodeJsonObject } from '@steppe/http/internal';
+import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { redactEnvironment } from '../../host/environment-redaction.js';
 import { NODE_METADATA, NODE_METADATA_REQUEST } from '../schemas/node-usage.js';
 import { NODE_ID, parameters, TARGET_NODE, TARGET_NODE_IN_BODY } from './node-target.js';
+
+const CHANGES_BODY = decodedBody(NODE_METADATA_REQUEST, decodeChanges);
 
 const COMMON = { path: '/v1/client/metadata', cors: true, commonParameters: true, parameters } as const;
 
@@ -24,14 +26,14 @@ export const nodeMetadataRoutes = (requireClient: () => ClientRuntime): readonly
     ...COMMON,
     methods: ['POST'],
     summary: 'Set or unset keys in the metadata of a running node.',
-    describes: { query: NODE_ID, body: NODE_METADATA_REQUEST, reply: NODE_METADATA },
+    body: CHANGES_BODY,
+    describes: { query: NODE_ID, reply: NODE_METADATA },
     acl: NODE_WRITE,
-    validatesOwnBody: true,
     answeredBy: TARGET_NODE_IN_BODY,
     handle: async (request) => {
       const client = requireClient();
       if (client.applyMetadata === undefined) throw apiError('ROLE_MISSING');
-      await client.applyMetadata(decodeChanges(await request.body()));
+      await client.applyMetadata(await CHANGES_BODY.read(request));
       return metadataReply(client);
     },
   }),

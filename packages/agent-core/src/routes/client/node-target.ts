@@ -22,10 +22,12 @@ export const TARGET_NODE = {
 /** Nomad's clients name the node of some writes in the body. */
 export const TARGET_NODE_IN_BODY = {
   ...TARGET_NODE,
-  nodeInBody: async (request: ApiRequest): Promise<string> => {
-    const body = await request.body();
-    const id = body.toString().trim() === '' ? '' : (decodeJsonObject(body).get('nodeid') ?? '');
-    if (typeof id !== 'string') throw apiError('BODY_INVALID', 'NodeID must be a string');
-    return id;
-  },
+  nodeInBody: async (request: ApiRequest): Promise<string> => decodeNodeId(await request.body()),
 } as const;
+
+/** Empty if the body names no node. @throws BODY_INVALID */
+export function decodeNodeId(body: Buffer): string {
+  const id = body.toString().trim() === '' ? '' : (decodeJsonObject(body).get('nodeid') ?? '');
+  if (typeof id !== 'string') throw apiError('BODY_INVALID', 'NodeID must be a string');
+  return id;
+}

@@ -1,21 +1,22 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { Allocation } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
-import { anyOf, apiError } from '@steppe/http';
+import { apiError } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
 
 /**
- * Returns an allocation of this node if the caller has one of the capabilities in its namespace.
+ * Returns an allocation of this node if the caller has the permission in its namespace.
  * @throws PERMISSION_DENIED, ALLOC_UNKNOWN
  */
 export async function requireAllocation(
   client: ClientRuntime,
   request: ApiRequest<{ readonly id: string }>,
-  capabilities: readonly string[],
+  permission: Permission<string>,
 ): Promise<Allocation> {
   const { id } = request.parameters;
   const found = client.allocations().find(({ allocation }) => allocation.id === id)?.allocation;
   // Hides existence from unauthorized callers.
-  await request.authorize(anyOf(found?.namespace ?? '*', capabilities));
+  await permission.authorize(request, found?.namespace ?? '*');
   if (found === undefined) throw apiError('ALLOC_UNKNOWN', id);
   return found;
 }

@@ -1,0 +1,41 @@
+import type { JobKey } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, flag, goQuote, list, text, wireSchema } from '@steppe/domain';
+import { jsonBody } from '@steppe/http';
+import { decodedBody, fieldsOf } from '@steppe/http/internal';
+import { importError } from './errors.js';
+import { IMPORT_KINDS, IMPORT_REQUEST, RELEASE_REQUEST } from './schemas.js';
+
+/** Holds one job with many large versions and their sources. */
+const MAX_BODY_BYTES = 64 * 1_024 * 1_024;
+
+const IMPORT_WIRE = wireSchema({ kind: text('Kind'), overwrite: flag('Overwrite') });
+const RELEASE_WIRE = wireSchema({ jobs: list('Jobs', wireSchema({ namespace: text('Namespace'), id: text('ID') })) });
+
+export const IMPORT_BODY = decodedBody(
+  IMPORT_REQUEST,
+  (bytes) => {
+    const body = jsonBody(bytes);
+    const { kind: name, overwrite } = IMPORT_WIRE.decode(body, 'Request');
+    const kind = requireKind(name);
+    const objects = fieldsOf(body)?.get('objects');
+    if (!Array.isArray(objects)) throw importError('IMPORT_REQUEST_INVALID', 'Objects must be a list');
+    return { kind, overwrite, objects: objects as readonly unknown[] };
+  },
+  { limits: { maxBytes: MAX_BODY_BYTES } },
+);
+
+export const RELEASE_BODY = decodedBody(RELEASE_REQUEST, (body) => {
+  const { jobs } = RELEASE_WIRE.decode(jsonBody(body), 'Request');
+  if (jobs.length === 0) throw importError('IMPORT_REQUEST_INVALID', 'Jobs must name at least one job');
+  return jobs.map(({ namespace, id }): JobKey => ({ namespace: namespace || DEFAULT_NAMESPACE, id }));
+});
+
+/** @throws IMPORT_REQUEST_INVALID */
+export function requireKind(name: string): (typeof IMPORT_KINDS)[number] {
+  const kind = IMPORT_KINDS.find((each) => each === name);
+  if (kind !== undefined) return kind;
+  throw importError(
+    'IMPORT_REQUEST_INVALID',
+    `kind must be one of ${IMPORT_KINDS.join(', ')}; got ${goQuote(name.slice(0, 64))}`,
+  );
+}

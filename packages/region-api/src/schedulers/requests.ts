@@ -1,0 +1,32 @@
+import { isSteppeError, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { decodedBody, decodeJsonObject, wireBody } from '@steppe/http/internal';
+import { accepted } from '@steppe/http/schema';
+import { schedulerError } from './errors.js';
+import { WORKER_CONFIGURATION_REQUEST } from './schemas.js';
+
+export const WORKERS_BODY = decodedBody(WORKER_CONFIGURATION_REQUEST, decodeWorkers);
+export const CONFIGURATION_BODY = wireBody(accepted(SCHEDULER_CONFIGURATION_WIRE), SCHEDULER_CONFIGURATION_WIRE, {
+  name: 'SchedulerConfig',
+});
+
+/** @throws SCHEDULERS_BODY_INVALID, SCHEDULERS_VALUES_INVALID */
+function decodeWorkers(body: Buffer): { numSchedulers: number; enabledSchedulers: readonly string[] } {
+  let fields: ReadonlyMap<string, unknown>;
+  try {
+    fields = decodeJsonObject(body);
+  } catch (error) {
+    if (isSteppeError(error, 'BODY_EMPTY') || isSteppeError(error, 'BODY_INVALID')) {
+      throw schedulerError('SCHEDULERS_BODY_INVALID', error.message);
+    }
+    throw error;
+  }
+  const count = fields.get('num_schedulers') ?? 0;
+  if (typeof count !== 'number' || !Number.isInteger(count)) {
+    throw schedulerError('SCHEDULERS_BODY_INVALID', `num_schedulers must be an integer, got ${JSON.stringify(count)}`);
+  }
+  const types = fields.get('enabled_schedulers') ?? [];
+  if (!Array.isArray(types) || !types.every((type) => typeof type === 'string')) {
+    throw schedulerError('SCHEDULERS_BODY_INVALID', 'enabled_schedulers must be a list of strings');
+  }
+  return { numSchedulers: count, enabledSchedulers: types };
+}
