@@ -12,9 +12,9 @@ const TABLES = [HTTP_ERRORS, AGENT_ERRORS, ...RESOURCE_CONTRACTS.map(({ errors }
 
 /** The texts of the region's own errors are in the server. */
 export const API_ERRORS = Object.fromEntries(
-  TABLES.flatMap((table) => Object.entries(table)).map(([code, { status, text }]) => [
+  TABLES.flatMap((table) => Object.entries(table)).map(([code, { text, ...row }]) => [
     code,
-    { status, text: text ?? serverOnly('@steppe/agent', `the error ${code}`) },
+    { ...row, text: text ?? serverOnly('@steppe/agent', `the error ${code}`) },
   ]),
 );
 

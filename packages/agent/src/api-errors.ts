@@ -23,9 +23,9 @@ const TABLES: readonly ErrorTable[] = [HTTP_ERRORS, AGENT_ERRORS, ...RESOURCE_CO
 
 /** All built-in errors of the API, with their HTTP status and text. */
 export const API_ERRORS = Object.fromEntries(
-  TABLES.flatMap((table) => Object.entries(table)).map(([code, { status, text }]) => [
+  TABLES.flatMap((table) => Object.entries(table)).map(([code, { text, ...row }]) => [
     code,
-    { status, text: text ?? REGION_ERRORS[code as RegionErrorCode] },
+    { ...row, text: text ?? REGION_ERRORS[code as RegionErrorCode] },
   ]),
 ) as ApiErrors;
 

@@ -1,6 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type {
+  ErrorTable,
   ExpressContribution,
   HttpErrorMapper,
   HttpRouteContribution,
@@ -47,6 +48,7 @@ export interface HttpApiDeps {
   readonly express: readonly ExpressContribution[];
   readonly gate: AclGate;
   readonly errors: HttpErrorMapper;
+  readonly errorTables: readonly ErrorTable[];
   readonly audit: AuditLog;
   readonly admission?: RequestAdmission | undefined;
   readonly mounted: MountedRoutes;
@@ -78,7 +80,7 @@ export class HttpApi implements Startable, Reloadable {
   readonly #listener: HttpListener | undefined;
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
-    const { clock, metrics, gate, errors, targets, relay, relayHandler, audit } = deps;
+    const { clock, metrics, gate, errors, errorTables, targets, relay, relayHandler, audit } = deps;
     const logger = rateLimitedLogger(deps.logger, clock);
     const responseHeaders = validHeaders(config.httpApiResponseHeaders);
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
@@ -92,7 +94,7 @@ export class HttpApi implements Startable, Reloadable {
         authoritativeRegion: config.server.authoritativeRegion,
         parameterDefaults: config.serviceDiscovery?.onlyHealthy === true ? { healthy: 'true' } : {},
       },
-      { table, gate, targets, relay, errors, audit, admission: deps.admission, clock, logger },
+      { table, gate, targets, relay, errors, errorTables, audit, admission: deps.admission, clock, logger },
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);

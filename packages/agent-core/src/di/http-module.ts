@@ -75,6 +75,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       gate: AclGate,
       resources: many(AclResource),
       errors: HttpErrorMapper,
+      errorTables: many(ErrorTable),
       targets: TargetResolver,
       relay: ApiRelay,
       relayHandler: RelayedRequestHandler,

@@ -36,7 +36,7 @@ export const AGENT_ERRORS = {
     status: 400,
     text: (type: string) => `type must be "client" or "server", got ${JSON.stringify(type)}`,
   },
-  RELOAD_FAILED: { status: 500, text: (reason: string) => `reloading config failed: ${reason}` },
+  RELOAD_FAILED: { status: 500, level: 'warn', text: (reason: string) => `reloading config failed: ${reason}` },
   ISSUER_MISSING: { status: 400, text: (reason: string) => `cannot issue certificates: ${reason}` },
   RENEWAL_DISABLED: { status: 400, text: 'this agent does not renew its certificate: tls.auto_renew is off' },
   RENEWAL_FAILED: { status: 500, text: (reason: string) => `failed to renew the certificate: ${reason}` },

@@ -60,13 +60,40 @@ const STATUS_BY_SUFFIX: readonly (readonly [suffix: string, status: number])[] =
   ['Filter expression cannot be used with other filter parameters', 400],
 ];
 
+/** Failures to reach the servers. They belong to no resource, and have no row because their text can decide the status. */
+const OUTAGES: ReadonlySet<string> = new Set([
+  'ACL_SERVERS_UNREACHABLE',
+  'CLIENT_SERVERS_UNKNOWN',
+  'RPC_UNREACHABLE',
+  'STATE_DEPOSED',
+]);
+
+/** @param tables - errors besides those of the request pipeline */
+export const rowsByCode = (tables: readonly ErrorTable[]): ReadonlyMap<string, ErrorRow> =>
+  new Map([HTTP_ERRORS, ...tables].flatMap((table): [string, ErrorRow][] => Object.entries(table)));
+
+/** The log level of a request that fails with a status of 500 or more. Only faults of the agent are errors. */
+export function failureLevel(
+  error: unknown,
+  status: number,
+  rows: ReadonlyMap<string, ErrorRow>,
+): 'debug' | 'warn' | 'error' {
+  const declaredLevel = (each: unknown): ErrorRow['level'] => {
+    if (!isSteppeError(each)) return undefined;
+    return OUTAGES.has(each.code) ? 'warn' : rows.get(each.code)?.level;
+  };
+  if (status === 501) return 'debug';
+  // Forwarding wraps the error of the connection.
+  return declaredLevel(error) ?? (error instanceof Error && declaredLevel(error.cause) === 'warn' ? 'warn' : 'error');
+}
+
 /** Maps errors as Nomad does: by code, then by known suffix, else 500 with the full text. */
 export class TableErrorMapper implements HttpErrorMapper {
   readonly #rows: ReadonlyMap<string, ErrorRow>;
 
   /** @param tables - errors besides those of the request pipeline */
   constructor(tables: readonly ErrorTable[] = []) {
-    this.#rows = new Map([HTTP_ERRORS, ...tables].flatMap((table): [string, ErrorRow][] => Object.entries(table)));
+    this.#rows = rowsByCode(tables);
   }
 
   map(error: unknown): HttpFailure {

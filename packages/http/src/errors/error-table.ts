@@ -2,6 +2,11 @@ import { SteppeError } from '@steppe/domain';
 
 export interface ErrorRow {
   readonly status: number;
+  /**
+   * The log level if the status is 500 or more: `debug` for a caller's mistake, `warn` for a condition that passes or is
+   * logged where it occurs. By default, the failure is logged as an error of the agent.
+   */
+  readonly level?: 'debug' | 'warn';
   /** Absent for errors that another package throws with its own message. */
   readonly text?: string | ((...values: never[]) => string);
 }

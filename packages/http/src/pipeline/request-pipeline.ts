@@ -2,6 +2,7 @@ import type { ResolvedCaller } from '@steppe/acl';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { failureLevel, rowsByCode } from '../errors/error-mapper.js';
 import { BodyBudget } from '../request/body-budget.js';
 import type { BoundedCallDeps } from '../request/bounded-call.js';
 import { BoundedCall } from '../request/bounded-call.js';
@@ -11,9 +12,8 @@ import type { AclGate } from '../access/acl-gate.js';
 import type { AclRule, RequestTarget } from '../access/acl-rule.js';
 import type { AgentName, AnsweredBy, AnsweredByRole } from '../routing/answered-by.js';
 import { THIS_AGENT } from '../routing/answered-by.js';
-import type { StatusError } from '../errors/error-table.js';
+import type { ErrorRow, ErrorTable, StatusError } from '../errors/error-table.js';
 import { apiError } from '../errors/api-error.js';
-import { failureLevel } from '../errors/failure-level.js';
 import {
   callTo,
   checkName,
@@ -57,6 +57,8 @@ export interface RequestPipelineDeps {
   readonly targets: TargetResolver;
   readonly relay: RequestForwarder;
   readonly errors: HttpErrorMapper;
+  /** For their log levels, which also apply if the mapper is replaced. */
+  readonly errorTables?: readonly ErrorTable[];
   readonly audit: RequestAuditor;
   readonly admission?: RequestAdmission | undefined;
   readonly clock: Clock;
@@ -95,10 +97,12 @@ export class RequestPipeline {
   readonly #options: RequestPipelineOptions;
   readonly #deps: RequestPipelineDeps;
   readonly #bounds: BoundedCallDeps;
+  readonly #errorRows: ReadonlyMap<string, ErrorRow>;
 
   constructor(options: RequestPipelineOptions, deps: RequestPipelineDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#errorRows = rowsByCode(deps.errorTables ?? []);
     this.#bounds = { budget: new BodyBudget(), clock: deps.clock };
   }
 
@@ -142,7 +146,7 @@ export class RequestPipeline {
     const error = (call && this.#deps.admission?.explain(cause)) ?? cause;
     const { status, text } = this.#deps.errors.map(error);
     if (status >= 500) {
-      const level = call?.signal.aborted === true ? 'debug' : failureLevel(error, status);
+      const level = call?.signal.aborted === true ? 'debug' : failureLevel(error, status, this.#errorRows);
       this.#deps.logger[level]('request failed', { error, code: status });
     }
     const reply = plainText(status, text);

@@ -3,13 +3,13 @@ import { errorFactory } from '@steppe/http';
 
 export const AUTH_METHOD_ERRORS = {
   ACL_AUTH_METHOD_CHANGED: { status: 409 },
-  ACL_AUTH_METHOD_GONE: { status: 500 },
+  ACL_AUTH_METHOD_GONE: { status: 500, level: 'debug' },
   ACL_AUTH_METHOD_NAME_MISMATCH: { status: 400, text: 'ACL auth-method name does not match request path' },
   ACL_AUTH_METHOD_NAME_MISSING: { status: 400, text: 'missing ACL auth-method name' },
   ACL_AUTH_METHOD_UNKNOWN: { status: 404, text: 'ACL auth-method not found' },
   ACL_AUTH_METHOD_UNREADABLE: { status: 500 },
   ACL_BINDING_FAILED: { status: 500 },
-  ACL_BINDING_RULE_GONE: { status: 500 },
+  ACL_BINDING_RULE_GONE: { status: 500, level: 'debug' },
   ACL_BINDING_RULE_ID_MISMATCH: { status: 400, text: 'ACL binding rule ID does not match request path' },
   ACL_BINDING_RULE_ID_MISSING: { status: 400, text: 'missing ACL binding rule ID' },
   ACL_BINDING_RULE_UNKNOWN: { status: 404, text: 'ACL binding rule not found' },

@@ -17,11 +17,11 @@ export const JOB_ERRORS = {
   JOB_ID_MISMATCH: { status: 400, text: 'Job ID does not match name' },
   JOB_PLAN_ID_MISSING: { status: 400, text: 'Job must have a valid ID' },
   JOB_PLAN_ID_MISMATCH: { status: 400, text: 'Job ID does not match' },
-  JOB_INVALID: { status: 500 },
+  JOB_INVALID: { status: 500, level: 'debug' },
   JOB_ADMISSION_REFUSED: { status: 400 },
   JOB_ADMISSION_FAILED: { status: 500 },
   JOB_ADMISSION_CONFLICT: { status: 409 },
-  JOB_ONLY_LAUNCHED: { status: 500 },
+  JOB_ONLY_LAUNCHED: { status: 500, level: 'debug' },
   JOB_SOURCE_EMPTY: { status: 400, text: 'Job spec is empty' },
   JOB_SOURCE_TOO_LARGE: {
     status: 413,
@@ -38,7 +38,7 @@ export const JOB_ERRORS = {
   JOB_COMPARISON_UNKNOWN: { status: 404, text: (reason: string) => reason },
   JOB_SOURCE_UNKNOWN: { status: 404, text: 'job source not found' },
   JOB_REVERT_REFUSED: { status: 400 },
-  JOB_INDEX_ENFORCED: { status: 500 },
+  JOB_INDEX_ENFORCED: { status: 500, level: 'debug' },
   JOB_REGISTRATION_REJECTED: { status: 403 },
 } as const satisfies ErrorTable;
 

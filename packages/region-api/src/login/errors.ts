@@ -17,16 +17,17 @@ export const LOGIN_ERRORS = {
   LOGIN_TOKEN_REFUSED: { status: 401, text: after('unable to validate provided token') },
   LOGINS_OVERLOADED: { status: 429, text: 'too many logins are in progress; try again' },
   OIDC_PATH_UNKNOWN: { status: 404, text: 'unknown OIDC endpoint: use auth-url or complete-auth' },
-  OIDC_PROVIDER_UNUSABLE: { status: 500, text: after('failed to generate OIDC provider') },
+  OIDC_PROVIDER_UNUSABLE: { status: 500, level: 'debug', text: after('failed to generate OIDC provider') },
   OIDC_REDIRECT_REFUSED: {
     status: 500,
+    level: 'debug',
     text: (quotedUri: string) =>
       `failed to generate auth URL: ${quotedUri} is not in the AllowedRedirectURIs of the auth method: unauthorized redirect_uri`,
   },
-  OIDC_REQUEST_UNKNOWN: { status: 500, text: after('no OIDC request found for client nonce') },
-  OIDC_ISSUER_INVALID: { status: 500, text: after('invalid or missing issuer parameter in callback') },
-  OIDC_EXCHANGE_FAILED: { status: 500, text: after('failed to exchange token with provider') },
-  OIDC_USER_INFO_FAILED: { status: 500, text: after('failed to retrieve the user info claims') },
+  OIDC_REQUEST_UNKNOWN: { status: 500, level: 'debug', text: after('no OIDC request found for client nonce') },
+  OIDC_ISSUER_INVALID: { status: 500, level: 'debug', text: after('invalid or missing issuer parameter in callback') },
+  OIDC_EXCHANGE_FAILED: { status: 500, level: 'debug', text: after('failed to exchange token with provider') },
+  OIDC_USER_INFO_FAILED: { status: 500, level: 'debug', text: after('failed to retrieve the user info claims') },
 } as const satisfies ErrorTable;
 
 export const loginError = errorFactory(LOGIN_ERRORS);

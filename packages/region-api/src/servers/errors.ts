@@ -13,7 +13,11 @@ export const SERVER_ERRORS = {
     status: 400,
     text: (id: string) => `server ${goQuote(id)} is running: it is removed when it stops`,
   },
-  PEER_UNKNOWN: { status: 500, text: (id: string) => `id ${goQuote(id)} was not found in the Raft configuration` },
+  PEER_UNKNOWN: {
+    status: 500,
+    level: 'debug',
+    text: (id: string) => `id ${goQuote(id)} was not found in the Raft configuration`,
+  },
   SUCCESSOR_ADDRESS_INVALID: { status: 400, text: 'address must be in IP:port format: not an ip:port' },
   SUCCESSOR_AMBIGUOUS: { status: 400, text: 'must specify either id or address' },
   SUCCESSOR_ID_INVALID: { status: 400, text: (reason: string) => `id must be a uuid: ${reason}` },

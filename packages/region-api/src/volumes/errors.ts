@@ -3,7 +3,7 @@ import { errorFactory } from '@steppe/http';
 
 export const VOLUME_ERRORS = {
   VOLUME_UNKNOWN: { status: 404, text: 'volume not found' },
-  VOLUME_REFUSED: { status: 500 },
+  VOLUME_REFUSED: { status: 500, level: 'debug' },
   CSI_UNSUPPORTED: { status: 501, text: 'CSI volumes are not supported' },
 } as const satisfies ErrorTable;
 

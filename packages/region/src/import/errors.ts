@@ -1,0 +1,5 @@
+import { goQuote } from '@steppe/domain';
+
+export const IMPORT_ERROR_TEXTS = {
+  JOB_HELD: (id: string) => `job ${goQuote(id)} is held since its import: run "steppe import release" first`,
+} as const;
