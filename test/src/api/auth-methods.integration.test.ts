@@ -180,6 +180,24 @@ test('reads block until their object changes', async () => {
     expect(Number((await reply).headers.get('x-nomad-index'))).toBeGreaterThan(index);
 });
 
+test('the events of a binding rule can be selected by its auth method', async () => {
+  const index = (await putMethod('watched')).headers.get('x-nomad-index');
+  const headers = { 'X-Nomad-Token': secretOf('root') };
+  const stream = await fetch(
+    `${north.url}/v1/event/stream?topic=ACLBindingRule:watched&topic=ACLAuthMethod:watched&index=${index}`,
+    { headers },
+  );
+  await putRule({});
+  await send('DELETE', `/v1/acl/binding-rule/${idOf(await putRule({ AuthMethod: 'watched' }))}`);
+  await send('DELETE', '/v1/acl/auth-method/watched');
+  let events = '';
+  for await (const chunk of stream.body ?? []) {
+    events += Buffer.from(chunk as Uint8Array).toString();
+    if (events.includes('ACLAuthMethodDeleted')) break;
+  }
+  expect(events.match(/(?<="FilterKeys":)[^,]+/g)).toEqual(['null', '["watched"]', '["watched"]', 'null']);
+});
+
 test('secrets are in no reply, event, log, audit record or snapshot, and survive a restore', async () => {
   const path = '/v1/event/stream?topic=ACLAuthMethod:kept&topic=ACLBindingRule';
   expect((await north.request(path, { token: 'agent-write' })).status).toBe(403);

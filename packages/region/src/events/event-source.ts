@@ -23,7 +23,16 @@ export function tableEvents<Topic extends string, Row extends RowIndexes>(
   encode: (row: Row) => object,
   payloadKey: string = Topic,
 ): EventSource<Topic> {
-  const common = { Topic, Namespace: '', FilterKeys: null } as const;
+  return rowEvents(Topic, table, (row) => ({ FilterKeys: null, Payload: { [payloadKey]: encode(row) } }));
+}
+
+/** Like {@link tableEvents}, with filter keys. */
+export function rowEvents<Topic extends string, Row extends RowIndexes>(
+  Topic: Topic,
+  table: Table<Row>,
+  content: (row: Row) => Pick<StateEvent<Topic>, 'FilterKeys' | 'Payload'>,
+): EventSource<Topic> {
+  const common = { Topic, Namespace: '' } as const;
   return {
     table: table.name,
     written: (commit) =>
@@ -32,12 +41,12 @@ export function tableEvents<Topic extends string, Row extends RowIndexes>(
         Type: `${Topic}Upserted`,
         Key: mutation.key,
         Index: commit.index,
-        Payload: { [payloadKey]: encode(row) },
+        ...content(row),
       })),
     deleted: ({ key }, index, before) => {
       const row = before.get(table, key);
       if (row === undefined) return undefined;
-      return { ...common, Type: `${Topic}Deleted`, Key: key, Index: index, Payload: { [payloadKey]: encode(row) } };
+      return { ...common, Type: `${Topic}Deleted`, Key: key, Index: index, ...content(row) };
     },
   };
 }
