@@ -85,3 +85,10 @@ test('every built-in route keeps the lenient decoding of Nomad', () => {
   );
   expect(checked.map(({ path }) => path).toSorted()).toEqual(['/v1/optional', '/v1/strict']);
 });
+
+test('every built-in route with a body has its decoder in its contract', () => {
+  const withoutDecoder = agent.agent.routes.filter(
+    ({ describes, body, webSocket }) => describes?.body !== undefined && body === undefined && webSocket !== true,
+  );
+  expect(withoutDecoder.map(({ path }) => path).toSorted()).toEqual(['/v1/optional', '/v1/own', '/v1/strict']);
+});

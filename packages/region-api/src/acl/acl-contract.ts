@@ -10,7 +10,7 @@ type AclContract = Omit<RouteContract<undefined>, 'parameters' | 'validateFirst'
 
 /** Defines a route that requires ACLs to be enabled, which is checked before the caller is. */
 export function aclContract({ acl }: AgentConfig, contract: AclContract): RouteContract<undefined> {
-  return defineContract<undefined>({
+  return defineContract({
     ...contract,
     commonParameters: true,
     validateFirst: true,
