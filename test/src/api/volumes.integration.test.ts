@@ -74,6 +74,11 @@ describe('a volume', () => {
     expect((await send('DELETE', `/v1/volume/host/${ID}`, 'deleter')).status).toBe(200);
     expect(existsSync(HostPath)).toBe(false);
     expect(await send('GET', `/v1/volume/host/${ID}`)).toEqual({ status: 404, text: 'volume not found' });
+    // Nomad answers a second deletion with this status, too.
+    expect(await send('DELETE', `/v1/volume/host/${ID}`, 'deleter')).toEqual({
+      status: 500,
+      text: `no such volume: ${ID}`,
+    });
   });
 
   test('can be an existing directory, which stays when it is deleted', async () => {
