@@ -12,7 +12,7 @@ import { realTasksModule } from '../kit/real-tasks.js';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
-import { jobOf } from './scheduling-agent.js';
+import { sampleJob } from './scheduling-agent.js';
 
 /** The names of checks without a capability, where they do not follow from the name of the method. */
 const CHECK_NAMES: Readonly<Record<string, string>> = {
@@ -111,7 +111,7 @@ const unusedAddress = await closedPort();
 function variantsFor(name: string): readonly Variant[] {
   const Volumes = { data: { Type: 'host', Source: 'data', ReadOnly: true } };
   const TaskGroups = [{ Name: 'main', Volumes, Tasks: [shellTask('main', 'true')] }];
-  const job = { id: 'other', body: { Job: jobOf('other', { TaskGroups }) }, denied: 'mount-readwrite' };
+  const job = { id: 'other', body: { Job: sampleJob('other', { TaskGroups }) }, denied: 'mount-readwrite' };
   const search = (Context: string): Variant => ({
     body: { Prefix: '', Text: 'shop', Context },
     denied: 'list-scaling-policies',

@@ -72,7 +72,7 @@ export interface DeregisterOptions {
   readonly noShutdownDelay: boolean;
 }
 
-export interface ScaleRequest extends JobAuthor {
+interface ScaleRequest extends JobAuthor {
   readonly group: string;
   /** `undefined` leaves the count unchanged. */
   readonly count: number | undefined;

@@ -10,7 +10,7 @@ export interface IntroductionTokensOptions {
 }
 
 /** The nodes that a token admits, and for how long. */
-export interface IntroductionRequest {
+interface IntroductionRequest {
   /** Empty for any name. */
   readonly nodeName: string;
   /** Default, also if empty: `default`. */
