@@ -11,7 +11,7 @@ const STEP_MS = 120_000;
 /** A blocking query answers 404 when its object is deleted, which can happen before the page has left it. */
 const WATCHED_OBJECT_DELETED = /status of 404 .*[?&]index=\d/;
 
-export interface VisitOptions extends BrowserContextOptions {
+interface VisitOptions extends BrowserContextOptions {
   /** Messages in the browser's console that belong to the test, such as those about refused requests. */
   readonly expected?: RegExp;
   /** A host that the test visits besides the console, such as an identity provider. */

@@ -2,6 +2,7 @@ import { expect } from '@jest/globals';
 import { eventually, jobSpec } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ApiClient } from '../kit/api-client.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 
 const COUNT = 3;
@@ -78,8 +79,7 @@ export class SecretService {
     api: BuiltAgent,
     { folder, name, nodes }: { readonly folder: string; readonly name: string; readonly nodes: number },
   ): Promise<SecretService> {
-    await eventually(async () => expect(await api.json('/v1/status/leader')).not.toBe(''));
-    const { SecretID: token } = await api.json<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' });
+    const token = await new ApiClient(api.url).bootstrapAcl();
     const own = join(folder, `${name}-service`);
     mkdirSync(own);
     const service = new SecretService(api, token, own);

@@ -3,6 +3,7 @@ import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, jobSpec, ownLoopbackHost, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ApiClient } from '../kit/api-client.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 
@@ -22,8 +23,7 @@ interface Key {
   readonly State: string;
 }
 
-const bootstrap = async (agent: BuiltAgent): Promise<string> =>
-  (await agent.json<{ readonly SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' })).SecretID;
+const bootstrap = ({ url }: BuiltAgent): Promise<string> => new ApiClient(url).bootstrapAcl();
 const put = (agent: BuiltAgent, path: string, token: string, body: object) =>
   agent.json<Variable>(`/v1/var/${path}`, { method: 'PUT', token, body });
 

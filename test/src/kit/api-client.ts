@@ -52,8 +52,8 @@ export class ApiClient {
     });
   }
 
-  /** Creates the management token as soon as there is a leader, and uses it from then on. */
-  async bootstrapAcl(secret: string = randomUUID()): Promise<void> {
+  /** Creates the management token as soon as there is a leader, and uses it from then on. @returns its secret */
+  async bootstrapAcl(secret: string = randomUUID()): Promise<string> {
     await eventually(async () => {
       const body = { BootstrapSecret: secret };
       const { status, text } = await this.request('/v1/acl/bootstrap', { method: 'PUT', body, token: '' });
@@ -62,5 +62,6 @@ export class ApiClient {
       else if (status !== 200) throw new Error(`failed to bootstrap ACLs: ${status} ${text}`);
     });
     this.token = secret;
+    return secret;
   }
 }

@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:http';
 import { join } from 'node:path';
+import { ApiClient } from '../kit/api-client.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
@@ -42,13 +43,13 @@ skipUnless(
     const start = (name: string, host: string): Promise<BuiltAgent> =>
       cluster.addServer({ name, host, seeds: hosts, server, config: settings(name) }).start();
     leader = await start('first', hosts[0]);
-    const root = await eventually(() => leader.json<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' }));
+    const root = await new ApiClient(leader.url).bootstrapAcl();
     [follower, worker] = await Promise.all([
       start('second', hosts[1]),
       cluster.addWorker({ name: 'worker', servers: hosts, config: settings('worker') }).start(),
     ]);
-    viaFollower = new LoginApi(follower.url, root.SecretID);
-    viaWorker = new LoginApi(worker.url, root.SecretID);
+    viaFollower = new LoginApi(follower.url, root);
+    viaWorker = new LoginApi(worker.url, root);
     sso = await eventually(() => viaFollower.addMethod('OIDC', provider.methodConfig(REDIRECT)));
     const keys = { JWKSURL: `${provider.issuer}/jwks`, JWKSCACert: TLS.ca, BoundAudiences: ['steppe'] };
     ci = await eventually(() => viaWorker.addMethod('JWT', keys));
