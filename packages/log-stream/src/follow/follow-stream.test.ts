@@ -1,11 +1,13 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { compilePattern } from '@steppe/values';
 import { createTempDirectory, SimClock } from '@steppe/testing';
-import { hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
+import { closeRings, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
 import { MemorySink } from '../testing/memory-sink.js';
 import type { FollowOptions } from './follow-stream.js';
 import { FollowStream } from './follow-stream.js';
 import { LogFilter } from './log-filter.js';
+
+afterEach(closeRings);
 
 describe('FollowStream', () => {
   let clock: SimClock;

@@ -1,10 +1,12 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { feedOf, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
+import { closeRings, feedOf, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing } from '../history/log-ring.js';
 import type { FeedItem } from '../hub/record-queue.js';
+
+afterEach(closeRings);
 
 /** This many empty reads in a row take a minute. */
 const MAX_IDLE_READS = 7_500;

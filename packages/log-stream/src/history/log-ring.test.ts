@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import {
@@ -14,10 +14,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { feedOf, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
+import { closeRings, feedOf, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing, LogRingOptions } from './log-ring.js';
 import { LogRing as Ring } from './log-ring.js';
+
+afterEach(closeRings);
 
 const never = new AbortController().signal;
 

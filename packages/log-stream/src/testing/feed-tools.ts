@@ -15,9 +15,19 @@ export function hubWith(clock: Clock, ring?: RecordSink): LogHubImpl {
   return hub;
 }
 
+const openRings: LogRing[] = [];
+
 /** A ring that is large enough to keep everything by default. */
-export const ringIn = (path: string, clock: Clock, options: Partial<LogRingOptions> = {}): LogRing =>
-  new LogRing({ path, maxBytes: 64 * 1024 * 1024, maxAgeMs: 0, ...options }, { clock });
+export function ringIn(path: string, clock: Clock, options: Partial<LogRingOptions> = {}): LogRing {
+  const ring = new LogRing({ path, maxBytes: 64 * 1024 * 1024, maxAgeMs: 0, ...options }, { clock });
+  openRings.push(ring);
+  return ring;
+}
+
+/** Tests abandon a ring to simulate a crash, and newer versions of Node.js throw when they collect an open file. */
+export async function closeRings(): Promise<void> {
+  await Promise.all(openRings.splice(0).map((ring) => ring.close()));
+}
 
 export interface FeedSetup {
   readonly clock: Clock;
