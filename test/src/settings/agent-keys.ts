@@ -22,17 +22,17 @@ const api = (suite: string) => testedIn(`test/src/api/${suite}.test.ts`);
 const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
 const introduction = api('node-introduction.integration');
 const output = own('output.system');
-const network = own('network.integration');
-const server = own('server.integration');
+const network = own('network.system');
+const server = own('server.system');
 const etcd = own('etcd.system');
 const client = own('client.system');
-const consul = own('consul.integration');
+const consul = own('consul.system');
 const catalog = testedIn('packages/task-files/src/templates/catalog-source.test.ts');
-const node = own('node.integration');
-const artifacts = own('artifacts.integration');
+const node = own('node.system');
+const artifacts = own('artifacts.system');
 const machine = own('machine.system');
 const processes = testedIn('test/src/settings/driver-keys-processes.system.test.ts');
-const request = testedIn('packages/containers/src/settings/request-effects.integration.test.ts');
+const request = testedIn('packages/containers/src/settings/request-effects.system.test.ts');
 const engine = testedIn('packages/containers/src/settings/engine-effects.integration.test.ts');
 const vaultClient = testedIn('packages/vault/src/connection/vault-client.integration.test.ts');
 const extensions = (file: string) => testedIn(`test/src/extensions/${file}.system.test.ts`);
@@ -82,7 +82,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'enabled max_bytes',
     'log_ring drops the oldest records above max_bytes, and keeps none if it is disabled',
   ),
-  api('log-isolation.integration')(
+  api('log-isolation.system')(
     'log_stream',
     'max_per_token max_total',
     'apply per token and in total, and a disconnected reader frees its place',
@@ -97,8 +97,8 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'enable_syslog syslog_facility',
     'an agent with a system log sends its lines there with their severities',
   ),
-  api('pprof.integration')('', 'enable_debug', 'is not available without enable_debug'),
-  api('pprof.integration')('profiling', 'history history_interval', 'a past profile is returned immediately'),
+  api('pprof.system')('', 'enable_debug', 'is not available without enable_debug'),
+  api('pprof.system')('profiling', 'history history_interval', 'a past profile is returned immediately'),
   output(
     'profiling',
     'max_duration stall_threshold',
@@ -109,7 +109,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'leave_on_interrupt leave_on_terminate',
     '%s with %p ends the agent with %i, streams and idle connections open',
   ),
-  api('roles.integration')(
+  api('roles.system')(
     '',
     'http_api_response_headers',
     'serves every address and adds the configured headers to all API responses',
@@ -117,12 +117,12 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   output('ui', 'enabled', 'ui { enabled = %s } decides whether the console is served'),
   output('ui', 'show_cli_hints', 'the nomad CLI learns from "%s" whether to print links to the console'),
   output('ui', 'consul.ui_url vault.ui_url', 'the console links to the ui_url of Consul and Vault'),
-  own('discovery.integration')(
+  own('discovery.system')(
     'service_discovery',
     'only_healthy',
     'only_healthy hides instances that are starting or failing from requests that do not ask',
   ),
-  own('discovery.integration')(
+  own('discovery.system')(
     'dns',
     'enabled address port domains namespaces token ttl',
     'dns answers for its domains and namespaces, on a client agent only with a token',
@@ -134,7 +134,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   ),
   output('audit_log', 'enabled path', 'audit_log records a change in its file'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
-  own('statsd.integration')(
+  own('statsd.system')(
     'telemetry',
     'statsd_address statsite_address datadog_address datadog_tags',
     'pushes metrics to StatsD, Statsite and DogStatsD, also after they were down',
@@ -165,7 +165,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'rpc verify_server_hostname',
     'with tls.rpc, verify_server_hostname = %s decides about a client without a name',
   ),
-  testedIn('test/src/certificates/renewal.integration.test.ts')(
+  testedIn('test/src/certificates/renewal.system.test.ts')(
     'tls',
     'auto_renew ca_key_file certificate_ttl',
     'with auto_renew, a server replaces its expired certificate, and a client one that is due',
@@ -182,7 +182,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
 ];
 
 const OF_SERVERS: readonly SettingRow[] = [
-  api('roles.integration')('server', 'enabled bootstrap_expect', 'the server runs and reports that there is no leader'),
+  api('roles.system')('server', 'enabled bootstrap_expect', 'the server runs and reports that there is no leader'),
   api('acl-regions.integration')(
     '',
     'server.authoritative_region acl.replication_token',
@@ -193,7 +193,7 @@ const OF_SERVERS: readonly SettingRow[] = [
     'server.acl_token_gc_threshold acl.token_min_expiration_ttl acl.token_max_expiration_ttl',
     'tokens expire within the configured limits, and are collected after acl_token_gc_threshold',
   ),
-  api('reload.integration')(
+  api('reload.system')(
     'server',
     'num_schedulers',
     'scheduler workers follow the configuration; invalid values are logged and ignored',
@@ -218,7 +218,7 @@ const OF_SERVERS: readonly SettingRow[] = [
   ),
   network('server', 'rejoin_after_leave', 'a server with rejoin_after_leave finds its pool again without addresses'),
   network('server', 'gossip_profile', 'gossip_profile sets how often members gossip'),
-  api('gossip.integration')(
+  api('gossip.system')(
     'server',
     'open_gossip_pool',
     'rejects the name of a non-server unless the pool is open to other members',

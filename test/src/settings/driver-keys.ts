@@ -6,7 +6,7 @@ const processes = (name: string): TestReference => ({
   name,
 });
 const request = (name: string): TestReference => ({
-  file: 'packages/containers/src/settings/request-effects.integration.test.ts',
+  file: 'packages/containers/src/settings/request-effects.system.test.ts',
   name,
 });
 const engine = (name: string): TestReference => ({

@@ -16,8 +16,8 @@ const testedIn =
     keys: keys.flat(),
     effect: { file: `test/src/${file}.test.ts`, name },
   });
-const placement = testedIn('settings/job-placement.integration');
-const policies = testedIn('settings/job-policies.integration');
+const placement = testedIn('settings/job-placement.system');
+const policies = testedIn('settings/job-policies.system');
 const tasks = testedIn('settings/job-tasks.system');
 const vault = testedIn('vault/tokens.system');
 
@@ -66,7 +66,7 @@ const PLACEMENT: readonly SettingRow[] = [
     at(TASK_NETWORK, 'port.static'),
   ),
   placement('all_at_once commits nothing of a plan that one node rejects', at(JOB, 'all_at_once')),
-  testedIn('api/job-plan.integration')(
+  testedIn('api/job-plan.system')(
     'a plan names the allocations that a more important job would evict',
     at(JOB, 'priority'),
   ),
@@ -95,7 +95,7 @@ const POLICIES: readonly SettingRow[] = [
     'disconnect decides what happens while a node is away, and when it returns',
     at(`${GROUP}.disconnect`, 'lost_after replace reconcile'),
   ),
-  testedIn('settings/job-disconnect.integration')(
+  testedIn('settings/job-disconnect.system')(
     'stop_on_client_after stops a task whose node has lost its servers',
     at(GROUP, 'disconnect.stop_on_client_after'),
   ),
@@ -153,7 +153,7 @@ const TASKS: readonly SettingRow[] = [
     'expiring tokens are renewed while their tasks run, across a key rotation and a restart of the agent',
     at(`${TASK}.identity`, 'ttl change_mode change_signal'),
   ),
-  testedIn('api/artifacts.integration')(
+  testedIn('api/artifacts.system')(
     'a task starts with its artifacts, each of which is downloaded only once',
     at(`${TASK}.artifact`, 'source mode destination'),
   ),
@@ -167,7 +167,7 @@ const TASKS: readonly SettingRow[] = [
   {
     keys: at(TASK, 'volume_mount.selinux_label'),
     effect: {
-      file: 'packages/containers/src/settings/request-effects.integration.test.ts',
+      file: 'packages/containers/src/settings/request-effects.system.test.ts',
       name: 'podman relabels a host volume with selinux_label, and docker does not',
     },
   },

@@ -1,7 +1,7 @@
 import type { EffectiveSettings, SettingRow } from './setting-row.js';
 
-const SERVICES = 'test/src/settings/service-effects.integration.test.ts';
-const CONSUL = 'test/src/settings/consul-effects.integration.test.ts';
+const SERVICES = 'test/src/settings/service-effects.system.test.ts';
+const CONSUL = 'test/src/settings/consul-effects.system.test.ts';
 const TEMPLATES = 'test/src/settings/template-effects.integration.test.ts';
 const CONTAINERS = 'test/src/e2e/containers.system.test.ts';
 

@@ -103,7 +103,7 @@ describe('monitor', () => {
     const { readUntil } = await monitor('log_include_location=true&plain=true');
     logger.info('here');
     expect(await readUntil((seen) => seen.includes('here'))).toMatch(
-      /\[INFO\] {2}api\/streams\.integration\.test\.ts:\d+: here/,
+      /\[INFO\] {2}api\/streams\.system\.test\.ts:\d+: here/,
     );
   });
 

@@ -114,7 +114,7 @@ test('file names in frames are relative to the installation path', async () => {
     const { profile } = await profileOf('/v1/agent/pprof/heap');
     const files = profile.samples.flatMap(({ stack }) => stack).map(({ file }) => file);
     expect(files.filter((file) => file.startsWith(root))).toEqual([]);
-    expect(files).toContain('test/src/api/pprof.integration.test.ts');
+    expect(files).toContain('test/src/api/pprof.system.test.ts');
   });
   expect(kept).not.toEqual([]);
 });
