@@ -112,7 +112,7 @@ const jobWrites = ban({
 
 const testKit = ban({
   // The kit depends on `runtime`, whose tests therefore cannot use it.
-  appliesTo: (file) => /^(?:packages|apps)\/(?!runtime\/)/.test(file) && isTest(file),
+  appliesTo: (file) => /^(?:test|bench)\/src\//.test(file) || (isTest(file) && !file.startsWith('packages/runtime/')),
   selectors: [
     named('fs|fs.promises', 'mkdtemp|mkdtempSync'),
     named('https?', 'createServer'),

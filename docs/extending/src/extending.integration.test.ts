@@ -1,4 +1,4 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Agent } from '@steppe/agent';
 import { nodeHost } from '@steppe/agent';
 import { HealthCheck, HttpRouteContribution, TargetResolver } from '@steppe/agent/di';
@@ -9,13 +9,9 @@ import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { Deferred, SystemClock } from '@steppe/runtime';
 import { Clock, provide } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
+import { createTempDirectory, MockServer } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import { createServer } from 'node:http';
-import { mkdtempSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { memoryCheckModule } from './add-a-health-check.js';
 import { webhookModule } from './add-a-log-sink.js';
 import { metricsWebhookModule } from './add-a-metric-sink.js';
@@ -50,8 +46,7 @@ async function startWith(settings: typeof config, ...modules: readonly Container
 }
 
 describe('the driver of the example', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-timer-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = createTempDirectory();
 
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({
@@ -87,9 +82,9 @@ describe('extending an agent', () => {
   });
 
   test('add a metric sink', async () => {
-    const service = createServer();
+    const service = await MockServer.start();
     const received = new Promise<string>((resolve) => {
-      service.on(
+      service.raw.on(
         'request',
         (request, response) =>
           void text(request)
@@ -97,11 +92,9 @@ describe('extending an agent', () => {
             .finally(() => response.end()),
       );
     });
-    await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
-    await start(metricsWebhookModule(`http://127.0.0.1:${(service.address() as AddressInfo).port}`));
+    await start(metricsWebhookModule(service.url));
     expect(await received).toContain('"kind":"gauge","name":"nomad.');
     await agent?.stop();
-    service.close().closeAllConnections();
   });
 
   test('add a log sink', async () => {
@@ -109,16 +102,14 @@ describe('extending an agent', () => {
     const received = new Promise<string>((resolve) => {
       receive = resolve;
     });
-    const service = createServer((request, response) => {
+    const service = await MockServer.start((request, response) => {
       request.setEncoding('utf8').on('data', receive);
       response.end();
     });
-    await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
-    await start(webhookModule(`http://127.0.0.1:${(service.address() as AddressInfo).port}`));
+    await start(webhookModule(service.url));
     agent?.reportUncaught(new Error('out of luck'), 'uncaughtException');
     expect(await received).toContain('agent: uncaught error, agent continues: error="out of luck"');
     await agent?.stop();
-    service.close().closeAllConnections();
   });
 
   test('wrap a service', async () => {

@@ -5,12 +5,10 @@ import type { Layer } from '@steppe/config';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
 import { ExpressContribution } from '@steppe/agent/di';
 import { createServerAgent } from '@steppe/server';
-import { eventually } from '@steppe/testing';
+import { eventually, MockServer } from '@steppe/testing';
 import express from 'express';
 import { ContainerModule } from 'inversify';
-import { createServer } from 'node:http';
 import type { RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { expressApp } from './mount-in-express.js';
 import { fastifyApp } from './mount-in-fastify.js';
 
@@ -32,10 +30,9 @@ function agentWith(settings: Layer = {}, ...modules: readonly ContainerModule[])
 }
 
 async function listen(listener: RequestListener): Promise<string> {
-  const server = createServer(listener);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  cleanUp.push(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const server = await MockServer.start(listener);
+  cleanUp.push(() => server.close());
+  return server.url;
 }
 
 async function serveWithFastify(agent: Agent): Promise<string> {

@@ -1,17 +1,14 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ownLoopbackHost, Program } from '@steppe/testing';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory, ownLoopbackHost, Program } from '@steppe/testing';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleProgram } from './bundle-your-program.js';
 
 let directory = '';
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'steppe-own-program-'));
+  directory = createTempDirectory();
   await bundleProgram(fileURLToPath(new URL('./your-own-program.ts', import.meta.url)), directory);
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Allocation {
   readonly ClientStatus: string;

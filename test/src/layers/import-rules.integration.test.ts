@@ -36,6 +36,7 @@ const SAMPLES: readonly Sample[] = [
 
   ['packages/acl/src/*.test.ts', "import { mkdtempSync } from 'node:fs';", 'createTempDirectory'],
   ['packages/acl/src/testing/*.ts', "import { createServer } from 'node:https';", 'MockServer'],
+  ['bench/src/*.ts', 'http.createServer();', 'MockServer'],
 
   ['packages/cli/src/*.ts', 'interface JobWire { ID: string }', 'the type JobWire'],
   ['packages/cli/src/*.ts', 'type JobWire = object;', 'the type JobWire'],

@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root } from './workspace-dirs.js';
 
@@ -23,11 +23,10 @@ let copy: string;
 let before: readonly PlannedTask[];
 
 beforeAll(() => {
-  copy = mkdtempSync(join(tmpdir(), 'steppe-test-cache-'));
+  copy = createTempDirectory();
   cpSync(root, copy, { recursive: true, filter: (path) => path === root || !GENERATED.has(basename(path)) });
   before = plan();
 });
-afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
 /** The tasks that turbo would run for the given ones. */
 function dryRun(tasks: readonly string[], variables: Variables = {}): readonly PlannedTask[] {

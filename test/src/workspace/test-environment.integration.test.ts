@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { skipUnless, Program } from '@steppe/testing';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory, Program, skipUnless } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { root } from './workspace-dirs.js';
@@ -28,7 +27,7 @@ let stderr: string;
 let messages: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
-  project = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-guard-')));
+  project = createTempDirectory();
   for (const [name, body] of Object.entries(BODIES)) writeFileSync(join(project, name), `test('x', () => {${body}});`);
   const config = {
     rootDir: project,
@@ -44,7 +43,6 @@ beforeAll(async () => {
   const { testResults } = JSON.parse(jest.stdout) as { testResults: { name: string; message: string }[] };
   messages = Object.fromEntries(testResults.map(({ name, message }) => [basename(name), message]));
 });
-afterAll(() => rmSync(project, { recursive: true }));
 
 test.each([
   ['listen.test.ts', 'listened on a socket', 'listen.integration.test.ts'],

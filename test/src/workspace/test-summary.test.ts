@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './workspace-dirs.js';
 
@@ -18,10 +18,9 @@ const { readResults, loadReport, saveReport, summarize, missingPeers } = (await 
 
 let checkout: string;
 beforeEach(() => {
-  checkout = mkdtempSync(join(tmpdir(), 'steppe-summary-'));
+  checkout = createTempDirectory();
   mkdirSync(join(checkout, 'p/.cache'), { recursive: true });
 });
-afterEach(() => rmSync(checkout, { recursive: true }));
 
 const outcome = (status: string, title = 'a test', ...ancestorTitles: readonly string[]) => ({
   status,
