@@ -1,8 +1,7 @@
-import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import * as v from 'valibot';
 import { systemCode } from '../errors.js';
 import type { Environment } from '../plan/user-directories.js';
 import { userDirectory } from '../plan/user-directories.js';
@@ -16,14 +15,6 @@ export interface SavedConnection {
   /** Empty if there is none. Send it only to `address`. */
   readonly token: string;
 }
-
-const NO_URL = '"address" must be a URL';
-const TEXT = v.nullish(v.string(), '');
-const CONNECTION_FILE = v.pipe(
-  v.string(),
-  v.parseJson(undefined, 'it is not valid JSON'),
-  v.object({ address: TEXT, caCert: TEXT, tlsServerName: TEXT, token: TEXT }, NO_URL),
-);
 
 export function connectionFile(environment: Environment): string | undefined {
   const directory = userDirectory('XDG_CONFIG_HOME', environment);
@@ -41,9 +32,11 @@ export function savedConnection(environment: Environment): SavedConnection | und
     return decode(readFileSync(file, 'utf8'), dirname(file));
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(systemCode(error) ?? '') || isForeignHome(error, file)) return undefined;
+    // The message of a syntax error quotes the text, which has the token.
+    const reason = (error as Error).name === 'SyntaxError' ? 'it is not valid JSON' : errorMessage(error);
     throw new SteppeError(
       { code: 'SAVED_CONNECTION_INVALID', file },
-      `The saved connection ${file} cannot be used: ${errorMessage(error)}. Correct or delete the file, or pass -address.`,
+      `The saved connection ${file} cannot be used: ${reason}. Correct or delete the file, or pass -address.`,
     );
   }
 }
@@ -51,10 +44,18 @@ export function savedConnection(environment: Environment): SavedConnection | und
 /** A process that has switched users often keeps a `HOME` that it cannot enter. */
 const isForeignHome = (error: unknown, file: string): boolean => systemCode(error) === 'EACCES' && !existsSync(file);
 
+/** It has no schema, because every command reads this file, and loading Valibot would delay their start. */
 function decode(text: string, directory: string): SavedConnection {
-  const saved = decodeValue(CONNECTION_FILE, text, { describe: ([name]) => `"${name}" must be a string` });
-  if (!/^https?:\/\//.test(saved.address) || !URL.canParse(saved.address)) throw new Error(NO_URL);
-  const caCert = saved.caCert === '' ? '' : resolve(directory, saved.caCert);
+  const stored: unknown = JSON.parse(text);
+  const fields = isObject(stored) ? stored : {};
+  const field = (name: keyof SavedConnection): string => {
+    const value = fields[name] ?? '';
+    if (typeof value !== 'string') throw new Error(`"${name}" must be a string`);
+    return value;
+  };
+  const address = field('address');
+  if (!/^https?:\/\//.test(address) || !URL.canParse(address)) throw new Error('"address" must be a URL');
+  const caCert = field('caCert') === '' ? '' : resolve(directory, field('caCert'));
   if (caCert !== '' && !existsSync(caCert)) throw new Error(`its CA ${caCert} is missing`);
-  return { ...saved, caCert };
+  return { address, caCert, tlsServerName: field('tlsServerName'), token: field('token') };
 }
