@@ -940,6 +940,9 @@ importers:
       resolve.exports:
         specifier: 2.0.3
         version: 2.0.3
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -950,9 +953,6 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
-      valibot:
-        specifier: 1.6.0
-        version: 1.6.0(typescript@7.0.2)
 
   packages/gossip:
     dependencies:
