@@ -21,6 +21,8 @@ function imports(module, names) {
 
 const member = (object, names) => `MemberExpression[object.name="${object}"][property.name=/^(${names})$/]`;
 const call = (method) => `CallExpression[callee.property.name=/^(${method})$/]`;
+const JSON_PARSE = 'CallExpression[callee.object.name="JSON"][callee.property.name="parse"]';
+const CAST = 'TSAsExpression[typeAnnotation.type!="TSUnknownKeyword"]';
 
 /** The selectors of each rule, by the replacement for what they match. */
 const BANS = {
@@ -63,6 +65,14 @@ const BANS = {
     ],
     [`mapLimit of ${RUNTIME} instead of a pool of workers`]: [
       `${call('all')} > ${call('from')}[arguments.0.properties.0.key.name="length"]`,
+    ],
+  },
+  'json-cast': {
+    'decodeJson of @steppe/domain/decoding/internal with a schema, because a cast checks nothing': [
+      `${CAST} > ${JSON_PARSE}`,
+      `${CAST} > :matches(TSAsExpression, ConditionalExpression, LogicalExpression, CallExpression[callee.name="Object"]) > ${JSON_PARSE}`,
+      `${CAST} > AwaitExpression > :matches(${call('json')}, CallExpression[callee.name="json"])`,
+      `VariableDeclarator:not([id.typeAnnotation.typeAnnotation.type="TSUnknownKeyword"]) > ${JSON_PARSE}`,
     ],
   },
   helpers: {

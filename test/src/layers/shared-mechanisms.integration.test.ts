@@ -16,6 +16,9 @@ const BANNED = [
   ['cache.delete(cache.keys().next().value);', 'LRUCache'],
   ['class A { run() { this.last = this.last.then(work); } }', 'SerialQueue'],
   ['Promise.all(Array.from({ length: 4 }, work));', 'mapLimit'],
+  ['use(JSON.parse(text) as Reply);', 'decodeJson'],
+  ['use(Object(JSON.parse(text)) as Reply);', 'decodeJson'],
+  ['const reply: Reply = JSON.parse(text);', 'decodeJson'],
   ['formatGoDuration(msToNanoseconds(1));', 'formatDurationMs'],
 ] as const;
 const fileFor = (source: string) => `packages/new/src/${BANNED.findIndex(([each]) => each === source)}.ts`;
