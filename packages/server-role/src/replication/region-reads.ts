@@ -22,6 +22,7 @@ export interface RegionReadsDeps {
 
 /** Far above the size of any token list. */
 const MAX_REPLY_BYTES = 256 * 1_024 * 1_024;
+const MANAGEMENT_TOKEN = v.object({ Type: v.literal('management') });
 
 /** Reads from the API of another region on behalf of this agent. */
 export class RegionReads implements RegionSource {
@@ -54,7 +55,7 @@ export class RegionReads implements RegionSource {
     if (status === disabled && text === disabledText) return;
     if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
     // Errors must not quote the reply, because it contains the secret.
-    if ((parse(path, text) as { readonly Type?: unknown } | null)?.Type !== 'management') {
+    if (!v.is(MANAGEMENT_TOKEN, parse(path, text))) {
       throw new Error(
         `acl.replication_token: not a management token of region ${JSON.stringify(this.#options.region)}`,
       );
