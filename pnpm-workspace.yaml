@@ -21,9 +21,7 @@ ignoredOptionalDependencies:
 publicHoistPattern:
   - '@biomejs/biome'
   - '@jest/globals'
-  - '@jest/test-sequencer'
   - '@swc/core'
-  - '@swc/jest'
   - '@types/express'
   - '@types/mime-types'
   - '@types/node'
@@ -32,7 +30,6 @@ publicHoistPattern:
   - 'fast-check'
   - 'inversify'
   - 'jest'
-  - 'jest-environment-node'
   - 'jscpd'
   - 'knip'
   - 'oxlint'

@@ -5,11 +5,11 @@ const GROUPS = [
   // They profile the worker that runs them, which takes longer the more code it has loaded.
   /\/src\/(api\/(pprof|permission-matrix|canary|forwarding)|fuzz\/requests)\./,
   // They change the networks of the machine, which makes Chromium abort its requests.
-  /\/src\/e2e\/(container|group-networks)/,
+  /\/src\/(e2e\/(container|group-networks)|networks\/)/,
   // The longest files, so that none of them runs alone at the end.
-  /\/src\/(install\/|retention\/agents|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  /\/src\/(install\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
   undefined,
-  /\/src\/console\//,
+  /\/test\/src\/console\//,
 ];
 
 const rank = ({ path }) => GROUPS.indexOf(GROUPS.find((group) => group?.test(path)));
