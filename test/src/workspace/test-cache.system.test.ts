@@ -67,11 +67,11 @@ test('unit tests need no build', () => {
 });
 
 test('the integration tier waits for every build, so that none rewrites a file under a running test', () => {
-  const awaited = dryRun(['jest:integration']).map(({ taskId }) => taskId);
+  const awaited = new Set(dryRun(['jest:integration']).map(({ taskId }) => taskId));
   expect(
     dryRun(['build', 'bundle', 'prebundle'])
       .map(({ taskId }) => taskId)
-      .filter((id) => !awaited.includes(id)),
+      .filter((id) => !awaited.has(id)),
   ).toEqual([]);
 });
 
