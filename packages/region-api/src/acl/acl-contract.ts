@@ -14,7 +14,7 @@ export function aclContract({ acl }: AgentConfig, contract: AclContract): RouteC
     ...contract,
     commonParameters: true,
     validateFirst: true,
-    parameters: () => {
+    parameters: (): undefined => {
       if (!acl.enabled) throw aclError('ACL_DISABLED');
     },
   });
