@@ -147,7 +147,7 @@ async function listsBesideNomad(): Promise<string> {
         name,
         ours.us.toFixed(0),
         theirs?.us.toFixed(0) ?? '–',
-        ratio?.toFixed(2) ?? '–',
+        ratio?.toPrecision(2) ?? '–',
         ratio === undefined ? '–' : budgetCell(`≤ ${NOMAD_BUDGET.toFixed(2)}`, ratio <= NOMAD_BUDGET),
         `${delayMs.toFixed(1)} ms`,
         budgetCell(`< ${DELAY_BUDGET_MS} ms`, delayMs < DELAY_BUDGET_MS),
