@@ -87,7 +87,7 @@ beforeAll(async () => {
     '/scaling/': policy?.ID ?? '',
   };
   // Otherwise the replacement of a stopped allocation would be starting while the agent stops.
-  await agent.request(`/v1/node/${NodeID}/eligibility`, {
+  await agent.request(`/v1/node/${String(NodeID)}/eligibility`, {
     token: 'root',
     method: 'PUT',
     body: '{"Eligibility":"ineligible"}',
