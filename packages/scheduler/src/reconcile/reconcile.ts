@@ -2,7 +2,7 @@ import type { Job } from '@steppe/domain';
 import { isTerminalAllocation } from '@steppe/domain';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';
-import { isLostWhileStopping } from './disconnect.js';
+import { hasGivenUp, isLostWhileStopping } from './disconnect.js';
 import { grouped } from './grouped.js';
 import { reconcileGroup } from './reconcile-group.js';
 import type { ReconcileInput, Reconciliation, StoppedAllocation } from './reconciliation.js';
@@ -36,10 +36,14 @@ export function reconcile(input: ReconcileInput): Reconciliation {
 }
 
 /** Allocations that have been stopped by the servers, but whose node is gone. */
-const lostAllocations = ({ allocations, node }: ReconcileInput): readonly StoppedAllocation[] =>
+const lostAllocations = ({ job, allocations, node }: ReconcileInput): readonly StoppedAllocation[] =>
   allocations
     .filter((each) => isLostWhileStopping(each, node(each.nodeId)))
-    .map((allocation) => ({ allocation, stop: { desiredDescription: DESCRIPTIONS.lost, clientStatus: 'lost' } }));
+    .map((allocation) => {
+      // The description is the only record that a drain has ended the work for good.
+      const desiredDescription = job && hasGivenUp(allocation, job) ? DESCRIPTIONS.tainted : DESCRIPTIONS.lost;
+      return { allocation, stop: { desiredDescription, clientStatus: 'lost' } };
+    });
 
 /** Allocations of groups that the job no longer has, or all if it has ended. */
 function ofRemovedGroups({ job, allocations, node }: ReconcileInput): readonly StoppedAllocation[] {

@@ -60,11 +60,13 @@ export const sortedByIndex = (allocations: readonly Allocation[]): readonly Allo
 
 export const byIndex = (a: Allocation, b: Allocation): number => allocationIndex(a) - allocationIndex(b);
 
-/** All but the newest of the allocations with the same name. */
+/** All but one of the allocations with the same name: the newest that works, or else the newest. */
 function replacedByCanaries(kept: readonly Allocation[]): readonly Allocation[] {
   const names = grouped(kept, ({ name }) => name);
   if (names.size === kept.length) return [];
-  const isOlder = (a: Allocation, b: Allocation): number =>
-    a.jobModifyIndex - b.jobModifyIndex || a.createIndex - b.createIndex;
-  return [...names.values()].flatMap((same) => same.toSorted(isOlder).slice(0, -1));
+  const works = ({ clientStatus }: Allocation): number =>
+    Number(clientStatus !== 'unknown' && clientStatus !== 'failed');
+  const bestLast = (a: Allocation, b: Allocation): number =>
+    works(a) - works(b) || a.jobModifyIndex - b.jobModifyIndex || a.createIndex - b.createIndex;
+  return [...names.values()].flatMap((same) => same.toSorted(bestLast).slice(0, -1));
 }

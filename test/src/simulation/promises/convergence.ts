@@ -14,7 +14,7 @@ const REASONS = {
   'no room': /(cannot|could not) be placed|No (client )?node/,
   'late node': /could not be placed/,
   'failed task': /Task "main"|has failed|keep failing|not healthy|nhealthy/,
-  'disconnected node': /disconnected/,
+  'disconnected node': /disconnected|node is down/,
   'interrupted work': /drain|lost|node is down|interrupted/,
   'failed deployment': /failed to deploy/,
   'paused deployment': /is paused/,
