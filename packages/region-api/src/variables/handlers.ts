@@ -74,7 +74,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
 
   async read(request: ApiRequest): Promise<Reply> {
     const variable = keyOf(request);
-    const { acl, workload } = await request.caller();
+    const { workload } = await request.caller();
     await READ_VARIABLE.authorize(request, { ...variable, claim: workload });
     const key = variableKey(variable);
     const read = await readRows(this.#deps.reads, request, [{ table: VARIABLES, key }]);
@@ -84,6 +84,8 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
       // With the index, the caller can wait until the variable exists.
       return bytes(text, { 'Content-Type': 'text/plain; charset=utf-8', ...readHeaders(read) }, status);
     }
+    // The token may have changed during the wait.
+    const { acl } = await request.caller();
     return json(encodeVariable(lockFilter(request, acl)(readVariable(read.value, row))), readHeaders(read));
   }
 
