@@ -1,17 +1,17 @@
-import type { AclCheck, AclResource, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
+import type { AclCheck, AclResource, Explanation, NamedPolicy } from '@steppe/acl';
 import { explain, parseCheck } from '@steppe/acl';
-import type { AclToken } from '@steppe/domain';
 import { portableRules } from '@steppe/acl/internal';
+import type { AclToken } from '@steppe/domain';
 import type { ApiRequest, Reply, Requirement } from '@steppe/http';
-import type { MountedRoutes } from '@steppe/http/internal';
 import { json, Query, requirementOf } from '@steppe/http';
-import { checkArguments } from '@steppe/http/internal';
+import type { MountedRoutes } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { MANAGE } from '../shared/permissions.js';
 import { aclError } from './errors.js';
 import { EXPLAIN_BODY } from './requests.js';
+import { encodeExplanation } from './schemas.js';
 
 interface ExplainHandlerDeps {
   /** The agent's `enable_debug` setting. */
@@ -56,21 +56,7 @@ export class ExplainHandler {
     const subject = subjectOf(fields, this.#deps.state.snapshot(), { own, resources: this.#deps.resources });
     const { checks, later } = this.#checksOf(fields);
     const answers = checks.map((check) => ({ check, ...explanationOf(subject, check) }));
-    return json({
-      Allowed: answers.every(({ allowed }) => allowed),
-      AlsoChecks: subject.isManagement ? null : (later ?? null),
-      Checks: answers.map(({ check, ...answer }) => ({
-        Allowed: answer.allowed,
-        Arguments: checkArguments(check),
-        Check: check.check,
-        DecidedBy: answer.decidedBy.map(encodeReference),
-        Grant: answer.grant ?? null,
-        Hides: answer.hides.map(encodeReference),
-        Missing: answer.missing ?? null,
-        Obstacles: answer.obstacles.map(encodeReference),
-        Reason: answer.reason,
-      })),
-    });
+    return json(encodeExplanation({ answers, later: subject.isManagement ? undefined : later }));
   }
 
   /** The checks of the given route, or the given check. */
@@ -169,13 +155,6 @@ function inlinePolicies(value: unknown, resources: readonly AclResource[]): read
   }
   return value.map((rules, index) => ({ name: `${index}`, rules: portableRules(rules, resources) }));
 }
-
-const encodeReference = ({ policy, line, column, block }: RuleReference) => ({
-  Block: block,
-  Column: column,
-  Line: line,
-  Policy: policy,
-});
 
 function stringField(fields: Fields, name: string): string {
   const value = fields.get(name.toLowerCase()) ?? '';

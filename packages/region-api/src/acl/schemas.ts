@@ -1,5 +1,15 @@
-import { ACL_POLICY_WIRE, ACL_ROLE_WIRE, ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '@steppe/domain/internal';
-import type { JsonSchema, ObjectSchema, Shape } from '@steppe/http/schema';
+import type { AclCheck, Explanation, RuleReference } from '@steppe/acl';
+import {
+  ACL_POLICY_WIRE,
+  ACL_ROLE_WIRE,
+  ACL_TOKEN_WIRE,
+  computed,
+  encoderOf,
+  field,
+  ONE_TIME_TOKEN_WIRE,
+} from '@steppe/domain/internal';
+import { checkArguments } from '@steppe/http/internal';
+import type { JsonSchema, JsonType, ObjectSchema, Shape } from '@steppe/http/schema';
 import {
   ANYTHING,
   called,
@@ -120,27 +130,36 @@ export const EXPLAIN_REQUEST = named(
   ),
 );
 
-const RULE_REFERENCES = listOf(
-  named('ACLRuleReference', objectOf({ Block: TEXT, Column: INTEGER, Line: INTEGER, Policy: TEXT })),
-);
+const RULE_REFERENCE = computed<RuleReference>('ACLRuleReference')({
+  Block: field(TEXT, (rule) => rule.block),
+  Column: field(INTEGER, (rule) => rule.column),
+  Line: field(INTEGER, (rule) => rule.line),
+  Policy: field(TEXT, (rule) => rule.policy),
+});
 
-export const EXPLANATION = named(
-  'ACLExplanation',
-  objectOf({
-    Allowed: FLAG,
-    AlsoChecks: orNull(TEXT),
-    Checks: listOf(
-      objectOf({
-        Allowed: FLAG,
-        Arguments: { type: 'object' },
-        Check: TEXT,
-        DecidedBy: RULE_REFERENCES,
-        Grant: orNull(TEXT),
-        Hides: RULE_REFERENCES,
-        Missing: orNull(TEXT),
-        Obstacles: RULE_REFERENCES,
-        Reason: TEXT,
-      }),
-    ),
-  }),
-);
+type Answer = Explanation & { readonly check: AclCheck };
+const ARGUMENTS: JsonType<object> = { type: 'object' };
+
+const ANSWER = computed<Answer>()({
+  Allowed: field(FLAG, (answer) => answer.allowed),
+  Arguments: field(ARGUMENTS, (answer) => checkArguments(answer.check)),
+  Check: field(TEXT, (answer) => answer.check.check),
+  DecidedBy: field(listOf(RULE_REFERENCE), (answer) => answer.decidedBy),
+  Grant: field(orNull(TEXT), (answer) => answer.grant),
+  Hides: field(listOf(RULE_REFERENCE), (answer) => answer.hides),
+  Missing: field(orNull(TEXT), (answer) => answer.missing),
+  Obstacles: field(listOf(RULE_REFERENCE), (answer) => answer.obstacles),
+  Reason: field(TEXT, (answer) => answer.reason),
+});
+
+interface Answers {
+  readonly answers: readonly Answer[];
+  readonly later: string | undefined;
+}
+
+export const EXPLANATION = computed<Answers>('ACLExplanation')({
+  Allowed: field(FLAG, ({ answers }) => answers.every(({ allowed }) => allowed)),
+  AlsoChecks: field(orNull(TEXT), ({ later }) => later),
+  Checks: field(listOf(ANSWER), ({ answers }) => answers),
+});
+export const encodeExplanation = encoderOf(EXPLANATION);

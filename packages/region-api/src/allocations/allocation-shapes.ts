@@ -1,39 +1,15 @@
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, encodeTimestamp, JOB_WIRE } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
+import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE } from '@steppe/domain';
 import { jobOfAllocation } from '@steppe/region';
 import { allocationProblem } from '@steppe/region/internal';
+import type { StateReader } from '@steppe/state';
+import { encodeProblem, NOT_IN_STUB } from './schemas.js';
 
 /** Fields of a list entry, in the order of the reply. */
-const STUB_FIELDS: readonly string[] = [
-  'ID',
-  'EvalID',
-  'Name',
-  'Namespace',
-  'NodeID',
-  'NodeName',
-  'JobID',
-  'JobType',
-  'JobVersion',
-  'TaskGroup',
-  'DesiredStatus',
-  'DesiredDescription',
-  'DesiredTransition',
-  'ClientStatus',
-  'ClientDescription',
-  'TaskStates',
-  'FollowupEvalID',
-  'NextAllocation',
-  'RescheduleTracker',
-  'CreateIndex',
-  'ModifyIndex',
-  'CreateTime',
-  'ModifyTime',
-  'AllocatedResources',
-  'DeploymentStatus',
-  'PreemptedAllocations',
-  'PreemptedByAllocation',
-].toSorted();
+const STUB_FIELDS: readonly string[] = Object.values(ALLOCATION_WIRE.fields)
+  .map(({ name }) => name)
+  .filter((name) => !NOT_IN_STUB.includes(name))
+  .toSorted();
 
 const NO_TRANSITION = {
   ForceReschedule: null,
@@ -51,10 +27,7 @@ export interface StubOptions {
 /** The field `Problem`, which only allocations with one have. */
 function problemField(allocation: Allocation): object {
   const problem = allocationProblem(allocation);
-  if (problem === undefined) return {};
-  const { logsHelp, reason, status, task, untilMs } = problem;
-  const until = untilMs === undefined ? {} : { Until: encodeTimestamp(untilMs) };
-  return { Problem: { LogsHelp: logsHelp, Reason: reason, Status: status, Task: task, ...until } };
+  return problem === undefined ? {} : { Problem: encodeProblem(problem) };
 }
 
 /** Encodes an allocation for lists. */

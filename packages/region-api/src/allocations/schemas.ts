@@ -1,5 +1,5 @@
 import { ALLOC_METRIC_WIRE, ALLOCATED_RESOURCES_WIRE, ALLOCATION_WIRE, JOB_WIRE, NETWORK_WIRE } from '@steppe/domain';
-import { TASK_STATE_JSON } from '@steppe/domain/internal';
+import { computed, described, encoderOf, field, optionalField, TASK_STATE_JSON } from '@steppe/domain/internal';
 import type { Shape } from '@steppe/http/schema';
 import {
   called,
@@ -18,6 +18,7 @@ import {
   written,
   writtenSparsely,
 } from '@steppe/http/schema';
+import type { AllocationProblem } from '@steppe/region/internal';
 import { CLIENT_STATUS } from '../shared/statuses.js';
 
 const NOTHING = { type: 'null' };
@@ -69,18 +70,32 @@ const ALLOCATED_RESOURCES = written(
   ),
 );
 
-const PROBLEM = named(
-  'AllocationProblem',
-  objectOf(
-    {
-      LogsHelp: { ...FLAG, description: 'Whether the task has run, so that its output may say more.' },
-      Reason: TEXT,
-      Status: oneOf('failed', 'restarting', 'restarted', 'unhealthy', 'waiting', 'starting'),
-      Task: { ...TEXT, description: 'Empty if the problem concerns the whole allocation.' },
-    },
-    { Until: { ...TIME, description: 'When the problem is over, unless the allocation changes before.' } },
+const PROBLEM = computed<AllocationProblem>('AllocationProblem')({
+  LogsHelp: field(
+    described(FLAG, 'Whether the task has run, so that its output may say more.'),
+    (problem) => problem.logsHelp,
   ),
-);
+  Reason: field(TEXT, (problem) => problem.reason),
+  Status: field(
+    oneOf('failed', 'restarting', 'restarted', 'unhealthy', 'waiting', 'starting'),
+    (problem) => problem.status,
+  ),
+  Task: field(described(TEXT, 'Empty if the problem concerns the whole allocation.'), (problem) => problem.task),
+  Until: optionalField(
+    described(TIME, 'When the problem is over, unless the allocation changes before.'),
+    (problem) => problem.untilMs,
+  ),
+});
+export const encodeProblem = encoderOf(PROBLEM);
+
+export const NOT_IN_STUB: readonly string[] = [
+  'AllocModifyIndex',
+  'AllocStates',
+  'DeploymentID',
+  'Metrics',
+  'NetworkStatus',
+  'PreviousAllocation',
+];
 
 /** An allocation in lists. */
 export const ALLOCATION_STUB = written(ALLOCATION_WIRE, (schema) =>
@@ -88,17 +103,7 @@ export const ALLOCATION_STUB = written(ALLOCATION_WIRE, (schema) =>
     'AllocationListStub',
     { ...STATUSES, DesiredTransition: TRANSITION, PreemptedByAllocation: TEXT },
     { AllocatedResources: orNull(ALLOCATED_RESOURCES), Problem: PROBLEM },
-  )(
-    withoutFields(
-      '',
-      'AllocModifyIndex',
-      'AllocStates',
-      'DeploymentID',
-      'Metrics',
-      'NetworkStatus',
-      'PreviousAllocation',
-    )(schema),
-  ),
+  )(withoutFields('', ...NOT_IN_STUB)(schema)),
 );
 
 /** Resources in the format of older clients. */

@@ -3,8 +3,8 @@ import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
 import type { Deployments, DeploymentWrite, StateReads } from '@steppe/region';
-import type { JobAuthor } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
+import type { JobAuthor } from '@steppe/region/internal';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
@@ -22,6 +22,7 @@ import { existenceOf, listed, ofJob, onlyRows } from '../shared/watch-targets.js
 import type { DeploymentAction, DEPLOYMENTS_API } from './contract.js';
 import { READ_DEPLOYMENT, WRITE_DEPLOYMENT } from './contract.js';
 import { HEALTH_BODY, PAUSE_BODY, PROMOTE_BODY, UNBLOCK_BODY } from './deployment-requests.js';
+import { encodeDeploymentWrite } from './schemas.js';
 
 const ORDER = creationOrder<Deployment>('created');
 
@@ -132,17 +133,8 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
     if (deployment === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
     await WRITE_DEPLOYMENT[action].authorize(request, deployment.namespace);
-    const { index, ...written } = await asAuthor(request, (author) => write(id, author));
-    return json(
-      {
-        EvalID: written.evalId,
-        EvalCreateIndex: written.evalCreateIndex,
-        DeploymentModifyIndex: written.deploymentModifyIndex,
-        RevertedJobVersion: written.revertedJobVersion ?? null,
-        Index: index,
-      },
-      { 'X-Nomad-Index': `${index}` },
-    );
+    const written = await asAuthor(request, (author) => write(id, author));
+    return json(encodeDeploymentWrite(written), { 'X-Nomad-Index': `${written.index}` });
   }
 }
 

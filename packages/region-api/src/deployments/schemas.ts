@@ -1,17 +1,17 @@
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
-import { INTEGER, named, objectOf, orNull, TEXT, withFields, written } from '@steppe/http/schema';
+import { computed, encoderOf, field } from '@steppe/domain/internal';
+import { INTEGER, orNull, TEXT, withFields, written } from '@steppe/http/schema';
+import type { DeploymentWrite } from '@steppe/region';
 import { DEPLOYMENT_STATUS } from '../shared/statuses.js';
 
 export const DEPLOYMENT = written(DEPLOYMENT_WIRE, withFields('Deployment', { Status: DEPLOYMENT_STATUS }));
 
 /** The reply to every change of a deployment. */
-export const DEPLOYMENT_CHANGED = named(
-  'DeploymentUpdateResponse',
-  objectOf({
-    DeploymentModifyIndex: INTEGER,
-    EvalCreateIndex: INTEGER,
-    EvalID: TEXT,
-    Index: INTEGER,
-    RevertedJobVersion: orNull(INTEGER),
-  }),
-);
+export const DEPLOYMENT_CHANGED = computed<DeploymentWrite>('DeploymentUpdateResponse')({
+  DeploymentModifyIndex: field(INTEGER, (write) => write.deploymentModifyIndex),
+  EvalCreateIndex: field(INTEGER, (write) => write.evalCreateIndex),
+  EvalID: field(TEXT, (write) => write.evalId),
+  Index: field(INTEGER, (write) => write.index),
+  RevertedJobVersion: field(orNull(INTEGER), (write) => write.revertedJobVersion),
+});
+export const encodeDeploymentWrite = encoderOf(DEPLOYMENT_CHANGED);

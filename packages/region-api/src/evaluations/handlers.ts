@@ -22,6 +22,7 @@ import { listed, ofJob } from '../shared/watch-targets.js';
 import type { EVALUATIONS_API } from './contract.js';
 import { DELETE_BODY, READ_EVALUATION } from './contract.js';
 import { evaluationError } from './errors.js';
+import { encodeEvaluationStub } from './schemas.js';
 import { causeReader, encodeEvaluationFor } from './shown-causes.js';
 
 const ORDER = creationOrder<Evaluation>('created');
@@ -164,29 +165,3 @@ const relatedTo = (reader: StateReader, { id }: Evaluation): readonly Evaluation
     .slice(1)
     .flatMap((linked) => reader.get(EVALUATIONS, linked) ?? [])
     .toSorted((a, b) => a.createIndex - b.createIndex);
-
-const STUB_FIELDS = [
-  'ID',
-  'Namespace',
-  'Priority',
-  'Type',
-  'TriggeredBy',
-  'JobID',
-  'NodeID',
-  'DeploymentID',
-  'Status',
-  'StatusDescription',
-  'WaitUntil',
-  'NextEval',
-  'PreviousEval',
-  'BlockedEval',
-  'CreateIndex',
-  'ModifyIndex',
-  'CreateTime',
-  'ModifyTime',
-];
-
-function encodeEvaluationStub(evaluation: Evaluation) {
-  const wire = EVALUATION_WIRE.encode(evaluation);
-  return Object.fromEntries(STUB_FIELDS.map((name) => [name, wire[name]]));
-}

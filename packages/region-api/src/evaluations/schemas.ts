@@ -1,3 +1,4 @@
+import type { Evaluation } from '@steppe/domain';
 import { EVALUATION_WIRE, text, textList, wireSchema } from '@steppe/domain';
 import { FAILED_METRIC_WIRE, PLACEMENT_CAUSE_WIRE } from '@steppe/domain/internal';
 import {
@@ -10,10 +11,8 @@ import {
   objectOf,
   oneOf,
   orNull,
-  TEXT,
-  TIME,
-  UNIX_TIME,
   withFields,
+  withoutFields,
   written,
   writtenSparsely,
 } from '@steppe/http/schema';
@@ -21,30 +20,34 @@ import { READ_META } from '../shared/read-meta.js';
 
 const STATUS = { Status: oneOf('pending', 'blocked', 'complete', 'failed', 'canceled') };
 
+const STUB_FIELDS: ReadonlySet<string> = new Set([
+  'ID',
+  'Namespace',
+  'Priority',
+  'Type',
+  'TriggeredBy',
+  'JobID',
+  'NodeID',
+  'DeploymentID',
+  'Status',
+  'StatusDescription',
+  'WaitUntil',
+  'NextEval',
+  'PreviousEval',
+  'BlockedEval',
+  'CreateIndex',
+  'ModifyIndex',
+  'CreateTime',
+  'ModifyTime',
+]);
+
 /** An evaluation that is linked to another one. */
-const EVALUATION_STUB = named(
-  'EvaluationStub',
-  objectOf({
-    ...STATUS,
-    BlockedEval: TEXT,
-    CreateIndex: INTEGER,
-    CreateTime: UNIX_TIME,
-    DeploymentID: TEXT,
-    ID: TEXT,
-    JobID: TEXT,
-    ModifyIndex: INTEGER,
-    ModifyTime: UNIX_TIME,
-    Namespace: TEXT,
-    NextEval: TEXT,
-    NodeID: TEXT,
-    PreviousEval: TEXT,
-    Priority: INTEGER,
-    StatusDescription: TEXT,
-    TriggeredBy: TEXT,
-    Type: TEXT,
-    WaitUntil: TIME,
-  }),
-);
+const EVALUATION_STUB = written(EVALUATION_WIRE, (schema) => {
+  const omitted = schema.required.filter((name) => !STUB_FIELDS.has(name));
+  return withFields('EvaluationStub', STATUS)(withoutFields('', ...omitted)(schema));
+});
+export const encodeEvaluationStub = (evaluation: Evaluation): object =>
+  EVALUATION_WIRE.encodeFields(evaluation, STUB_FIELDS);
 
 /** By group. Nomad and earlier releases send no causes. */
 export const FAILED_PLACEMENTS = mapOf(

@@ -15,6 +15,7 @@ import { readRows } from '../shared/scheduling-reads.js';
 import type { IMPORT_API } from './contract.js';
 import { importError } from './errors.js';
 import { IMPORT_BODY, RELEASE_BODY, requireKind } from './requests.js';
+import { encodeHeldJob, encodeImportResult } from './schemas.js';
 
 interface ImportHandlersDeps {
   readonly reads: StateReads;
@@ -37,10 +38,9 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
   async write(request: ApiRequest): Promise<Reply> {
     const { kind, overwrite, objects } = await IMPORT_BODY.read(request);
     const imports = await this.#deps.imports();
-    return this.#replyForEach(request, objects, async (object, author) => {
-      const { key, outcome, reason = '', omissions = [] } = await imports.import(kind, object, { overwrite, author });
-      return { Key: key, Outcome: outcome, Reason: reason, Omissions: omissions };
-    });
+    return this.#replyForEach(request, objects, async (object, author) =>
+      encodeImportResult(await imports.import(kind, object, { overwrite, author })),
+    );
   }
 
   async listKeys(request: ApiRequest<{ readonly kind: string }>): Promise<Reply> {
@@ -55,18 +55,7 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
     const rows = [...read.value.find(JOBS, 'held', 'true')];
     const held = rows
       .filter((row) => namespace === '*' || row.namespace === namespace)
-      .map((row) => {
-        const job = jobOfRow(read.value, row);
-        return {
-          ID: job.id,
-          Namespace: job.namespace,
-          ParameterizedJob: job.parameterized !== undefined && !job.dispatched,
-          Partial: row.imported === 'partial',
-          Periodic: job.periodic !== undefined,
-          Type: job.type,
-          Version: job.version,
-        };
-      });
+      .map((row) => encodeHeldJob({ job: jobOfRow(read.value, row), isPartial: row.imported === 'partial' }));
     return json(held, readHeaders(read));
   }
 

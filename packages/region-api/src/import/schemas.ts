@@ -1,4 +1,7 @@
+import type { Job } from '@steppe/domain';
+import { computed, described, encoderOf, field } from '@steppe/domain/internal';
 import { ANYTHING, FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT } from '@steppe/http/schema';
+import type { ImportResult } from '@steppe/region/internal';
 
 /** In the order of an import: an object may refer to those of earlier kinds. */
 export const IMPORT_KINDS = [
@@ -16,7 +19,6 @@ export const IMPORT_KINDS = [
   'volume-claims',
 ] as const;
 
-const described = (description: string) => ({ ...TEXT, description });
 const JOB_KEY = { ID: TEXT, Namespace: TEXT };
 
 export const IMPORT_KIND = oneOf(...IMPORT_KINDS);
@@ -36,27 +38,30 @@ export const IMPORT_REQUEST = named(
   ),
 );
 
-export const IMPORT_RESULT = named(
-  'ImportResult',
-  objectOf({
-    Key: described('Identifies the object among those of its kind.'),
-    Omissions: listOf(described('A part of the object that was not copied.')),
-    Outcome: oneOf('created', 'updated', 'unchanged', 'conflict', 'refused'),
-    Reason: described('The cause of a conflict or a refusal.'),
-  }),
-);
+export const IMPORT_RESULT = computed<ImportResult>('ImportResult')({
+  Key: field(described(TEXT, 'Identifies the object among those of its kind.'), (result) => result.key),
+  Omissions: field(
+    listOf(described(TEXT, 'A part of the object that was not copied.')),
+    (result) => result.omissions ?? [],
+  ),
+  Outcome: field(oneOf('created', 'updated', 'unchanged', 'conflict', 'refused'), (result) => result.outcome),
+  Reason: field(described(TEXT, 'The cause of a conflict or a refusal.'), (result) => result.reason ?? ''),
+});
+export const encodeImportResult = encoderOf(IMPORT_RESULT);
 
-export const HELD_JOB = named(
-  'HeldJob',
-  objectOf({
-    ...JOB_KEY,
-    ParameterizedJob: FLAG,
-    Partial: { ...FLAG, description: 'Its import was interrupted, so it cannot be released.' },
-    Periodic: FLAG,
-    Type: TEXT,
-    Version: INTEGER,
-  }),
-);
+export const HELD_JOB = computed<{ readonly job: Job; readonly isPartial: boolean }>('HeldJob')({
+  ID: field(TEXT, ({ job }) => job.id),
+  Namespace: field(TEXT, ({ job }) => job.namespace),
+  ParameterizedJob: field(FLAG, ({ job }) => job.parameterized !== undefined && !job.dispatched),
+  Partial: field(
+    described(FLAG, 'Its import was interrupted, so it cannot be released.'),
+    ({ isPartial }) => isPartial,
+  ),
+  Periodic: field(FLAG, ({ job }) => job.periodic !== undefined),
+  Type: field(TEXT, ({ job }) => job.type),
+  Version: field(INTEGER, ({ job }) => job.version),
+});
+export const encodeHeldJob = encoderOf(HELD_JOB);
 
 export const RELEASE_REQUEST = named('ReleaseRequest', objectOf({ Jobs: listOf(objectOf(JOB_KEY)) }));
 
@@ -66,7 +71,7 @@ export const RELEASE_RESULT = named(
     ...JOB_KEY,
     EvalID: TEXT,
     Outcome: oneOf('released', 'unchanged', 'refused'),
-    Reason: described('The cause of a refusal.'),
+    Reason: described(TEXT, 'The cause of a refusal.'),
     Warnings: listOf(TEXT),
   }),
 );

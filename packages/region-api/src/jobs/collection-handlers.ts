@@ -59,7 +59,7 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
         );
         return shownAs(page, (row) => {
           const job = jobOfRow(snapshot, row);
-          return { ...jobStub(snapshot, job, index), ...(meta ? { Meta: job.meta } : {}) };
+          return jobStub(snapshot, job, index, { withMeta: meta });
         });
       });
     },

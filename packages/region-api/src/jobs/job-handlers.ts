@@ -24,6 +24,7 @@ import { EVALUATE_BODY, integerParameter, keyOf, REVERT_BODY, SCALE_BODY, submis
 import { scaleStatus } from './job-scale-status.js';
 import { jobWritten } from './job-shapes.js';
 import { jobRow, rowsOfJob, scaleStatusTargets, summaryTargets } from './job-targets.js';
+import { encodeJobAction } from './schemas.js';
 
 interface JobHandlersDeps {
   readonly reads: StateReads;
@@ -133,15 +134,7 @@ export const jobHandlers = (
 
 const actionsOf = ({ taskGroups }: Job) =>
   taskGroups.flatMap((group) =>
-    group.tasks.flatMap((task) =>
-      task.actions.map(({ name, command, args }) => ({
-        Name: name,
-        Command: command,
-        Args: args.length === 0 ? null : args,
-        TaskName: task.name,
-        TaskGroupName: group.name,
-      })),
-    ),
+    group.tasks.flatMap((task) => task.actions.map((action) => encodeJobAction({ group, task, action }))),
   );
 
 const belongsTo = ({ jobModifyIndex }: Allocation, { createIndex }: Job): boolean => jobModifyIndex >= createIndex;

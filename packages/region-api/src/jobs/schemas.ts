@@ -1,5 +1,7 @@
-import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE } from '@steppe/domain';
-import type { Shape } from '@steppe/http/schema';
+import type { Job, Task, TaskGroup } from '@steppe/domain';
+import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, unixNanoseconds } from '@steppe/domain';
+import { absent, computed, encoderOf, field, optionalField, withEncoder } from '@steppe/domain/internal';
+import type { JsonType, Shape } from '@steppe/http/schema';
 import {
   accepted,
   FLAG,
@@ -13,6 +15,7 @@ import {
   withFields,
   written,
 } from '@steppe/http/schema';
+import type { JobWrite } from '@steppe/region';
 import { READ_META } from '../shared/read-meta.js';
 import { JOB_STATUS } from '../shared/statuses.js';
 import { JOB_DIFF } from './plan-schemas.js';
@@ -30,7 +33,7 @@ const COUNTS = named(
   }),
 );
 
-export const JOB_SUMMARY = named(
+export const JOB_SUMMARY: JsonType<object> = named(
   'JobSummary',
   objectOf({
     Children: orNull(named('JobChildrenSummary', objectOf({ Dead: INTEGER, Pending: INTEGER, Running: INTEGER }))),
@@ -45,50 +48,50 @@ export const JOB_SUMMARY = named(
 /** Number of jobs that have a status. */
 export const JOB_COUNT = named('JobCount', objectOf({ Count: INTEGER, Status: TEXT }));
 
+interface ListedJob {
+  readonly job: Job;
+  readonly summary: object;
+  readonly withMeta: boolean;
+}
+
 /** A job in lists. */
-export const JOB_STUB = named(
-  'JobListStub',
-  objectOf(
-    {
-      CreateIndex: INTEGER,
-      Datacenters: orNull(listOf(TEXT)),
-      ID: TEXT,
-      JobModifyIndex: INTEGER,
-      JobSummary: JOB_SUMMARY,
-      ModifyIndex: INTEGER,
-      Multiregion: { type: 'null' },
-      Name: TEXT,
-      Namespace: TEXT,
-      NodePool: TEXT,
-      ParameterizedJob: FLAG,
-      ParentID: TEXT,
-      Periodic: FLAG,
-      Priority: INTEGER,
-      Status: JOB_STATUS,
-      StatusDescription: TEXT,
-      Stop: FLAG,
-      SubmitTime: INTEGER,
-      Type: TEXT,
-      Version: INTEGER,
-    },
-    { Meta: mapOf(TEXT) },
-  ),
-);
+export const JOB_STUB = computed<ListedJob>('JobListStub')({
+  CreateIndex: field(INTEGER, ({ job }) => job.createIndex),
+  Datacenters: field(orNull(listOf(TEXT)), ({ job }) => job.datacenters),
+  ID: field(TEXT, ({ job }) => job.id),
+  JobModifyIndex: field(INTEGER, ({ job }) => job.jobModifyIndex),
+  JobSummary: field(JOB_SUMMARY, ({ summary }) => summary),
+  Meta: optionalField(mapOf(TEXT), ({ job, withMeta }) => (withMeta ? job.meta : undefined)),
+  ModifyIndex: field(INTEGER, ({ job }) => job.modifyIndex),
+  Multiregion: absent(),
+  Name: field(TEXT, ({ job }) => job.name),
+  Namespace: field(TEXT, ({ job }) => job.namespace),
+  NodePool: field(TEXT, ({ job }) => job.nodePool),
+  ParameterizedJob: field(FLAG, ({ job }) => job.parameterized !== undefined && !job.dispatched),
+  ParentID: field(TEXT, ({ job }) => job.parentId),
+  Periodic: field(FLAG, ({ job }) => job.periodic !== undefined),
+  Priority: field(INTEGER, ({ job }) => job.priority),
+  Status: field(JOB_STATUS, ({ job }) => job.status),
+  StatusDescription: field(TEXT, ({ job }) => job.statusDescription),
+  Stop: field(FLAG, ({ job }) => job.stop),
+  SubmitTime: field(withEncoder(INTEGER, unixNanoseconds), ({ job }) => job.submitTimeMs),
+  Type: field(TEXT, ({ job }) => job.type),
+  Version: field(INTEGER, ({ job }) => job.version),
+});
+export const encodeJobStub = encoderOf(JOB_STUB);
 
 /** The reply to every change of a job. */
-export const JOB_WRITTEN = named(
-  'JobRegisterResponse',
-  objectOf({
-    EvalCreateIndex: INTEGER,
-    EvalID: TEXT,
-    Index: INTEGER,
-    JobModifyIndex: INTEGER,
-    KnownLeader: FLAG,
-    LastContact: INTEGER,
-    NextToken: TEXT,
-    Warnings: TEXT,
-  }),
-);
+export const JOB_WRITTEN = computed<JobWrite>('JobRegisterResponse')({
+  EvalCreateIndex: field(INTEGER, (write) => write.evalCreateIndex),
+  EvalID: field(TEXT, (write) => write.evalId),
+  Index: field(INTEGER, (write) => write.index),
+  JobModifyIndex: field(INTEGER, (write) => write.jobModifyIndex),
+  KnownLeader: field(FLAG, () => false),
+  LastContact: field(INTEGER, () => 0),
+  NextToken: field(TEXT, () => ''),
+  Warnings: field(TEXT, (write) => write.warnings),
+});
+export const encodeJobWrite = encoderOf(JOB_WRITTEN);
 
 /** Fields of every request that contains a complete job. */
 const WITH_JOB: Readonly<Record<string, Shape>> = {
@@ -116,11 +119,21 @@ export const JOB_VERSIONS = named(
   objectOf({ ...READ_META, Diffs: orNull(listOf(JOB_DIFF)), Versions: listOf(written(JOB_WIRE)) }),
 );
 
+interface JobAction {
+  readonly group: TaskGroup;
+  readonly task: Task;
+  readonly action: Task['actions'][number];
+}
+
 /** A command that users may run in a task. */
-export const JOB_ACTION = named(
-  'JobAction',
-  objectOf({ Args: orNull(listOf(TEXT)), Command: TEXT, Name: TEXT, TaskGroupName: TEXT, TaskName: TEXT }),
-);
+export const JOB_ACTION = computed<JobAction>('JobAction')({
+  Args: field(orNull(listOf(TEXT)), ({ action }) => (action.args.length === 0 ? null : action.args)),
+  Command: field(TEXT, ({ action }) => action.command),
+  Name: field(TEXT, ({ action }) => action.name),
+  TaskGroupName: field(TEXT, ({ group }) => group.name),
+  TaskName: field(TEXT, ({ task }) => task.name),
+});
+export const encodeJobAction = encoderOf(JOB_ACTION);
 
 const GROUP_SCALE = named(
   'TaskGroupScaleStatus',

@@ -4,7 +4,6 @@ import type { AgentRole } from '@steppe/certificates/internal';
 import { formatJoinToken, JOIN_TOKEN_BYTES } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, Secret } from '@steppe/domain';
-import type { ServerMember } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
@@ -12,7 +11,7 @@ import type { JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { JoinToken } from '@steppe/state/internal';
 import { JOIN_TOKENS } from '@steppe/state/internal';
-import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import type { HandlersOf } from '../resource.js';
 import { MANAGE } from '../shared/permissions.js';
@@ -24,6 +23,7 @@ import type { Enrollment } from './enrollment.js';
 import { joinError } from './errors.js';
 import type { JoinEndpoints } from './join-endpoints.js';
 import { asksForServerToken, ENROLLMENT_BODY, RENEWAL_BODY, TOKEN_BODY } from './requests.js';
+import { encodeJoinToken, encodeNewJoinToken, encodeServer } from './schemas.js';
 
 const NO_STORE = { 'Cache-Control': 'no-store' };
 
@@ -67,7 +67,12 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const { index, value } = await tokens.create({ ...asked, id, secret: new Secret(secret) });
     logger.info('join token created', { join_token_id: id, role, expires: encodeTimestamp(value.expiresAtMs) });
     return json(
-      { ...this.#encode(value), Address: address, Token: formatJoinToken({ role, id, secret, pin }) },
+      encodeNewJoinToken({
+        ...value,
+        status: tokens.statusOf(value),
+        address,
+        text: formatJoinToken({ role, id, secret, pin }),
+      }),
       { ...NO_STORE, 'X-Nomad-Index': `${index}` },
     );
   }
@@ -120,16 +125,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 
   #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>) {
-    return {
-      CreateTime: encodeTimestamp(token.createdAtMs),
-      Description: token.description,
-      ExpirationTime: encodeTimestamp(token.expiresAtMs),
-      ID: token.id,
-      NodePool: token.nodePool,
-      RevokeTime: token.revokedAtMs > 0 ? encodeTimestamp(token.revokedAtMs) : null,
-      Role: token.role,
-      Status: this.#deps.tokens.statusOf(token),
-    };
+    return encodeJoinToken({ ...token, status: this.#deps.tokens.statusOf(token) });
   }
 }
 
@@ -141,9 +137,3 @@ function tlsCaller({ connection }: ApiRequest): string {
   if (connection?.isTls !== true) throw joinError('TLS_REQUIRED');
   return connection.remoteAddress;
 }
-
-const encodeServer = ({ member: { name, address, port }, clientAddress }: ServerMember) => ({
-  GossipAddress: joinHostPort(address, port),
-  Name: name,
-  RPCAddress: clientAddress,
-});

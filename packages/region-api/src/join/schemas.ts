@@ -1,22 +1,31 @@
+import { computed, described, encoderOf, field, sharedFields } from '@steppe/domain/internal';
+import type { ServerMember } from '@steppe/gossip';
 import { FLAG, listOf, named, objectOf, oneOf, orNull, TEXT, TIME } from '@steppe/http/schema';
+import type { JoinTokens } from '@steppe/region/internal';
+import type { Unindexed } from '@steppe/state';
+import type { JoinToken } from '@steppe/state/internal';
+import { joinHostPort } from '@steppe/values/internal';
 
 const ROLE = oneOf('server', 'client');
-const described = (description: string) => ({ ...TEXT, description });
-const CSR = described('A certificate request in PEM. Only its public key is used.');
-const CA = described('The trusted CAs, in PEM.');
+const POOL = described(TEXT, 'The pool that its clients are admitted to; empty for servers.');
+const CSR = described(TEXT, 'A certificate request in PEM. Only its public key is used.');
+const CA = described(TEXT, 'The trusted CAs, in PEM.');
 
-const TOKEN = {
-  CreateTime: TIME,
-  Description: TEXT,
-  ExpirationTime: TIME,
-  ID: TEXT,
-  NodePool: described('The pool that its clients are admitted to; empty for servers.'),
-  RevokeTime: orNull(TIME),
-  Role: ROLE,
-  Status: oneOf('active', 'expired', 'revoked'),
-};
+type ShownToken = Unindexed<JoinToken> & { readonly status: ReturnType<JoinTokens['statusOf']> };
 
-export const JOIN_TOKEN = named('JoinToken', objectOf(TOKEN));
+const TOKEN = sharedFields<ShownToken>()({
+  CreateTime: field(TIME, (token) => token.createdAtMs),
+  Description: field(TEXT, (token) => token.description),
+  ExpirationTime: field(TIME, (token) => token.expiresAtMs),
+  ID: field(TEXT, (token) => token.id),
+  NodePool: field(POOL, (token) => token.nodePool),
+  RevokeTime: field(orNull(TIME), (token) => (token.revokedAtMs > 0 ? token.revokedAtMs : null)),
+  Role: field(ROLE, (token) => token.role),
+  Status: field(oneOf('active', 'expired', 'revoked'), (token) => token.status),
+});
+
+export const JOIN_TOKEN = computed<ShownToken>('JoinToken')(TOKEN);
+export const encodeJoinToken = encoderOf(JOIN_TOKEN);
 
 export const JOIN_TOKEN_REQUEST = named(
   'JoinTokenRequest',
@@ -24,20 +33,23 @@ export const JOIN_TOKEN_REQUEST = named(
     { Role: ROLE },
     {
       Description: TEXT,
-      NodePool: described('Only for clients. Default: `default`.'),
-      TTL: described('A duration such as `30m`. Default: 1h for servers, 24h for clients.'),
+      NodePool: described(TEXT, 'Only for clients. Default: `default`.'),
+      TTL: described(TEXT, 'A duration such as `30m`. Default: 1h for servers, 24h for clients.'),
     },
   ),
 );
 
-export const NEW_JOIN_TOKEN = named(
-  'NewJoinToken',
-  objectOf({
-    ...TOKEN,
-    Address: described('The HTTP address of a server through which machines can join.'),
-    Token: described('The text of the token, which cannot be read again.'),
-  }),
-);
+type NewToken = ShownToken & { readonly address: string; readonly text: string };
+
+export const NEW_JOIN_TOKEN = computed<NewToken>('NewJoinToken')({
+  ...TOKEN,
+  Address: field(
+    described(TEXT, 'The HTTP address of a server through which machines can join.'),
+    (token) => token.address,
+  ),
+  Token: field(described(TEXT, 'The text of the token, which cannot be read again.'), (token) => token.text),
+});
+export const encodeNewJoinToken = encoderOf(NEW_JOIN_TOKEN);
 
 export const JOIN_CA = named('JoinCA', objectOf({ CA, Region: TEXT, Time: TIME, Version: TEXT }));
 
@@ -46,11 +58,18 @@ export const ENROLLMENT_REQUEST = named(
   objectOf(
     { CSR, Name: TEXT, Role: ROLE, Token: TEXT },
     {
-      Addresses: listOf(described('An IP address or DNS name of a server; ignored for clients.')),
-      NodeID: described('Of a client that joins again, so that it can keep its name.'),
+      Addresses: listOf(described(TEXT, 'An IP address or DNS name of a server; ignored for clients.')),
+      NodeID: described(TEXT, 'Of a client that joins again, so that it can keep its name.'),
     },
   ),
 );
+
+const SERVER = computed<ServerMember>('EnrollmentServer')({
+  GossipAddress: field(TEXT, ({ member }) => joinHostPort(member.address, member.port)),
+  Name: field(TEXT, ({ member }) => member.name),
+  RPCAddress: field(TEXT, ({ clientAddress }) => clientAddress),
+});
+export const encodeServer = encoderOf(SERVER);
 
 export const ENROLLMENT = named(
   'Enrollment',
@@ -62,13 +81,13 @@ export const ENROLLMENT = named(
       Datacenter: TEXT,
       Region: TEXT,
       Role: ROLE,
-      Servers: listOf(named('EnrollmentServer', objectOf({ GossipAddress: TEXT, Name: TEXT, RPCAddress: TEXT }))),
+      Servers: listOf(SERVER),
     },
     {
       CAKey: TEXT,
       CertificateTTL: TEXT,
       GossipKeys: listOf(TEXT),
-      IntroductionToken: described('Admits a client with this name to the pool of the join token.'),
+      IntroductionToken: described(TEXT, 'Admits a client with this name to the pool of the join token.'),
       IntroductionEnforcement: TEXT,
       NodePool: TEXT,
       SingleServer: FLAG,

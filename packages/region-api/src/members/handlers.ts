@@ -1,5 +1,5 @@
-import { encodeMember, JsonSnapshot, msToNanoseconds } from '@steppe/domain';
-import type { KeyringReply, Membership, SuspicionRecord } from '@steppe/gossip';
+import { JsonSnapshot } from '@steppe/domain';
+import type { Membership } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json } from '@steppe/http';
 import { whenReady } from '@steppe/http/internal';
@@ -10,6 +10,7 @@ import { readOptions } from '../shared/read-options.js';
 import type { MEMBERS_API } from './contract.js';
 import { KEY_BODY, KEY_CHANGES } from './contract.js';
 import { memberError } from './errors.js';
+import { encodeGossip, encodeKeyring, encodeMembers } from './schemas.js';
 
 const ANONYMOUS_JOIN = 'anonymous server join is deprecated and will be removed in a future version of Nomad';
 
@@ -56,23 +57,25 @@ export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
     const node = this.#memberName(parameters.node);
     const pool = this.#deps.membership;
     const members = pool.members().filter(({ name }) => node === '' || name === node);
-    return json({
-      HealthScore: Number(pool.stats()['health_score']),
-      Members: members.map(({ name, status }) => ({
-        Name: name,
-        RTT: encodeRtt(pool.rttMs(name)),
-        Status: status,
-        Suspicions: pool.suspicions(name).map(encodeSuspicion),
-      })),
-    });
+    return json(
+      encodeGossip({
+        healthScore: Number(pool.stats()['health_score']),
+        members: members.map(({ name, status }) => ({
+          name,
+          status,
+          rttMs: pool.rttMs(name),
+          suspicions: pool.suspicions(name),
+        })),
+      }),
+    );
   }
 
   async keyring(request: ApiRequest<{ readonly operation: string }>): Promise<Reply> {
     const keyring = this.#deps.membership.keyring();
     const { operation } = request.parameters;
-    if (operation === 'list') return keyringReply(await keyring.list());
+    if (operation === 'list') return json(encodeKeyring(await keyring.list()));
     if (!isChange(operation)) throw memberError('KEYRING_OPERATION_UNKNOWN');
-    return keyringReply(await keyring[operation](await KEY_BODY.read(request)));
+    return json(encodeKeyring(await keyring[operation](await KEY_BODY.read(request))));
   }
 
   /** Adds the region of this server to a name that lacks it. */
@@ -86,38 +89,11 @@ export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
   #encode(view: MembersView): JsonSnapshot {
     const known = this.#encoded.get(view);
     if (known !== undefined) return known;
-    const snapshot = new JsonSnapshot({
-      Members: view.members.map(encodeMember),
-      ServerDC: view.serverDatacenter,
-      ServerName: view.serverName,
-      ServerRegion: view.serverRegion,
-    });
+    const snapshot = new JsonSnapshot(encodeMembers(view));
     this.#encoded.set(view, snapshot);
     return snapshot;
   }
 }
 
-/** Nanoseconds, like all durations of the API; `null` if unknown. */
-const encodeRtt = (ms: number | undefined) => (ms === undefined ? null : msToNanoseconds(ms));
-
-const encodeSuspicion = ({ accusers, incarnation, outcome, since, endedAt }: SuspicionRecord) => ({
-  Accusers: accusers.map(({ name, at }) => ({ At: new Date(at).toISOString(), Name: name })),
-  EndedAt: endedAt === undefined ? null : new Date(endedAt).toISOString(),
-  Incarnation: incarnation,
-  Outcome: outcome,
-  Since: new Date(since).toISOString(),
-});
-
 const isChange = (operation: string): operation is (typeof KEY_CHANGES)[number] =>
   KEY_CHANGES.some((change) => change === operation);
-
-/** The keys are in plain text. */
-function keyringReply({ keys, primaryKeys, messages, numNodes }: KeyringReply): Reply {
-  return json({
-    Keys: Object.fromEntries(keys),
-    Messages: Object.fromEntries(messages),
-    NumNodes: numNodes,
-    // Differs from Nomad: lists also include the primary keys, which show the progress of a rotation.
-    ...(primaryKeys.size === 0 ? {} : { PrimaryKeys: Object.fromEntries(primaryKeys) }),
-  });
-}

@@ -2,8 +2,8 @@ import { encodeNode } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { NodeAvailability, NodeChange, StateReads } from '@steppe/region';
-import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
+import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
@@ -22,6 +22,7 @@ import { nodeCounts } from './node-counts.js';
 import type { NodeStubOptions } from './node-stub.js';
 import { nodeStub } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
+import { encodeNodeChange } from './schemas.js';
 
 interface NodeHandlersDeps {
   readonly view: ClusterView;
@@ -104,14 +105,6 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
 const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? '';
 
 /** The reply to every change of a node. */
-function nodeChanged({ index, value: evaluations }: NodeChange): Reply {
-  return json(
-    {
-      EvalCreateIndex: evaluations.length === 0 ? 0 : index,
-      EvalIDs: evaluations.length === 0 ? null : evaluations.map(({ id }) => id),
-      Index: index,
-      NodeModifyIndex: index,
-    },
-    { 'X-Nomad-Index': `${index}` },
-  );
+function nodeChanged(change: NodeChange): Reply {
+  return json(encodeNodeChange(change), { 'X-Nomad-Index': `${change.index}` });
 }

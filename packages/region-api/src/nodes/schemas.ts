@@ -1,6 +1,7 @@
-import { NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
+import { computed, encoderOf, field, NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
 import type { JsonSchema } from '@steppe/http/schema';
 import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT } from '@steppe/http/schema';
+import type { NodeChange } from '@steppe/region';
 
 export const NODE_STUB: JsonSchema = NODE_STUB_JSON;
 export const NODE: JsonSchema = NODE_JSON;
@@ -17,15 +18,13 @@ export const NODE_COUNT = named(
 );
 
 /** The reply to every change of a node. */
-export const NODE_CHANGED = named(
-  'NodeChange',
-  objectOf({
-    EvalCreateIndex: INTEGER,
-    EvalIDs: orNull(listOf(TEXT)),
-    Index: INTEGER,
-    NodeModifyIndex: INTEGER,
-  }),
-);
+export const NODE_CHANGED = computed<NodeChange>('NodeChange')({
+  EvalCreateIndex: field(INTEGER, ({ index, value }) => (value.length === 0 ? 0 : index)),
+  EvalIDs: field(orNull(listOf(TEXT)), ({ value }) => (value.length === 0 ? null : value.map(({ id }) => id))),
+  Index: field(INTEGER, ({ index }) => index),
+  NodeModifyIndex: field(INTEGER, ({ index }) => index),
+});
+export const encodeNodeChange = encoderOf(NODE_CHANGED);
 
 export const ELIGIBILITY_REQUEST = named(
   'NodeEligibilityRequest',

@@ -6,6 +6,7 @@ import { SIGNING_KEYS } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import type { ROOT_KEYS_API } from './contract.js';
 import { rootKeyError } from './errors.js';
+import { encodeOidcConfiguration, encodeRootKey } from './schemas.js';
 
 interface RootKeyHandlersDeps {
   readonly state: StateStore;
@@ -35,18 +36,12 @@ export class RootKeyHandlers implements HandlersOf<typeof ROOT_KEYS_API> {
   readOidcConfiguration(): Reply {
     const { issuer } = this.#deps;
     if (issuer === '') throw rootKeyError('OIDC_DISABLED');
-    return json({
-      id_token_signing_alg_values_supported: ['RS256'],
-      issuer,
-      jwks_uri: `${issuer.replace(/\/$/, '')}/.well-known/jwks.json`,
-      response_types_supported: ['code'],
-      subject_types_supported: ['public'],
-    });
+    return json(encodeOidcConfiguration(issuer));
   }
 
   list(): Reply {
     const snapshot = this.#deps.state.snapshot();
-    return json(snapshot.rows(SIGNING_KEYS).map(meta), {
+    return json(snapshot.rows(SIGNING_KEYS).map(encodeRootKey), {
       'X-Nomad-Index': `${snapshot.tableIndex(SIGNING_KEYS)}`,
       'X-Nomad-KnownLeader': 'true',
       'X-Nomad-LastContact': '0',
@@ -55,7 +50,7 @@ export class RootKeyHandlers implements HandlersOf<typeof ROOT_KEYS_API> {
 
   async rotate({ parameters }: ApiRequest<RotateParameters>): Promise<Reply> {
     const { index, value } = await this.#deps.keys.rotate(parameters);
-    return json({ Index: index, Key: meta(value) }, { 'X-Nomad-Index': `${index}` });
+    return json({ Index: index, Key: encodeRootKey(value) }, { 'X-Nomad-Index': `${index}` });
   }
 
   async delete({ path, parameters }: ApiRequest<{ readonly force: boolean }>): Promise<Reply> {
@@ -65,14 +60,3 @@ export class RootKeyHandlers implements HandlersOf<typeof ROOT_KEYS_API> {
 }
 
 const publicKey = ({ id, algorithm, publicKey: key }: SigningKey) => ({ ...key, alg: algorithm, kid: id, use: 'sig' });
-
-const meta = ({ id, state, createTimeMs, publishTimeMs = 0, createIndex, modifyIndex }: SigningKey) => ({
-  // Nomad reports only the algorithm that encrypts variables.
-  Algorithm: 'aes256-gcm',
-  CreateIndex: createIndex,
-  CreateTime: createTimeMs * 1_000_000,
-  KeyID: id,
-  ModifyIndex: modifyIndex,
-  PublishTime: publishTimeMs * 1_000_000,
-  State: state,
-});

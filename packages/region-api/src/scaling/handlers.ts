@@ -15,6 +15,7 @@ import { ofJob } from '../shared/watch-targets.js';
 import type { SCALING_API } from './contract.js';
 import { LIST_POLICIES, READ_POLICY } from './contract.js';
 import { scalingError } from './errors.js';
+import { encodePolicyStub } from './schemas.js';
 
 interface ScalingHandlersDeps {
   readonly reads: StateReads;
@@ -46,7 +47,7 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
         (type === '' || policy.type === type),
       view: encodePolicy,
     });
-    return jsonList(request, read, shownAs(page, encodeStub));
+    return jsonList(request, read, shownAs(page, encodePolicyStub));
   }
 
   async read(request: ApiRequest): Promise<Reply> {
@@ -66,12 +67,3 @@ function encodePolicy(policy: ScalingPolicy): object {
   const { Namespace: _, ...shown } = SCALING_WIRE.encode(policy);
   return shown;
 }
-
-const encodeStub = ({ id, enabled, type, target, createIndex, modifyIndex }: ScalingPolicy) => ({
-  ID: id,
-  Enabled: enabled,
-  Type: type,
-  Target: target,
-  CreateIndex: createIndex,
-  ModifyIndex: modifyIndex,
-});

@@ -1,6 +1,6 @@
 import { oneOf } from '@steppe/http/schema';
 
-export const JOB_STATUS = oneOf('pending', 'running', 'dead');
+export const JOB_STATUS = oneOf<string>('pending', 'running', 'dead');
 export const CLIENT_STATUS = oneOf('pending', 'running', 'complete', 'failed', 'lost', 'unknown');
 export const DEPLOYMENT_STATUS = oneOf(
   'running',

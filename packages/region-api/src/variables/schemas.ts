@@ -1,17 +1,13 @@
 import { VARIABLE_WIRE } from '@steppe/domain';
-import { accepted, INTEGER, mapOf, named, objectOf, TEXT, UNIX_TIME } from '@steppe/http/schema';
+import { LOCK_WIRE } from '@steppe/domain/internal';
+import { accepted, mapOf, TEXT, withFields, withoutFields, written } from '@steppe/http/schema';
 
-const LOCK = named('VariableLock', objectOf({ ID: TEXT, LockDelay: TEXT, TTL: TEXT }));
-const FIELDS = {
-  CreateIndex: INTEGER,
-  CreateTime: UNIX_TIME,
-  ModifyIndex: INTEGER,
-  ModifyTime: UNIX_TIME,
-  Namespace: TEXT,
-  Path: TEXT,
-};
+const LOCK = { Lock: written(LOCK_WIRE) };
 
 /** Only callers with a management token see locks. */
-export const VARIABLE_METADATA = named('VariableMetadata', objectOf(FIELDS, { Lock: LOCK }));
-export const VARIABLE = named('Variable', objectOf(FIELDS, { Items: mapOf(TEXT), Lock: LOCK }));
+export const VARIABLE_METADATA = written(VARIABLE_WIRE, (schema) =>
+  withFields('VariableMetadata', {}, LOCK)(withoutFields('', 'Items')(schema)),
+);
+
+export const VARIABLE = written(VARIABLE_WIRE, withFields('Variable', {}, { ...LOCK, Items: mapOf(TEXT) }));
 export const VARIABLE_INPUT = accepted(VARIABLE_WIRE);

@@ -1,11 +1,11 @@
-import type { ClientRuntime, ContainerReadings, TaskLoad } from '@steppe/client';
+import type { ClientRuntime } from '@steppe/client';
 import type { CheckResult } from '@steppe/domain';
 import { CHECK_RESULT_WIRE } from '@steppe/domain';
 import type { HttpRouteContribution, PathParameters, Query } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import { checkedLater } from '@steppe/http/internal';
 import { INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
-import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
+import { ALLOCATION_USAGE, encodeAllocationUsage } from '../schemas/allocation-usage.js';
 import { RESTART_BODY, SIGNAL_BODY } from './allocation-requests.js';
 import { ALLOCATION_NODE, allocationPermission, allocationTarget, READ_JOB } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
@@ -41,13 +41,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           const { id } = await requireAllocation(client(), request, READ_JOB);
           const { atMs, tasks: all } = await client().usage(id);
           const loads = Object.entries(all).filter(([name]) => task === '' || name === task);
-          const timestamp = atMs * 1_000_000;
-          const tasks = loads.map(([name, load]) => [name, encodeTask(load, timestamp)] as const);
-          return json({
-            ResourceUsage: encodeUsage(sum(loads.map(([, load]) => load))),
-            Tasks: Object.fromEntries(tasks),
-            Timestamp: timestamp,
-          });
+          return json(encodeAllocationUsage({ atMs, loads }));
         },
       }),
       ...['/v1/client/allocation/:id/checks', '/v1/allocation/:id/checks'].map((path) =>
@@ -119,65 +113,6 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
 /** The write result that clients expect, with index 0 because the region's state has not changed. */
 const NOTHING_WRITTEN = { Index: 0 };
 const WRITTEN = objectOf({ Index: INTEGER });
-
-type Usage = Pick<TaskLoad, 'memoryBytes' | 'userMs' | 'systemMs' | 'cpuPercent' | 'cpuTicks'>;
-
-const encodeTask = (usage: TaskLoad, timestamp: number) => ({
-  Pids: Object.fromEntries(usage.pids.map((pid) => [`${pid}`, null])),
-  ResourceUsage: encodeUsage(usage),
-  Timestamp: timestamp,
-});
-
-const encodeUsage = ({
-  memoryBytes,
-  userMs,
-  systemMs,
-  cpuPercent,
-  cpuTicks,
-  container,
-}: Usage & Pick<TaskLoad, 'container'>) => ({
-  CpuStats: {
-    Measured:
-      container === undefined ? ['System Mode', 'User Mode'] : ['Throttled Periods', 'Throttled Time', 'Percent'],
-    Percent: cpuPercent,
-    SystemMode: systemMs,
-    ThrottledPeriods: container?.throttledPeriods ?? 0,
-    ThrottledTime: container?.throttledTimeNs ?? 0,
-    TotalTicks: cpuTicks,
-    UserMode: userMs,
-  },
-  DeviceStats: [],
-  MemoryStats: {
-    Cache: container?.cacheBytes ?? 0,
-    KernelMaxUsage: 0,
-    KernelUsage: 0,
-    ...(container?.mappedFileBytes === undefined ? {} : { MappedFile: container.mappedFileBytes }),
-    MaxUsage: container?.maxUsageBytes ?? 0,
-    Measured: container === undefined ? ['RSS'] : measuredMemory(container),
-    RSS: container === undefined ? memoryBytes : (container.rssBytes ?? 0),
-    Swap: container?.swapBytes ?? 0,
-    Usage: container?.usageBytes ?? memoryBytes,
-  },
-});
-
-const measuredMemory = ({ rssBytes, cacheBytes, swapBytes, maxUsageBytes }: ContainerReadings): readonly string[] => [
-  ...(rssBytes === undefined ? [] : ['RSS']),
-  ...(cacheBytes === undefined ? [] : ['Cache']),
-  ...(swapBytes === undefined ? [] : ['Swap']),
-  'Usage',
-  ...(maxUsageBytes === undefined ? [] : ['Max Usage']),
-];
-
-const sum = (all: readonly TaskLoad[]): Usage => ({
-  memoryBytes: total(all, 'memoryBytes'),
-  userMs: total(all, 'userMs'),
-  systemMs: total(all, 'systemMs'),
-  cpuPercent: total(all, 'cpuPercent'),
-  cpuTicks: total(all, 'cpuTicks'),
-});
-
-const total = (all: readonly TaskLoad[], field: keyof Usage): number =>
-  all.reduce((sumSoFar, load) => sumSoFar + load[field], 0);
 
 /** A check without a task or an HTTP status leaves these out. */
 const encodeCheck = (result: CheckResult): object =>

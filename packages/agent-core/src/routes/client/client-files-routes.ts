@@ -1,5 +1,5 @@
-import type { AllocFile, AllocFiles, ClientRuntime } from '@steppe/client';
-import { encodeTimestamp, isSteppeError } from '@steppe/domain';
+import type { AllocFiles, ClientRuntime } from '@steppe/client';
+import { isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import type { Permission } from '@steppe/http/internal';
@@ -7,11 +7,11 @@ import { checkedLater, flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { agentError } from '../errors.js';
-import { FILE_INFO } from '../schemas/allocation-usage.js';
+import { encodeFileInfo, FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';
 import { allocationPermission } from './allocation-target.js';
-import { requireAllocation } from './require-allocation.js';
 import { byteStream, followed } from './file-stream.js';
+import { requireAllocation } from './require-allocation.js';
 
 export interface ClientFilesRoutesDeps {
   readonly client: () => ClientRuntime;
@@ -153,7 +153,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
           const files = await this.#require(request, READ_FS);
-          return json(encodeInfo(await files.stat(request.parameters.path)));
+          return json(encodeFileInfo(await files.stat(request.parameters.path)));
         },
       }),
       defineRoute({
@@ -165,7 +165,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         parameters: (query, path) => ({ ...allocationTarget(path), path: query.get('path') || '/' }),
         handle: async (request) => {
           const files = await this.#require(request, READ_FS);
-          return json((await files.list(request.parameters.path)).map(encodeInfo));
+          return json((await files.list(request.parameters.path)).map(encodeFileInfo));
         },
       }),
     ];
@@ -221,12 +221,3 @@ function limitParameter(query: Query): { readonly limit?: number } {
   if (/^(-\d{1,15}|0*)$/.test(query.get('limit'))) return {};
   return { limit: countParameter(query, 'limit') };
 }
-
-const encodeInfo = ({ name, isFolder, sizeBytes, mode, modifiedAtMs, contentType }: AllocFile) => ({
-  ...(contentType === undefined ? {} : { ContentType: contentType }),
-  FileMode: mode,
-  IsDir: isFolder,
-  ModTime: encodeTimestamp(modifiedAtMs),
-  Name: name,
-  Size: sizeBytes,
-});

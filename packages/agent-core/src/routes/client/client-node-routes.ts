@@ -1,7 +1,7 @@
-import type { ClientRuntime, CpuLoad, FileSystemUsage, HostUsage } from '@steppe/client';
+import type { ClientRuntime } from '@steppe/client';
 import type { HttpRouteContribution } from '@steppe/http';
 import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE } from '@steppe/http';
-import { NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
+import { encodeHostUsage, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
 import { nodeIdentityRoutes } from './node-identity-routes.js';
 import { nodeMetadataRoutes } from './node-metadata-routes.js';
 import { NODE_ID, parameters, TARGET_NODE } from './node-target.js';
@@ -27,7 +27,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         acl: NODE_READ,
         parameters,
         answeredBy: TARGET_NODE,
-        handle: async () => json(encodeHost(await requireClient().hostUsage())),
+        handle: async () => json(encodeHostUsage(await requireClient().hostUsage())),
       }),
       ...nodeMetadataRoutes(requireClient),
       ...nodeIdentityRoutes(client),
@@ -61,37 +61,3 @@ export class ClientNodeRoutes implements HttpRouteContribution {
     ];
   }
 }
-
-const encodeHost = ({ atMs, uptimeSeconds, memory, cpus, cpuTicksUsed, disks, allocDisk }: HostUsage) => ({
-  AllocDirStats: encodeDisk(allocDisk),
-  CPU: cpus.map(encodeCpu),
-  CPUTicksConsumed: cpuTicksUsed,
-  DeviceStats: [],
-  DiskStats: disks.map(encodeDisk),
-  Memory: {
-    Available: memory.availableBytes,
-    Free: memory.freeBytes,
-    Total: memory.totalBytes,
-    Used: memory.usedBytes,
-  },
-  Timestamp: atMs * 1_000_000,
-  Uptime: uptimeSeconds,
-});
-
-const encodeCpu = ({ name, userPercent, systemPercent, idlePercent }: CpuLoad) => ({
-  CPU: name,
-  Idle: idlePercent,
-  System: systemPercent,
-  Total: 100 - idlePercent,
-  User: userPercent,
-});
-
-const encodeDisk = (disk: FileSystemUsage) => ({
-  Available: disk.availableBytes,
-  Device: disk.device,
-  InodesUsedPercent: disk.inodesUsedPercent,
-  Mountpoint: disk.mountpoint,
-  Size: disk.sizeBytes,
-  Used: disk.usedBytes,
-  UsedPercent: disk.usedPercent,
-});

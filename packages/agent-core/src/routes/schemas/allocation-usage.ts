@@ -1,71 +1,90 @@
-import { DECIMAL, INTEGER, listOf, mapOf, named, objectOf, TEXT, TIME } from '@steppe/http/schema';
+import type { AllocFile, ContainerReadings, TaskLoad } from '@steppe/client';
+import { computed, described, encoderOf, field, nested, optionalField } from '@steppe/domain/internal';
+import { ANYTHING, DECIMAL, FLAG, INTEGER, listOf, mapOf, orNull, TEXT, TIME, UNIX_TIME } from '@steppe/http/schema';
 
-const USAGE = named(
-  'ResourceUsage',
-  objectOf({
-    CpuStats: named(
-      'CpuStats',
-      objectOf({
-        Measured: listOf(TEXT),
-        Percent: DECIMAL,
-        SystemMode: DECIMAL,
-        ThrottledPeriods: INTEGER,
-        ThrottledTime: INTEGER,
-        TotalTicks: DECIMAL,
-        UserMode: DECIMAL,
-      }),
-    ),
-    DeviceStats: { type: ['array', 'null'], items: {}, description: 'Always empty.' },
-    MemoryStats: named(
-      'MemoryStats',
-      objectOf(
-        {
-          Cache: INTEGER,
-          KernelMaxUsage: INTEGER,
-          KernelUsage: INTEGER,
-          MaxUsage: INTEGER,
-          Measured: listOf(TEXT),
-          RSS: INTEGER,
-          Swap: INTEGER,
-          Usage: INTEGER,
-        },
-        { MappedFile: INTEGER },
-      ),
-    ),
-  }),
-);
+type Summable = 'memoryBytes' | 'userMs' | 'systemMs' | 'cpuPercent' | 'cpuTicks';
+type Usage = Pick<TaskLoad, Summable | 'container'>;
 
-const TIMESTAMP = { type: 'integer', format: 'int64', description: 'Unix time in nanoseconds.' };
+const CPU = computed<Usage>('CpuStats')({
+  Measured: field(listOf(TEXT), ({ container }) =>
+    container === undefined ? ['System Mode', 'User Mode'] : ['Throttled Periods', 'Throttled Time', 'Percent'],
+  ),
+  Percent: field(DECIMAL, ({ cpuPercent }) => cpuPercent),
+  SystemMode: field(DECIMAL, ({ systemMs }) => systemMs),
+  ThrottledPeriods: field(INTEGER, ({ container }) => container?.throttledPeriods ?? 0),
+  ThrottledTime: field(INTEGER, ({ container }) => container?.throttledTimeNs ?? 0),
+  TotalTicks: field(DECIMAL, ({ cpuTicks }) => cpuTicks),
+  UserMode: field(DECIMAL, ({ userMs }) => userMs),
+});
 
-export const ALLOCATION_USAGE = named(
-  'AllocResourceUsage',
-  objectOf({
-    ResourceUsage: USAGE,
-    Tasks: mapOf(
-      named(
-        'TaskResourceUsage',
-        objectOf({
-          Pids: { type: 'object', additionalProperties: { type: 'null' }, description: 'Process ids as keys.' },
-          ResourceUsage: USAGE,
-          Timestamp: TIMESTAMP,
-        }),
-      ),
-    ),
-    Timestamp: TIMESTAMP,
-  }),
-);
+const measuredMemory = ({ rssBytes, cacheBytes, swapBytes, maxUsageBytes }: ContainerReadings): readonly string[] => [
+  ...(rssBytes === undefined ? [] : ['RSS']),
+  ...(cacheBytes === undefined ? [] : ['Cache']),
+  ...(swapBytes === undefined ? [] : ['Swap']),
+  'Usage',
+  ...(maxUsageBytes === undefined ? [] : ['Max Usage']),
+];
+
+const MEMORY = computed<Usage>('MemoryStats')({
+  Cache: field(INTEGER, ({ container }) => container?.cacheBytes ?? 0),
+  KernelMaxUsage: field(INTEGER, () => 0),
+  KernelUsage: field(INTEGER, () => 0),
+  MappedFile: optionalField(INTEGER, ({ container }) => container?.mappedFileBytes),
+  MaxUsage: field(INTEGER, ({ container }) => container?.maxUsageBytes ?? 0),
+  Measured: field(listOf(TEXT), ({ container }) => (container === undefined ? ['RSS'] : measuredMemory(container))),
+  RSS: field(INTEGER, ({ container, memoryBytes }) =>
+    container === undefined ? memoryBytes : (container.rssBytes ?? 0),
+  ),
+  Swap: field(INTEGER, ({ container }) => container?.swapBytes ?? 0),
+  Usage: field(INTEGER, ({ container, memoryBytes }) => container?.usageBytes ?? memoryBytes),
+});
+
+const USAGE = computed<Usage>('ResourceUsage')({
+  CpuStats: nested(CPU),
+  DeviceStats: field(described(orNull(listOf(ANYTHING)), 'Always empty.'), () => []),
+  MemoryStats: nested(MEMORY),
+});
+
+const PIDS = described(mapOf<null>({ type: 'null' }), 'Process ids as keys.');
+
+const TASK_USAGE = computed<{ readonly atMs: number; readonly load: TaskLoad }>('TaskResourceUsage')({
+  Pids: field(PIDS, ({ load }) => Object.fromEntries(load.pids.map((pid) => [`${pid}`, null]))),
+  ResourceUsage: field(USAGE, ({ load }) => load),
+  Timestamp: field(UNIX_TIME, ({ atMs }) => atMs * 1_000_000),
+});
+
+const sum = (all: readonly TaskLoad[]): Usage => ({
+  memoryBytes: total(all, 'memoryBytes'),
+  userMs: total(all, 'userMs'),
+  systemMs: total(all, 'systemMs'),
+  cpuPercent: total(all, 'cpuPercent'),
+  cpuTicks: total(all, 'cpuTicks'),
+});
+
+const total = (all: readonly TaskLoad[], key: Summable): number =>
+  all.reduce((sumSoFar, load) => sumSoFar + load[key], 0);
+
+interface TaskLoads {
+  readonly atMs: number;
+  readonly loads: readonly (readonly [task: string, load: TaskLoad])[];
+}
+
+export const ALLOCATION_USAGE = computed<TaskLoads>('AllocResourceUsage')({
+  ResourceUsage: field(USAGE, ({ loads }) => sum(loads.map(([, load]) => load))),
+  Tasks: field(mapOf(TASK_USAGE), ({ atMs, loads }) =>
+    Object.fromEntries(loads.map(([task, load]) => [task, { atMs, load }])),
+  ),
+  Timestamp: field(UNIX_TIME, ({ atMs }) => atMs * 1_000_000),
+});
+export const encodeAllocationUsage = encoderOf(ALLOCATION_USAGE);
 
 /** A file or directory of an allocation. */
-export const FILE_INFO = named(
-  'AllocFileInfo',
-  objectOf(
-    {
-      FileMode: { type: 'string', description: 'As `ls` shows it, such as `-rw-r--r--`.' },
-      IsDir: { type: 'boolean' },
-      ModTime: TIME,
-      Name: TEXT,
-      Size: INTEGER,
-    },
-    { ContentType: TEXT },
-  ),
-);
+export const FILE_INFO = computed<AllocFile>('AllocFileInfo')({
+  ContentType: optionalField(TEXT, (file) => file.contentType),
+  FileMode: field(described(TEXT, 'As `ls` shows it, such as `-rw-r--r--`.'), (file) => file.mode),
+  IsDir: field(FLAG, (file) => file.isFolder),
+  ModTime: field(TIME, (file) => file.modifiedAtMs),
+  Name: field(TEXT, (file) => file.name),
+  Size: field(INTEGER, (file) => file.sizeBytes),
+});
+export const encodeFileInfo = encoderOf(FILE_INFO);

@@ -1,33 +1,55 @@
-import { DECIMAL, FLAG, INTEGER, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
+import type { CpuLoad, FileSystemUsage, HostUsage } from '@steppe/client';
+import { computed, described, encoderOf, field } from '@steppe/domain/internal';
+import {
+  ANYTHING,
+  DECIMAL,
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  named,
+  objectOf,
+  orNull,
+  TEXT,
+  UNIX_TIME,
+} from '@steppe/http/schema';
 
-const DISK = named(
-  'HostDiskStats',
-  objectOf({
-    Available: INTEGER,
-    Device: TEXT,
-    InodesUsedPercent: DECIMAL,
-    Mountpoint: TEXT,
-    Size: INTEGER,
-    Used: INTEGER,
-    UsedPercent: DECIMAL,
-  }),
-);
+const DISK = computed<FileSystemUsage>('HostDiskStats')({
+  Available: field(INTEGER, (disk) => disk.availableBytes),
+  Device: field(TEXT, (disk) => disk.device),
+  InodesUsedPercent: field(DECIMAL, (disk) => disk.inodesUsedPercent),
+  Mountpoint: field(TEXT, (disk) => disk.mountpoint),
+  Size: field(INTEGER, (disk) => disk.sizeBytes),
+  Used: field(INTEGER, (disk) => disk.usedBytes),
+  UsedPercent: field(DECIMAL, (disk) => disk.usedPercent),
+});
 
-export const NODE_USAGE = named(
-  'HostStats',
-  objectOf({
-    AllocDirStats: DISK,
-    CPU: listOf(
-      named('HostCPUStats', objectOf({ CPU: TEXT, Idle: DECIMAL, System: DECIMAL, Total: DECIMAL, User: DECIMAL })),
-    ),
-    CPUTicksConsumed: DECIMAL,
-    DeviceStats: { type: 'array', items: {}, description: 'Always empty.' },
-    DiskStats: listOf(DISK),
-    Memory: named('HostMemoryStats', objectOf({ Available: INTEGER, Free: INTEGER, Total: INTEGER, Used: INTEGER })),
-    Timestamp: { type: 'integer', format: 'int64', description: 'Unix time in nanoseconds.' },
-    Uptime: { type: 'integer', description: 'Seconds.' },
-  }),
-);
+const CPU = computed<CpuLoad>('HostCPUStats')({
+  CPU: field(TEXT, (cpu) => cpu.name),
+  Idle: field(DECIMAL, (cpu) => cpu.idlePercent),
+  System: field(DECIMAL, (cpu) => cpu.systemPercent),
+  Total: field(DECIMAL, (cpu) => 100 - cpu.idlePercent),
+  User: field(DECIMAL, (cpu) => cpu.userPercent),
+});
+
+const MEMORY = computed<HostUsage['memory']>('HostMemoryStats')({
+  Available: field(INTEGER, (memory) => memory.availableBytes),
+  Free: field(INTEGER, (memory) => memory.freeBytes),
+  Total: field(INTEGER, (memory) => memory.totalBytes),
+  Used: field(INTEGER, (memory) => memory.usedBytes),
+});
+
+export const NODE_USAGE = computed<HostUsage>('HostStats')({
+  AllocDirStats: field(DISK, (host) => host.allocDisk),
+  CPU: field(listOf(CPU), (host) => host.cpus),
+  CPUTicksConsumed: field(DECIMAL, (host) => host.cpuTicksUsed),
+  DeviceStats: field(described(listOf(ANYTHING), 'Always empty.'), () => []),
+  DiskStats: field(listOf(DISK), (host) => host.disks),
+  Memory: field(MEMORY, (host) => host.memory),
+  Timestamp: field(UNIX_TIME, (host) => host.atMs * 1_000_000),
+  Uptime: field(described(INTEGER, 'Seconds.'), (host) => host.uptimeSeconds),
+});
+export const encodeHostUsage = encoderOf(NODE_USAGE);
 
 export const NODE_METADATA = named(
   'NodeMetaResponse',
