@@ -25,7 +25,7 @@ export class Responder {
     this.#deps = deps;
   }
 
-  /** @returns `undefined` for a message that is no query */
+  /** @returns `undefined` for a message that is not a query */
   async respond(message: Buffer, client: Client): Promise<Buffer | undefined> {
     const { zone, tasks, metrics } = this.#deps;
     const query = decodeQuery(message);

@@ -25,5 +25,5 @@ const EXPECTED = [
   /^\{("client":\{"ok":\w+,"message":"[^"]*"\},?)?("server":\{"ok":\w+,"message":"[^"]*"\})?\}$/,
 ];
 
-/** Whether a response with a status of 500 or more is no fault of the agent. */
+/** Whether a response with a status of 500 or more is not the agent's fault. */
 export const isExpectedError = (text: string): boolean => EXPECTED.some((pattern) => pattern.test(text));

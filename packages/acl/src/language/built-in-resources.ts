@@ -16,7 +16,7 @@ export const HOST_VOLUME: AclResource = {
 };
 
 /**
- * Validates resources whose blocks stand next to the built-in ones.
+ * Validates resources whose blocks appear beside the built-in ones.
  * @throws an `Error` that names a resource that is invalid, or whose name is taken
  */
 export function checkAddedResources(resources: readonly AclResource[]): void {

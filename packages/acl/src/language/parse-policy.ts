@@ -20,7 +20,7 @@ export interface ParsePolicyOptions {
    * ignored, as when a stored policy is used. Default false.
    */
   readonly isStrict?: boolean;
-  /** Resources whose blocks may stand next to the built-in ones. They are validated if `isStrict` is set. Default: none. */
+  /** Resources whose blocks may appear beside the built-in ones. They are validated if `isStrict` is set. Default: none. */
   readonly resources?: readonly AclResource[];
 }
 

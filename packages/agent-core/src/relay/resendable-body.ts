@@ -80,7 +80,7 @@ export class ResendableBody {
   }
 
   #closeIfDone(): void {
-    // Nobody is left to hear of a failure.
+    // No caller is left to report a failure to.
     if (this.#isReleased && this.#attempt?.isClosed === true) this.#source?.return?.().catch(() => undefined);
   }
 }

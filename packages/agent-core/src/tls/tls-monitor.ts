@@ -58,7 +58,7 @@ export class TlsMonitor implements Startable, Reloadable {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  /** Only the `tls` block can be reloaded, so the others do not stand in the way. @throws TLS_FILES_UNUSABLE */
+  /** Only the `tls` block can be reloaded, so problems in other blocks are ignored. @throws TLS_FILES_UNUSABLE */
   async check(config: AgentConfig): Promise<void> {
     const files = tlsBlocks(config).find(({ name }) => name === 'tls');
     if (files === undefined) return;
@@ -76,7 +76,7 @@ export class TlsMonitor implements Startable, Reloadable {
     this.#announce();
   }
 
-  /** Never a failure: open connections go on working, and a restart would not help. */
+  /** Never a failure: open connections keep working, and a restart would not help. */
   get health(): HealthResult {
     if (this.#watched.length === 0) return HEALTHY;
     const nowMs = this.#deps.clock.now();

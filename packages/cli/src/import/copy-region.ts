@@ -106,7 +106,7 @@ function progress(title: string, io: CliIo): (count: number) => void {
   };
 }
 
-/** Objects for which Steppe has no place. */
+/** Objects that Steppe does not support. */
 async function unsupportedObjects(nomad: NomadReader): Promise<readonly string[]> {
   const lines: string[] = [];
   const query = { ...ALL, type: 'csi' } as const;

@@ -89,7 +89,7 @@ async function revertedDeployment(
     JobVersion === version && Status === 'failed' && REVERTED.test(StatusDescription);
   if (deployment === null || version < 0) return undefined;
   if (isReverted(deployment)) return deployment;
-  // Saves the request unless that version has left a trace of trouble.
+  // Skips the request unless that version shows signs of a failure.
   const isTrace = (alloc: ListedAlloc): boolean =>
     alloc.DeploymentStatus?.Canary === true ||
     alloc.DeploymentStatus?.Healthy === false ||

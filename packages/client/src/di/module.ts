@@ -36,7 +36,7 @@ const Parts = token<RuntimeParts>('@steppe/client/Parts');
 const COMMON = { options: ClientRuntimeOptions, clock: Clock, random: Random, logger: namedLogger('client') } as const;
 
 /**
- * Binds the client runtime, its parts, fingerprinters and drivers; the assembly binds `ClientRuntimeOptions`,
+ * Binds the client runtime, its parts, fingerprinters and drivers; the application binds `ClientRuntimeOptions`,
  * `FingerprintOptions`, `RawExecOptions`, `ServerLink` and `AllocLink`.
  */
 export const clientModule = new ContainerModule(({ bind }) => {

@@ -7,19 +7,19 @@ export const ClientRuntime = token<core.ClientRuntime>('@steppe/client/ClientRun
 export type ClientRuntimeOptions = core.ClientRuntimeOptions;
 export const ClientRuntimeOptions = token<core.ClientRuntimeOptions>('@steppe/client/ClientRuntimeOptions');
 
-/** Port: calls to servers; the assembly binds it. */
+/** Port: calls to servers; the application binds it. */
 export type ServerLink = core.ServerLink;
 export const ServerLink = token<core.ServerLink>('@steppe/client/ServerLink');
 
-/** Port: allocation calls to servers; the assembly binds it. Without it, the node runs no allocations. */
+/** Port: allocation calls to servers; the application binds it. Without it, the node runs no allocations. */
 export type AllocLink = core.AllocLink;
 export const AllocLink = token<core.AllocLink>('@steppe/client/AllocLink');
 
-/** Port: volume calls to servers; the assembly may bind it. Without it, no volumes can be created on the node. */
+/** Port: volume calls to servers; the application may bind it. Without it, no volumes can be created on the node. */
 export type VolumeLink = core.VolumeLink;
 export const VolumeLink = token<core.VolumeLink>('@steppe/client/VolumeLink');
 
-/** Port: the HTTP API for the tasks of the node; the assembly binds it. */
+/** Port: the HTTP API for the tasks of the node; the application binds it. */
 export type TaskApi = core.TaskApi;
 export const TaskApi = token<core.TaskApi>('@steppe/client/TaskApi');
 
@@ -57,7 +57,7 @@ export const TaskDriver = token<core.TaskDriver>('@steppe/client/TaskDriver');
 export type AllocationHook = core.AllocationHook;
 export const AllocationHook = token<core.AllocationHook>('@steppe/client/AllocationHook');
 
-/** Options of the `raw_exec` driver; the assembly binds them. */
+/** Options of the `raw_exec` driver; the application binds them. */
 export type RawExecOptions = core.RawExecOptions;
 export const RawExecOptions = token<core.RawExecOptions>('@steppe/client/RawExecOptions');
 
@@ -65,7 +65,7 @@ export const RawExecOptions = token<core.RawExecOptions>('@steppe/client/RawExec
 export type TaskCgroups = core.TaskCgroups;
 export const TaskCgroups = token<core.TaskCgroups>('@steppe/client/TaskCgroups');
 
-/** Options of the `exec` driver; the assembly may bind them. */
+/** Options of the `exec` driver; the application may bind them. */
 export type ExecOptions = core.ExecOptions;
 export const ExecOptions = token<core.ExecOptions>('@steppe/client/ExecOptions');
 
@@ -91,7 +91,7 @@ export const DefaultNodeDriver = token<core.TaskDriver>('@steppe/client/DefaultN
 export type Fingerprinter = core.Fingerprinter;
 export const Fingerprinter = token<core.Fingerprinter>('@steppe/client/Fingerprinter');
 
-/** Options and configured overrides of the built-in fingerprinters; the assembly binds them. */
+/** Options and configured overrides of the built-in fingerprinters; the application binds them. */
 export type FingerprintOptions = core.FingerprintOptions;
 export const FingerprintOptions = token<core.FingerprintOptions>('@steppe/client/FingerprintOptions');
 

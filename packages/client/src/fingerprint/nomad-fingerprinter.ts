@@ -10,7 +10,7 @@ export interface NomadFingerprinterOptions {
   readonly httpAddress?: string;
 }
 
-/** `nomad.version`, `nomad.revision` and `unique.advertise.address`, as set by the assembly, and `nomad.service_discovery`. */
+/** `nomad.version`, `nomad.revision` and `unique.advertise.address`, as set by the application, and `nomad.service_discovery`. */
 export class NomadFingerprinter implements Fingerprinter {
   readonly name = 'nomad';
   readonly #options: NomadFingerprinterOptions;

@@ -29,7 +29,7 @@ export async function upstreamServers(local: readonly string[], files: NodeFiles
   return [];
 }
 
-/** Servers for a single domain or on another port are no plain addresses, and so do not count as reachable. */
+/** Servers for a single domain or on another port are not plain addresses, and so do not count as reachable. */
 async function dnsmasqServers({ read, list }: NodeFiles): Promise<readonly string[]> {
   const names = ((await list?.(DNSMASQ_DIRECTORY).catch(() => [])) ?? []).filter(
     (name) => !/^\.|~$|\.dpkg-/.test(name),

@@ -70,7 +70,7 @@ export class RollingRestart implements AttachedHook {
     return stored;
   }
 
-  /** Resumes what an earlier agent has left. */
+  /** Resumes the restarts that an earlier agent left pending. */
   async prepare(): Promise<void> {
     void this.#run();
   }

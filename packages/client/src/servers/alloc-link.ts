@@ -12,7 +12,7 @@ import type { ServerCallOptions } from './server-link.js';
 import type { SlotLink } from './slot-link.js';
 
 /**
- * Port: allocation calls from a node to servers, provided by the assembly. As with {@link ServerLink}, every call must
+ * Port: allocation calls from a node to servers, provided by the application. As with {@link ServerLink}, every call must
  * settle, and error messages are the server's own.
  */
 export interface AllocLink {

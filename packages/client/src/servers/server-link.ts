@@ -9,7 +9,7 @@ export interface ServerCallOptions {
 }
 
 /**
- * Port: calls to servers, provided by the assembly. Every call must settle: the implementation sets its own deadline
+ * Port: calls to servers, provided by the application. Every call must settle: the implementation sets its own deadline
  * and respects the signal. If a server replies with an error, the message is passed on unchanged, because callers look
  * for `node not found` and `No cluster leader` in it.
  */

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-/** Port: the HTTP API of the region for the tasks of this node, provided by the assembly. */
+/** Port: the HTTP API of the region for the tasks of this node, provided by the application. */
 export interface TaskApi {
   /**
    * Serves a GET request, as any agent would. Rejects with system errors, or when the signal aborts.

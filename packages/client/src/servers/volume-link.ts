@@ -2,7 +2,7 @@ import type { NodeCredentials, NodeVolumes, VolumeReport, VolumesQuery } from '@
 import type { ServerCallOptions } from './server-link.js';
 
 /**
- * Port: volume calls from a node to servers, provided by the assembly. As with {@link ServerLink}, every call must
+ * Port: volume calls from a node to servers, provided by the application. As with {@link ServerLink}, every call must
  * settle, and error messages are the server's own.
  */
 export interface VolumeLink {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 /**
  * Paths that start with `start`; directories end in a slash. Hidden files only appear when their dot has been typed.
- * @param home - directory for which a leading `~/` stands
+ * @param home - directory that a leading `~/` expands to
  */
 export function fileNames(
   start: string,

@@ -18,7 +18,7 @@ const TLS_ADVICE: readonly (readonly [reason: RegExp, advice: string])[] = [
   [/alert (?:bad certificate|certificate|unknown ca)/, 'the engine needs a client certificate that it trusts'],
 ];
 
-/** Describes the error of a connection in words that stay the same from one attempt to the next. */
+/** Describes the error of a connection with a message that stays the same from one attempt to the next. */
 export function connectionProblem(error: unknown): string {
   const { code = '' } = error as NodeJS.ErrnoException;
   const message = errorMessage(error);

@@ -6,7 +6,7 @@ import { TerminalDecoder } from './terminal-decoder.js';
 
 /**
  * Passes on the entries of an engine's log as they arrive. Rejects if the response is truncated.
- * @param onEntry - returns whether to go on
+ * @param onEntry - returns whether to continue
  * @returns whether the response has been read to its end
  */
 export async function readLog(

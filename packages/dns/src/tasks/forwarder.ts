@@ -84,7 +84,7 @@ export class Forwarder {
       this.#attempts.delete(attempt);
       attempt.release();
       if (reply !== undefined && !isServerFailure(reply)) {
-        // A recursor that has failed for one name keeps its place.
+        // A recursor that has failed for one name keeps its position in the list.
         if (failure === undefined) this.#preferred = recursor;
         return reply;
       }

@@ -143,7 +143,8 @@ export const durationNs = <Name extends string>(name: Name) =>
     type: { kind: 'duration' },
     decode: (value, path) => {
       if (typeof value !== 'number') return parsed(name, readString(value, path), parseGoDuration) ?? 0n;
-      if (!Number.isSafeInteger(value)) throw wireInvalid(`${name}: ${value} is no number of nanoseconds`, name);
+      if (!Number.isSafeInteger(value))
+        throw wireInvalid(`${name}: ${value} is not a whole number of nanoseconds`, name);
       return BigInt(value);
     },
     encode: (ns: bigint | number) => (ns === 0n ? '' : formatGoDuration(BigInt(ns))),

@@ -66,7 +66,7 @@ describe('tokens', () => {
     [{ Roles: ['a'] }, 'json: cannot unmarshal string into Go value of type ACLToken.Roles'],
     [{ CreateIndex: -1 }, 'json: cannot unmarshal number into Go struct field ACLToken.CreateIndex of type uint64'],
     [{ ExpirationTTL: 'soon' }, 'time: invalid duration "soon"'],
-    [{ ExpirationTTL: 1.5 }, 'ExpirationTTL: 1.5 is no number of nanoseconds'],
+    [{ ExpirationTTL: 1.5 }, 'ExpirationTTL: 1.5 is not a whole number of nanoseconds'],
     [{ ExpirationTime: 'soon' }, 'parsing time "soon": not in RFC 3339 form'],
     [{ Policies: Array.from({ length: 10_001 }, () => 'a') }, 'ACLToken.Policies: more than 10000 items'],
   ])('are rejected if invalid: %j', (value, message) => {

@@ -74,7 +74,7 @@ function numberIn(details: Details, name: string): number {
   return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? value : 0;
 }
 
-/** Nanoseconds. 0 if the detail is no duration, because one node's event must not break a list of all allocations. */
+/** Nanoseconds. 0 if the detail is not a duration, because one node's event must not break a list of all allocations. */
 function durationIn(details: Details, name: string): number {
   const text = details[name];
   try {

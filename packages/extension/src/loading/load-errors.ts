@@ -3,14 +3,14 @@ import { execFile } from 'node:child_process';
 import { inspect } from 'node:util';
 
 const CHECK_TIMEOUT_MS = 10_000;
-/** Node.js prints the file and line of a syntax error, the source of that line, and carets below the place. */
+/** Node.js prints the file and line of a syntax error, the source of that line, and carets below the error. */
 const EXCERPT = /^(?:file:\/\/)?(.+):(\d+)\n.*\n(\s*)\^?/;
 // super-linear: the stack comes from loading an extension, whose code the agent trusts.
 const FRAME = /^ +at (?:async )?(?:.* \()?(.+:\d+:\d+)\)?$/gm;
 /** The directory of the loader: in the stock programs, that of the whole bundle. */
 const OWN = import.meta.url.replace(/^file:\/\/|(?<=\/)(loading\/)?[^/]*$/g, '');
 
-/** The message of what an extension has thrown, and the place in its code. */
+/** The message of what an extension has thrown, and the position in its code. */
 export function describeLoadError(error: unknown): string {
   if (typeof error === 'string') return error;
   const { message, stack, cause } = (error ?? {}) as Partial<Error>;

@@ -3,7 +3,7 @@ import { ContainerModule } from 'inversify';
 import { GossipPool } from '../index.js';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from './tokens.js';
 
-/** Binds `Membership`. The assembly must bind `GossipPoolOptions` and `MemberGuard`. */
+/** Binds `Membership`. The application must bind `GossipPoolOptions` and `MemberGuard`. */
 export const gossipModule = new ContainerModule(({ bind }) => {
   provide(
     bind(DefaultMembership),

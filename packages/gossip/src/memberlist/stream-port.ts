@@ -191,7 +191,7 @@ export class StreamPort {
   }
 }
 
-/** A peer that is no member, such as an agent that dials the wrong port, looks like one with another key. */
+/** A peer that is not a member, such as an agent that dials the wrong port, looks like one with another key. */
 const adviceFor = (reason: string): string | undefined =>
   /(?:en|de)crypt/i.test(reason)
     ? 'the gossip keys differ, or the port is wrong: all servers need the same server.encrypt, which a saved serf.keyring overrides'

@@ -36,7 +36,7 @@ function claimAt(claims: Claims, key: string): unknown {
   let found: unknown = claims;
   for (const part of path) {
     if (typeof found !== 'object' || found === null) return undefined;
-    // Enumerable, because the length of a list is no claim.
+    // Enumerable, because the length of a list is not a claim.
     if (!Object.prototype.propertyIsEnumerable.call(found, part)) return undefined;
     found = Reflect.get(found, part);
   }

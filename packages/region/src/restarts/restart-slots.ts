@@ -74,7 +74,7 @@ export class RestartSlots implements Startable {
     const job = jobOfAllocation(snapshot, allocation);
     const spec = job?.taskGroups.find(({ name }) => name === allocation.taskGroup);
     if (job === undefined || spec === undefined) throw refused('the job of the allocation cannot be read');
-    // Its node is about to stop it, so it takes no place in the queue.
+    // Its node is about to stop it, so it is not queued.
     if (isTerminalAllocation(allocation)) return { status: 'queued', retryMs: STOPPED_RETRY_MS };
     const limit = restartLimit(job, spec);
     const holdMs = slotHoldMs(spec);

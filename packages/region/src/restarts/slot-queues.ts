@@ -1,7 +1,7 @@
 /** The poll interval of the allocations that are next. It grows with the place in the queue. */
 const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 15_000;
-/** How late a poll may be before its allocation loses its place. */
+/** How late a poll may be before its allocation is removed from the queue. */
 const GRACE_MS = 3_000;
 
 /**
@@ -9,7 +9,7 @@ const GRACE_MS = 3_000;
  * group holds no calls open on the leader.
  */
 export class SlotQueues {
-  /** By group and allocation: when the place is lost. */
+  /** By group and allocation: when the queue entry expires. */
   readonly #groups = new Map<string, Map<string, number>>();
 
   /**

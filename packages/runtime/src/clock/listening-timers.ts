@@ -33,7 +33,7 @@ export class ListeningTimers {
   /** Calls `callback` once the process has listened for `ms`. */
   setTimer(ms: number, callback: () => void): Timer {
     if (this.#ticker === undefined) {
-      // The time without ticks was no stall.
+      // The time without ticks was not a stall.
       this.#time.tick();
       this.#ticker = this.#clock.setTicker(TICK_MS, () => this.#tick());
     }

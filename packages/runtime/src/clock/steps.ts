@@ -31,7 +31,7 @@ export function* filterInSteps<T>(items: Iterable<T>, test: (item: T) => boolean
   return passed;
 }
 
-/** Work that is done once for several callers. Each of them advances it, so it rests when all of them have left. */
+/** Work that is done once for several callers. Each of them advances it, so it pauses while it has no callers. */
 export class SharedSteps<T> {
   #state: { readonly steps: Steps<T> } | { readonly value: T } | { readonly error: unknown };
 

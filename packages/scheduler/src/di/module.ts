@@ -24,7 +24,7 @@ import {
 } from './tokens.js';
 
 /**
- * Binds the broker, the schedulers and the workers. The assembly binds `WorkerPoolOptions` and, if available,
+ * Binds the broker, the schedulers and the workers. The application binds `WorkerPoolOptions` and, if available,
  * `SchedulingStore`, `EvalSource` and `PlannerBackend`.
  */
 export const schedulerModule = new ContainerModule(({ bind }) => {

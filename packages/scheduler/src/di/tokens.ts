@@ -5,26 +5,26 @@ import type * as core from '../index.js';
 export type EvalBroker = core.EvalBroker;
 export const EvalBroker = token<core.EvalBroker>('@steppe/scheduler/EvalBroker');
 
-/** Source of evaluations for workers; bound by the assembly. Defaults to this process's own broker. */
+/** Source of evaluations for workers; bound by the application. Defaults to this process's own broker. */
 export type EvalSource = core.EvalSource;
 export const EvalSource = token<core.EvalSource>('@steppe/scheduler/EvalSource');
 
-/** The region's state; bound by the assembly. Without it there is no {@link RegionScheduling}. */
+/** The region's state; bound by the application. Without it there is no {@link RegionScheduling}. */
 export type SchedulingStore = core.SchedulingStore;
 export const SchedulingStore = token<core.SchedulingStore>('@steppe/scheduler/SchedulingStore');
 
-/** Receives nodes that reject plans; bound by the assembly, optional. */
+/** Receives nodes that reject plans; bound by the application, optional. */
 export type PlanRejections = core.PlanRejections;
 export const PlanRejections = token<core.PlanRejections>('@steppe/scheduler/PlanRejections');
 
-/** Interval of job garbage collection, in milliseconds; bound by the assembly, optional. */
+/** Interval of job garbage collection, in milliseconds; bound by the application, optional. */
 export const JobGcInterval = token<number>('@steppe/scheduler/JobGcInterval');
 
 /** Scheduling duties of a server that may lead. */
 export type RegionScheduling = core.RegionScheduling;
 export const RegionScheduling = token<core.RegionScheduling>('@steppe/scheduler/RegionScheduling');
 
-/** Workers' access to the state and the leader; bound by the assembly. Without it, workers nack every evaluation. */
+/** Workers' access to the state and the leader; bound by the application. Without it, workers nack every evaluation. */
 export type PlannerBackend = core.PlannerBackend;
 export const PlannerBackend = token<core.PlannerBackend>('@steppe/scheduler/PlannerBackend');
 

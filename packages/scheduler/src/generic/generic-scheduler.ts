@@ -65,7 +65,7 @@ export class GenericScheduler implements SchedulerContribution {
       deploymentId: books.deploymentId(failures),
     };
     const hasFailed = Object.keys(failures).length > 0;
-    // One that was blocked by conflicts would go on being retried every minute.
+    // One that was blocked by conflicts would keep being retried every minute.
     if (
       hasFailed &&
       !isExhausted &&

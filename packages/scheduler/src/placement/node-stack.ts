@@ -143,7 +143,7 @@ export class NodeStack {
   }
 
   /**
-   * Whether a group of a system job has no place on a node. If no node at all is equipped for it, the job is more likely
+   * Whether a group of a system job is excluded from a node. If no node at all is equipped for it, the job is more likely
    * wrong than the node, and its old allocations stay.
    */
   excludes(node: Node, group: TaskGroup): boolean {

@@ -16,7 +16,7 @@ export class WorkerLoop {
     return this.#status;
   }
 
-  /** Whether the loop rests in a pause. It still does for a moment after it is told to resume or stop. */
+  /** Whether the loop is paused. It still is for a moment after it is told to resume or stop. */
   get isPaused(): boolean {
     return this.#unpause !== undefined;
   }

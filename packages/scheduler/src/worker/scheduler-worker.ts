@@ -214,7 +214,7 @@ export class SchedulerWorker {
     await this.#loop.backOff(this.#deps.clock, delayMs);
   }
 
-  /** A missing leader is no fault of the worker, and is reported once. */
+  /** A missing leader is not the worker's fault, and is reported once. */
   #report(error: string): void {
     const { clock, logger } = this.#deps;
     const now = clock.monotonic();

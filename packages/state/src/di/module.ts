@@ -17,7 +17,7 @@ import {
   StateTable,
 } from './tokens.js';
 
-/** Binds the state of a server. The assembly binds `StateOptions` and `SingleServerOptions`. */
+/** Binds the state of a server. The application binds `StateOptions` and `SingleServerOptions`. */
 export const stateModule = new ContainerModule(({ bind }) => {
   for (const table of BUILT_IN_TABLES) {
     if (table.name !== SIGNING_KEYS.name) bind(StateTable).toConstantValue(table);

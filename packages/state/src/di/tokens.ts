@@ -7,7 +7,7 @@ export const StateStore = token<core.StateStore>('@steppe/state/StateStore');
 /** The built-in store, for wrapping. */
 export const DefaultStateStore = token<core.StateStore>('@steppe/state/DefaultStateStore');
 
-/** Where the state is stored; bound by the assembly. */
+/** Where the state is stored; bound by the application. */
 export type StateOptions = core.StateOptions;
 export const StateOptions = token<core.StateOptions>('@steppe/state/StateOptions');
 

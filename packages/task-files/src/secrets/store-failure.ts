@@ -10,6 +10,6 @@ export const STORE_PROVIDER = 'vault';
 export const finalText = (name: string, { kind, message }: StoreFailure): string =>
   kind === 'absent' ? `${name}: ${message}` : `${name}: ${name}: ${message}`;
 
-/** What `Missing: NAME` does not say by itself. */
+/** Details to add to `Missing: NAME`. */
 export const missingCause = ({ kind, summary }: StoreFailure): string | undefined =>
   kind === 'absent' ? undefined : summary;

@@ -23,7 +23,7 @@ export async function applyChanges(
     const outcome = await (task.rollingRestart?.(cause, { keepsServices }) ?? task.restart(cause)).catch(
       () => undefined,
     );
-    // The task starts with all new files, so only one that waits for its turn needs to hear of the others.
+    // The task starts with all new files, so only one that waits for its turn needs to be notified of the others.
     if (outcome !== 'queued' || task.running() === undefined) return;
   }
   const signals = changed.filter(({ block }) => block.changeMode === 'signal').map(({ block }) => block.changeSignal);

@@ -4,7 +4,7 @@ export interface DataFailure {
   readonly reason: string;
   /** What the event of a waiting task adds to the names of the missing data. */
   readonly cause: string | undefined;
-  /** Why a waiting task fails; `undefined` while it should go on waiting. */
+  /** Why a waiting task fails; `undefined` while it should keep waiting. */
   readonly verdict: string | undefined;
   /** Number of consecutive failed reads. */
   readonly attempts: number;

@@ -178,7 +178,7 @@ export class TaskData<Reader> {
   }
 
   /**
-   * Stops watching the data of a reader, but goes on renewing its Vault secrets.
+   * Stops watching the data of a reader, but keeps renewing its Vault secrets.
    * @returns the keys of their requests
    */
   freeze(reader: Reader): readonly string[] {

@@ -20,7 +20,7 @@ interface ErrorResponse {
   readonly errors: unknown;
 }
 
-/** The error for a response with an error status, in the words of Vault's own client. */
+/** The error for a response with an error status, with the message that Vault's own client gives. */
 export function refusalOf(request: VaultRequest, { url, status, errors }: ErrorResponse): VaultRefusal {
   const reasons = decodeValue(ERRORS, errors)
     .slice(0, MAX_ERRORS)

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 
-/** How long a response of Vault is good for. */
+/** How long a response of Vault stays valid. */
 export interface Life {
   /**
    * `renewable` and `fixed` secrets stop working after the term, and `rotated` ones are changed by Vault then. For

@@ -11,7 +11,7 @@ export interface PendingLogin {
 /** Why a login has failed. */
 export interface LoginFailure {
   readonly title: string;
-  /** The words of the provider or the server. */
+  /** The error message of the provider or the server. */
   readonly cause?: string | undefined;
   readonly remedy?: string | undefined;
 }

@@ -16,7 +16,7 @@ export interface EventLine {
   readonly text: string;
   /** Unix milliseconds. */
   readonly atMs: number;
-  /** Whether the event has no time, so that `atMs` only gives it a place. */
+  /** Whether the event has no time, so that `atMs` is only used for sorting. */
   readonly isUndated?: boolean;
 }
 

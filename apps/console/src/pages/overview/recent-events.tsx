@@ -6,7 +6,7 @@ import { Loading } from '../../parts/loading.js';
 import { Moment } from '../../parts/moment.js';
 import { useEventLines } from './use-event-lines.js';
 
-/** The latest changes of jobs, deployments and nodes. Servers may have their event stream disabled, which is no alarm. */
+/** The latest changes of jobs, deployments and nodes. Servers may have their event stream disabled, which is not an error. */
 export function RecentEvents() {
   const { value: lines, problem } = useEventLines();
   return (

@@ -66,7 +66,7 @@ const countsOf = (statuses: readonly string[]): Counts =>
 const CATCH_UP_MS = 300;
 const TROUBLED_CONDITIONS = ['down', 'disconnected', 'draining', 'unhealthy', 'ineligible'];
 
-/** Everything on which the verdict of the overview rests. */
+/** The data that the verdict of the overview is based on. */
 export function useRegionState(): RegionState {
   const jobs = useWatch('job problems', readJobProblems);
   const nodes = useWatch('node problems', useMemo(nodeProblemReader, []));

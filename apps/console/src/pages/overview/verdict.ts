@@ -2,7 +2,7 @@ import { counted } from '../../data/units.js';
 import type { Tone } from '../../parts/label.js';
 import type { Kind } from './problem.js';
 
-/** The outcome of one of the reads on which the verdict rests. */
+/** The outcome of one of the reads that the verdict is based on. */
 export interface Source {
   readonly kind: Kind;
   readonly value: unknown;

@@ -22,7 +22,7 @@ interface VariableEditorProps {
 
 const indexOf = (current: Current): number => (current === 'deleted' ? 0 : current.ModifyIndex);
 
-/** Whether somebody else has changed what the user edits. The same changes are no conflict. */
+/** Whether somebody else has changed what the user edits. Identical changes do not conflict. */
 function isConflict(draft: Draft, current: Current): boolean {
   if (indexOf(current) === draft.index) return false;
   const mine = validItems(draft);

@@ -13,7 +13,7 @@ type Intent = 'palette' | 'help' | 'begin' | 'go';
 
 const SEQUENCE_MS = 2_000;
 
-/** What a key means; `undefined` if it is no shortcut. */
+/** What a key means; `undefined` if it is not a shortcut. */
 export function intentOf({ key, hasCommand, isTyping, sinceGoMs = Infinity }: KeyPress): Intent | undefined {
   if (hasCommand) return key.toLowerCase() === 'k' ? 'palette' : undefined;
   if (isTyping) return undefined;

@@ -13,7 +13,7 @@ import { HttpRouteContribution } from '../tokens.js';
 
 interface Members {
   readonly method?: string;
-  /** Members whose absence is no error, so that a misspelling would go unnoticed. */
+  /** Members whose absence is not an error, so that a misspelling would go unnoticed. */
   readonly optional: readonly string[];
 }
 

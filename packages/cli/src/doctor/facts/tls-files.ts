@@ -28,7 +28,7 @@ export function readTlsFiles(config: AgentConfig, nowMs: number): Fact<TlsFiles>
   try {
     const [own, ...chain] = readCertificates(tls.certFile);
     const authorities = tls.rpc || tls.caFile !== '' ? readCertificates(tls.caFile) : [];
-    // A key that this user may not read is no fault of the agent.
+    // A key that this user may not read is not the agent's fault.
     for (const path of [tls.keyFile, tls.caKeyFile]) if (path !== '') diskFiles.readFile(path);
     const issuer = authorities
       .filter((authority) => [own, ...chain].some((signed) => signed.verify(authority.publicKey)))
@@ -39,7 +39,7 @@ export function readTlsFiles(config: AgentConfig, nowMs: number): Fact<TlsFiles>
         ? []
         : [{ kind: 'CA', file: tls.caFile, ...periodOf(issuer), renewsItself: false } satisfies Expiring]),
     ];
-    // Certificates outside of their period have findings of their own.
+    // Certificates that are expired or not yet valid are reported separately.
     const isInPeriod = certificates.every(({ startsMs = 0, expiresMs }) => startsMs <= nowMs && nowMs < expiresMs);
     return { value: { problem: isInPeriod ? refusalOf(config, nowMs) : undefined, certificates } };
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { Position } from '@steppe/hcl';
 
-/** An error or a warning. It has a position unless the job was given as an object, or the cause has no place in a file. */
+/** An error or a warning. It has a position unless the job was given as an object, or the cause is not in a file. */
 export interface JobFinding {
   readonly message: string;
   /** The name of the job file, or of a file with variables. */

@@ -15,7 +15,7 @@ export interface GroupFacts {
   readonly unplaced: Evaluation | undefined;
 }
 
-/** Number of allocations that a group should have. A system job wants one wherever the scheduler has found a place. */
+/** Number of allocations that a group should have. A system job wants one wherever the scheduler has placed one. */
 export function desiredOf({ job, group, tally, unplaced }: GroupFacts): number {
   if (!isOnEveryNode(job)) return group.count ?? 1;
   return tally.live + tally.complete + tally.openFailures.length + (unplaced?.queuedAllocations[group.name] ?? 0);

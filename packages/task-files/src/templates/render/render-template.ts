@@ -185,7 +185,7 @@ function scalarsIn(value: unknown): readonly string[] {
 
 /**
  * An error quotes the failed call, and with it the literal values of a write. A malformed call never becomes a request,
- * so they are found by their place.
+ * so they are found by their position.
  */
 function withoutWrittenValues(message: string): string {
   const start = message.indexOf('at <');
