@@ -18,7 +18,7 @@ export interface ComparedAgent {
 
 export interface ComparedAgentOptions {
   /** Where the agent gets a directory of its own. */
-  readonly folder: string;
+  readonly directory: string;
   /** The only task driver. */
   readonly driver: string;
   /** The `config` block of its plugin. */
@@ -37,8 +37,8 @@ export interface ComparedAgentOptions {
 
 /** Starts an agent of either product with the same configuration. Resolves when its node is ready. */
 export async function startComparedAgent(product: Product, options: ComparedAgentOptions): Promise<ComparedAgent> {
-  const { folder, driver, main, node, isDev = false } = options;
-  const directory = join(folder, product.toLowerCase());
+  const { directory: parent, driver, main, node, isDev = false } = options;
+  const directory = join(parent, product.toLowerCase());
   mkdirSync(directory);
   const cluster = createComparedCluster(product, { directory });
   const agent = cluster.add({ isDev, config: configuration(options), ...(node && { name: node.name }) });

@@ -32,7 +32,7 @@ interface Timings {
 
 /** Runs a job, measures it, and removes it. */
 async function start(agent: ComparedAgent, engine: ContainerEngine, id: string, count: number): Promise<Started> {
-  const marks = join(engine.folder, 'marks', id);
+  const marks = join(engine.directory, 'marks', id);
   mkdirSync(marks, { recursive: true });
   const task = {
     Name: 'main',
@@ -65,9 +65,9 @@ async function start(agent: ComparedAgent, engine: ContainerEngine, id: string, 
   return { ms: Math.max(...runMs) - begunMs, cpuMs: agent.cpuMs() - cpuMs };
 }
 
-const startAgent = (product: Product, { folder, endpoint, pauseImage }: ContainerEngine): Promise<ComparedAgent> =>
+const startAgent = (product: Product, { directory, endpoint, pauseImage }: ContainerEngine): Promise<ComparedAgent> =>
   startComparedAgent(product, {
-    folder,
+    directory,
     driver: 'docker',
     driverConfig: `
       endpoint = "${endpoint}"

@@ -118,11 +118,11 @@ const peakMib = ({ pid }: ComparedAgent): number =>
 async function measure(product: Product, root: string): Promise<readonly (Migration & { peakMib: number })[]> {
   const agents: ComparedAgent[] = [];
   const start = async (name: string, server?: ComparedAgent): Promise<Node> => {
-    const folder = createTempDirectory(root);
-    const allocations = join(folder, 'allocations');
+    const directory = createTempDirectory(root);
+    const allocations = join(directory, 'allocations');
     const node = { name, allocations, ...(server && { server: new URL(server.url).hostname }) };
     const agent = await startComparedAgent(product, {
-      folder,
+      directory,
       driver: 'raw_exec',
       driverConfig: 'enabled = true',
       node,

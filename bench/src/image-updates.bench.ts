@@ -88,12 +88,12 @@ async function deploy(subject: Subject, registry: ImageRegistry, name: string, p
   return { downMs: nowMs - answeredMs, totalMs: nowMs - begunMs };
 }
 
-async function measure({ folder, endpoint }: ContainerEngine, registry: ImageRegistry): Promise<readonly Timings[]> {
+async function measure({ directory, endpoint }: ContainerEngine, registry: ImageRegistry): Promise<readonly Timings[]> {
   const subjects: Subject[] = [];
   const driverConfig = `endpoint = "${endpoint}"\n gc {\n image = false\n }`;
   try {
     for (const product of hasNomad ? (['Steppe', 'Nomad'] as const) : (['Steppe'] as const)) {
-      const agent = await startComparedAgent(product, { folder, driver: 'docker', driverConfig });
+      const agent = await startComparedAgent(product, { directory, driver: 'docker', driverConfig });
       const host = ownLoopbackHost();
       const subject: Subject = { product, agent, host, timings: new Map(UPDATES.map((update) => [update, []])) };
       subjects.push(subject);

@@ -10,7 +10,7 @@ import { table } from './statistics.js';
 type Costs = (product: Product, sizes: readonly number[]) => Promise<readonly number[]>;
 
 /** Measures at a size, and at ten times that size. */
-async function rowsOf(costs: Costs, size: number, title: (size: string) => string): Promise<string[][]> {
+async function measureRows(costs: Costs, size: number, title: (size: string) => string): Promise<string[][]> {
   const sizes = [size, 10 * size];
   const ours = await costs('Steppe', sizes);
   const theirs = hasNomad ? await costs('Nomad', sizes) : [];
@@ -23,9 +23,9 @@ async function rowsOf(costs: Costs, size: number, title: (size: string) => strin
 
 export async function run(): Promise<string> {
   const rows = [
-    ...(hasVault ? await rowsOf(vaultTaskCosts, 10, (size) => `a task with a secret from Vault, of ${size}`) : []),
-    ...(await rowsOf(loginCosts, 10, (size) => `a login with a JWT, with ${size} binding rules`)),
-    ...(await rowsOf(pushCosts, 300, (size) => `an idle second with DogStatsD and ${size} jobs`)),
+    ...(hasVault ? await measureRows(vaultTaskCosts, 10, (size) => `a task with a secret from Vault, of ${size}`) : []),
+    ...(await measureRows(loginCosts, 10, (size) => `a login with a JWT, with ${size} binding rules`)),
+    ...(await measureRows(pushCosts, 300, (size) => `an idle second with DogStatsD and ${size} jobs`)),
   ];
   const result = table(['CPU time of the agent', 'Steppe, ms', 'Nomad, ms', 'ratio'], rows);
   return hasNomad ? result : `${result}\n\n${NO_NOMAD}`;

@@ -28,7 +28,7 @@ async function costNs(log: Log): Promise<number> {
   return ((performance.now() - begun) * 1e6) / LINES;
 }
 
-const fieldsOf = (i: number) => ({ i, peer: '10.0.0.7:4647', elapsed_ms: 1.5 });
+const logFields = (i: number) => ({ i, peer: '10.0.0.7:4647', elapsed_ms: 1.5 });
 
 async function unfollowed(directory: string): Promise<readonly (readonly string[])[]> {
   const open = (json: boolean) => {
@@ -42,11 +42,11 @@ async function unfollowed(directory: string): Promise<readonly (readonly string[
   const out = destination({ dest: join(directory, 'pino.log'), sync: false });
   const theirs = pino({ level: 'info', name: 'bench' }, out);
   const kinds: Readonly<Record<string, readonly [Log, Log]>> = {
-    'line written as text, ns': [(i) => text.log.info('line', fieldsOf(i)), (i) => theirs.info(fieldsOf(i), 'line')],
-    'line written as JSON, ns': [(i) => json.log.info('line', fieldsOf(i)), (i) => theirs.info(fieldsOf(i), 'line')],
+    'line written as text, ns': [(i) => text.log.info('line', logFields(i)), (i) => theirs.info(logFields(i), 'line')],
+    'line written as JSON, ns': [(i) => json.log.info('line', logFields(i)), (i) => theirs.info(logFields(i), 'line')],
     'line below the log level, ns': [
-      (i) => text.log.debug('line', fieldsOf(i)),
-      (i) => theirs.debug(fieldsOf(i), 'line'),
+      (i) => text.log.debug('line', logFields(i)),
+      (i) => theirs.debug(logFields(i), 'line'),
     ],
   };
   const rows: string[][] = [];
@@ -111,7 +111,7 @@ async function followed(): Promise<readonly string[]> {
   const before = process.memoryUsage.rss();
   const begun = performance.now();
   for (let i = 0; i < LINES; i += 1) {
-    log.info('line', fieldsOf(i));
+    log.info('line', logFields(i));
     if (i % BATCH === 0) await turn();
   }
   let counts: readonly { readonly lines: number; readonly lost: number }[];

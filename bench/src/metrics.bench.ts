@@ -18,7 +18,11 @@ const FORMATS = [
 const SMALL = { seconds: 2, connections: 32 };
 const LARGE = { seconds: 5, connections: 4 };
 
-async function rowsOf(region: string, load: Omit<Load, 'pathOf'>, servers: readonly ListServer[]): Promise<string[][]> {
+async function measureRows(
+  region: string,
+  load: Omit<Load, 'pathOf'>,
+  servers: readonly ListServer[],
+): Promise<string[][]> {
   const rows: string[][] = [];
   for (const [format, path] of FORMATS) {
     const samples = await compare({ ...load, pathOf: () => path }, ...servers);
@@ -47,11 +51,11 @@ export async function run(): Promise<string> {
   try {
     const nomad = hasNomad ? await startServer('Nomad', { withPrometheus: true }) : undefined;
     if (nomad !== undefined) servers.push(nomad);
-    const small = await rowsOf('empty server', SMALL, servers);
+    const small = await measureRows('empty server', SMALL, servers);
     await restore(steppe, await snapshotWith({ jobs: JOBS, nodes: 0 }));
     if (nomad !== undefined) await register(nomad, JOBS);
     for (const server of servers) await waitForSeries(server);
-    const large = await rowsOf(`${JOBS} jobs`, LARGE, servers);
+    const large = await measureRows(`${JOBS} jobs`, LARGE, servers);
     const head = ['`GET /v1/metrics` per second', 'Steppe', 'Nomad', 'ratio', 'budget'];
     const note = hasNomad ? '' : '\n\nNomad was not measured, because it is not on `PATH`.';
     return table(head, [...small, ...large]) + note;

@@ -64,9 +64,9 @@ export async function comparePlans(): Promise<string> {
   }
 }
 
-function startPlanAgent(product: Product, folder: string): Promise<ComparedAgent> {
+function startPlanAgent(product: Product, directory: string): Promise<ComparedAgent> {
   const client = 'cpu_total_compute = 100000\nmemory_total_mb = 100000';
-  return startComparedAgent(product, { folder, driver: 'raw_exec', driverConfig: 'enabled = true', client });
+  return startComparedAgent(product, { directory, driver: 'raw_exec', driverConfig: 'enabled = true', client });
 }
 
 /** Plans a new job with one group. @returns the CPU time of the agent in milliseconds */

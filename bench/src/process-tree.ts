@@ -28,7 +28,7 @@ export const cpuMsOf = (root: number): number => processTree(root).reduce((sum, 
 
 /** Memory of a process in bytes, with its part of what it shares with others. 0 if it has ended. */
 export function memoryOf(pid: number): number {
-  const [, kib = '0'] = /^Pss: +(\d+) kB$/m.exec(textOf(`/proc/${pid}/smaps_rollup`)) ?? [];
+  const [, kib = '0'] = /^Pss: +(\d+) kB$/m.exec(readText(`/proc/${pid}/smaps_rollup`)) ?? [];
   return Number(kib) * 1_024;
 }
 
@@ -38,13 +38,13 @@ const runningProcesses = (): readonly ProcessEntry[] =>
     .flatMap((pid) => {
       const fields = statOf(Number(pid))?.map(Number);
       if (fields === undefined) return [];
-      const name = textOf(`/proc/${pid}/comm`).trimEnd();
+      const name = readText(`/proc/${pid}/comm`).trimEnd();
       const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
       return [{ pid: Number(pid), name, parent: fields[1] ?? 0, cpuMs: ticks * TICK_MS }];
     });
 
 /** Empty if the process has ended. */
-function textOf(file: string): string {
+function readText(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

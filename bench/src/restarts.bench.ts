@@ -73,9 +73,9 @@ const until = (what: string, isMet: () => boolean | Promise<boolean>): Promise<v
     throw new Error(`timed out waiting until ${what}`);
   });
 
-async function changeSecret(agent: ComparedAgent, scenario: Scenario, folder: string): Promise<Outcome> {
+async function changeSecret(agent: ComparedAgent, scenario: Scenario, directory: string): Promise<Outcome> {
   const id = `web-${scenario.count}`;
-  const marks = createTempDirectory(folder);
+  const marks = createTempDirectory(directory);
   const put = (path: string, body: object): Promise<unknown> =>
     ask(agent, path, { method: 'PUT', body: JSON.stringify(body) });
   const setSecret = (secret: string): Promise<unknown> => put(`/v1/var/nomad/jobs/${id}`, { Items: { secret } });
@@ -108,12 +108,12 @@ async function changeSecret(agent: ComparedAgent, scenario: Scenario, folder: st
 }
 
 async function measure(product: Product, parent: string): Promise<readonly Outcome[]> {
-  const folder = join(parent, `${product}-run`);
-  mkdirSync(folder);
-  const agent = await startComparedAgent(product, { folder, driver: 'raw_exec', driverConfig: 'enabled = true' });
+  const directory = join(parent, `${product}-run`);
+  mkdirSync(directory);
+  const agent = await startComparedAgent(product, { directory, driver: 'raw_exec', driverConfig: 'enabled = true' });
   try {
     const outcomes: Outcome[] = [];
-    for (const scenario of SCENARIOS) outcomes.push(await changeSecret(agent, scenario, folder));
+    for (const scenario of SCENARIOS) outcomes.push(await changeSecret(agent, scenario, directory));
     return outcomes;
   } finally {
     await agent.stop();
@@ -134,10 +134,10 @@ const NOTE =
   'Downtime is the lost share of the requests times the duration. Each figure is of one change; `splay` is random.';
 
 export async function run(): Promise<string> {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
   try {
-    const ours = await measure('Steppe', folder);
-    const theirs = hasNomad ? await measure('Nomad', folder) : [];
+    const ours = await measure('Steppe', directory);
+    const theirs = hasNomad ? await measure('Nomad', directory) : [];
     const rows = SCENARIOS.flatMap(({ count, maxParallel }, i) =>
       VALUES.map(([name, text]) => [
         `${count} instances, \`max_parallel = ${maxParallel}\`: ${name}`,
@@ -146,6 +146,6 @@ export async function run(): Promise<string> {
     );
     return `${table(['measurement', 'Steppe', 'Nomad'], rows)}\n\n${NOTE}${hasNomad ? '' : `\n\n${NO_NOMAD}`}`;
   } finally {
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }

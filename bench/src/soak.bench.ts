@@ -1,7 +1,7 @@
 // Resource use of a server, a client agent and its helpers during a long run with the workload of the retention tests.
 import {
   BOUNDED_BUFFERS,
-  descriptorsOf,
+  countDescriptors,
   ProbedRegion,
   reconnects,
   repeatAll,
@@ -110,7 +110,7 @@ async function measure(region: ProbedRegion): Promise<readonly Measurement[]> {
   ];
   const usages = region.processes().map(async (each) => {
     const residentKib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${each.pid}/status`, 'latin1'))?.[1]);
-    const descriptors = descriptorsOf(each);
+    const descriptors = countDescriptors(each);
     const { data, buffers, code } = (await takeCensus(each)).bytes;
     return [
       { name: `${each.name}: live heap, MB`, value: (data + buffers + code) / MB, hasBudget: true },

@@ -30,10 +30,10 @@ function commandMs(product: Product, address: string): number {
 }
 
 async function measure(product: Product): Promise<Sample> {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
   const begun = performance.now();
   const agent = await startComparedAgent(product, {
-    folder,
+    directory,
     driver: 'raw_exec',
     driverConfig: 'enabled = true',
     isDev: true,
@@ -45,7 +45,7 @@ async function measure(product: Product): Promise<Sample> {
     return { readyMs, residentMib: Number(residentKib) / 1024, commandMs: commandMs(product, agent.url) };
   } finally {
     await agent.stop();
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }
 

@@ -12,11 +12,11 @@ const OBJECTS = 100_000;
 const RESTART_BUDGET_MS = 3_000;
 const DIGEST = 'd'.repeat(200);
 
-async function openState(folder: string): Promise<EngineStateStore> {
+async function openState(directory: string): Promise<EngineStateStore> {
   const deps = { clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
   const store = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
-    { ...deps, engine: new LmdbEngine({ folder }, deps) },
+    { ...deps, engine: new LmdbEngine({ folder: directory }, deps) },
   );
   await store.start();
   return store;

@@ -27,8 +27,8 @@ async function readMemoryAtRest(agentPid: number): Promise<number> {
 }
 
 /** Uses a new agent, because one that has run tasks before has spare heap, which hides what the next ones cost. */
-async function measure(product: Product, folder: string): Promise<Readings> {
-  const agent = await startComparedAgent(product, { folder, driver: 'raw_exec', driverConfig: 'enabled = true' });
+async function measure(product: Product, directory: string): Promise<Readings> {
+  const agent = await startComparedAgent(product, { directory, driver: 'raw_exec', driverConfig: 'enabled = true' });
   try {
     const idleBytes = await readMemoryAtRest(agent.pid);
     await register(agent, { id: 'memory', type: 'service', count: TASKS, command: '/bin/sleep', args: ['100000'] });

@@ -41,7 +41,7 @@ async function measure({ driver, tasks, rounds }: Case, builds: readonly string[
   const runs: { readonly agent: ComparedAgent; readonly seconds: number[] }[] = [];
   try {
     for (const main of builds) {
-      const options = { folder: createTempDirectory(root), driver, main };
+      const options = { directory: createTempDirectory(root), driver, main };
       const driverConfig = driver === 'raw_exec' ? 'enabled = true' : '';
       const agent = await startComparedAgent('Steppe', { ...options, driverConfig });
       runs.push({ agent, seconds: [] });

@@ -45,9 +45,9 @@ async function runSingle(agent: ComparedAgent, directory: string, id: string): P
   return { answerMs, runMs };
 }
 
-async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
+async function measure(directory: string): Promise<ReadonlyMap<Product, Timings>> {
   const agents = new Map<Product, ComparedAgent>();
-  const options = { folder, driver: 'raw_exec', driverConfig: 'enabled = true' };
+  const options = { directory, driver: 'raw_exec', driverConfig: 'enabled = true' };
   try {
     for (const product of hasNomad ? (['Steppe', 'Nomad'] as const) : (['Steppe'] as const)) {
       agents.set(product, await startComparedAgent(product, options));
@@ -55,7 +55,7 @@ async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
     const timings = new Map<Product, Timings>();
     for (const [product, agent] of agents) {
       timings.set(product, { single: [], jobs: [], tasks: [] });
-      await runSingle(agent, folder, 'warm-up');
+      await runSingle(agent, directory, 'warm-up');
     }
     /** Alternates between the agents, so that other load on the machine affects them equally. */
     const rounds = async (
@@ -67,7 +67,7 @@ async function measure(folder: string): Promise<ReadonlyMap<Product, Timings>> {
       }
     };
     await rounds(SINGLE_ROUNDS, async (agent, { single }, i) =>
-      single.push(await runSingle(agent, folder, `one-${i}`)),
+      single.push(await runSingle(agent, directory, `one-${i}`)),
     );
     await rounds(BATCH_ROUNDS, async (agent, { jobs }, i) => jobs.push(await runBatch(agent, `jobs-${i}`, JOBS, 1)));
     await rounds(BATCH_ROUNDS, async (agent, { tasks }, i) =>

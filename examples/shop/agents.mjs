@@ -15,12 +15,12 @@ export const environment = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !/^(NOMAD|STEPPE|CONSUL|VAULT)_/.test(name)),
 );
 
-/** @param host - address for the API of all agents. @param folder - for their configurations, logs and data */
-export function agentsOf({ folder, host }) {
+/** @param host - address for the API of all agents. @param directory - for their configurations, logs and data */
+export function agentsOf({ directory, host }) {
   const common = (name, port) => `
     name      = "${name}"
     bind_addr = "${host}"
-    data_dir  = ${JSON.stringify(join(folder, name))}
+    data_dir  = ${JSON.stringify(join(directory, name))}
     advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
     ports { http = ${port} }`;
   const server = `${common('server', 4646)}
@@ -43,8 +43,8 @@ export function agentsOf({ folder, host }) {
       meta { examples = ${JSON.stringify(fileURLToPath(new URL('..', import.meta.url)).replace(/[/\\]$/, ''))} }
     }`;
   return [
-    new Agent({ name: 'server', app: 'server', args: ['agent'], config: server, folder }),
-    ...WORKERS.map((n) => new Agent({ name: `worker-${n}`, app: 'worker', args: [], config: worker(n), folder })),
+    new Agent({ name: 'server', app: 'server', args: ['agent'], config: server, directory }),
+    ...WORKERS.map((n) => new Agent({ name: `worker-${n}`, app: 'worker', args: [], config: worker(n), directory })),
   ];
 }
 
@@ -53,10 +53,10 @@ class Agent {
   #log;
   #process;
 
-  constructor({ name, app, args, config, folder }) {
+  constructor({ name, app, args, config, directory }) {
     this.name = name;
-    this.#log = join(folder, `${name}.log`);
-    const file = join(folder, `${name}.hcl`);
+    this.#log = join(directory, `${name}.log`);
+    const file = join(directory, `${name}.hcl`);
     writeFileSync(file, config);
     this.#command = [program(app), ...args, `-config=${file}`];
   }

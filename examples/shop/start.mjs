@@ -15,8 +15,8 @@ const STOP_WITHIN_MS = 30_000;
 
 const { bind: host } = parseArgs({ options: { bind: { type: 'string', default: '127.0.0.1' } } }).values;
 const api = `http://${host}:4646`;
-const folder = mkdtempSync(join(tmpdir(), 'steppe-shop-'));
-const agents = agentsOf({ folder, host });
+const directory = mkdtempSync(join(tmpdir(), 'steppe-shop-'));
+const agents = agentsOf({ directory, host });
 
 const ending = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => ending.abort());
@@ -42,7 +42,7 @@ async function open(signal) {
   await until(async () => (await read('/v1/nodes')).filter(({ Status }) => Status === 'ready').length === 3, signal);
   for (const { name, pid } of agents) console.log(`  ${name}, process ${pid}`);
 
-  const password = join(folder, 'password');
+  const password = join(directory, 'password');
   writeFileSync(password, randomBytes(16).toString('hex'), { mode: 0o600 });
   await steppe(['var', 'put', 'nomad/jobs/shop', `password=@${password}`], signal);
   // At the same time, because each command waits until its job is healthy.
@@ -65,7 +65,7 @@ async function close() {
   if (server.isUp) await stopJobs();
   await Promise.all(workers.map((worker) => worker.stop()));
   await server.stop();
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
 async function stopJobs() {

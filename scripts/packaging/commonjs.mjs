@@ -26,11 +26,11 @@ export const commonJsPath = (path) =>
 /**
  * Translates modules one by one, so that the entries of the package share them. Libraries that exist only as ES modules
  * are bundled into `vendor`.
- * @param folder - the package, which `modules` are relative to
+ * @param directory - the package, which `modules` are relative to
  * @param target - directory of the published package, which gets them in `dist/cjs`
  * @returns what esbuild knows about the bundled libraries
  */
-export async function writeCommonJs({ folder, modules, target }) {
+export async function writeCommonJs({ directory, modules, target }) {
   const outdir = join(target, 'dist/cjs');
   const vendored = new Map();
   const apart = {
@@ -44,7 +44,7 @@ export async function writeCommonJs({ folder, modules, target }) {
         }
         if (!vendored.has(path)) vendored.set(path, { importer, names: new Set() });
         for (const name of namesImported(importer, path)) vendored.get(path).names.add(name);
-        const from = dirname(relative(join(folder, 'dist'), importer));
+        const from = dirname(relative(join(directory, 'dist'), importer));
         const library = relative(from, vendorFile(path)).replaceAll('\\', '/');
         return { path: library.startsWith('.') ? library : `./${library}`, external: true };
       });
@@ -52,7 +52,7 @@ export async function writeCommonJs({ folder, modules, target }) {
   };
   await build({
     ...COMMONJS,
-    absWorkingDir: folder,
+    absWorkingDir: directory,
     entryPoints: modules,
     outbase: 'dist',
     outdir,

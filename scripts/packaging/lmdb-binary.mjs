@@ -12,13 +12,13 @@ function libc() {
   return process.report.getReport().header.glibcVersionRuntime === undefined ? '.musl' : '.glibc';
 }
 export default function loadBinary() {
-  const folder = '@lmdb/lmdb-' + process.platform + '-' + process.arch;
+  const directory = '@lmdb/lmdb-' + process.platform + '-' + process.arch;
   const suffix = libc() + '.node';
   try {
-    return load(folder + '/node.abi' + process.versions.modules + suffix);
+    return load(directory + '/node.abi' + process.versions.modules + suffix);
   } catch (error) {
     if (error.code !== 'MODULE_NOT_FOUND') throw error;
-    return load(folder + '/node.napi' + suffix);
+    return load(directory + '/node.napi' + suffix);
   }
 }`;
 

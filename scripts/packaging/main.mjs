@@ -1,5 +1,5 @@
 // Packs all published packages of the built repository into a directory, or publishes the tarballs of that directory:
-// `main.mjs pack FOLDER`, `main.mjs release FOLDER [FLAGS OF npm publish]`.
+// `main.mjs pack DIRECTORY`, `main.mjs release DIRECTORY [FLAGS OF npm publish]`.
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { pack, packedIn } from './pack.mjs';

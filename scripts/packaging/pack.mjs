@@ -24,13 +24,13 @@ export async function pack(root, output) {
   rmSync(staging, { recursive: true, force: true });
   const directories = await Promise.all(
     packages.map(async (candidate) => {
-      const target = join(staging, basename(candidate.folder));
+      const target = join(staging, basename(candidate.directory));
       mkdirSync(target, { recursive: true });
       const changes = await (candidate.isApp ? stageApp(candidate, target) : stagePackage(candidate, target));
       const manifest = publishedManifest(candidate.manifest, changes, released);
       writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
-      const readme = readFileSync(join(candidate.folder, 'README.md'), 'utf8');
-      const directory = `${candidate.isApp ? 'apps' : 'packages'}/${basename(candidate.folder)}`;
+      const readme = readFileSync(join(candidate.directory, 'README.md'), 'utf8');
+      const directory = `${candidate.isApp ? 'apps' : 'packages'}/${basename(candidate.directory)}`;
       writeFileSync(join(target, 'README.md'), publishedReadme(readme, directory));
       copyFileSync(join(root, 'LICENSE'), join(target, 'LICENSE'));
       return target;

@@ -71,12 +71,12 @@ const aliasOf = ({ specifier }, name) => `${slugOf(specifier).replaceAll(/\W/g, 
 async function publicEntries() {
   const entries = publishedPackages(root)
     .filter(({ isApp }) => !isApp)
-    .flatMap(({ folder, manifest }) =>
+    .flatMap(({ directory, manifest }) =>
       Object.entries(manifest.exports)
         .filter(([path]) => !NOT_PROVIDED.test(path))
         .map(([path, files]) => ({
           specifier: manifest.name + path.slice(1),
-          index: join(folder, files['@steppe/source']),
+          index: join(directory, files['@steppe/source']),
         })),
     );
   const { metafile } = await build({

@@ -11,28 +11,28 @@ import { lmdbBinary } from './lmdb-binary.mjs';
  * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
-export async function stagePackage({ folder, manifest }, target) {
+export async function stagePackage({ directory, manifest }, target) {
   const all = Object.entries(manifest.exports);
   // Programs that agents start. Nobody imports them, so they have no CommonJS form and no types.
   const programs = all.filter(([name]) => name.startsWith('./programs/'));
   const entries = all.filter((entry) => !programs.includes(entry));
   const modulesBehind = (some) =>
     modulesOf(
-      folder,
+      directory,
       some.map(([, { default: script }]) => script),
     );
   const modules = await modulesBehind(all);
   for (const module of modules) {
     mkdirSync(dirname(join(target, module)), { recursive: true });
     for (const file of [module, `${module}.map`]) {
-      if (existsSync(join(folder, file))) copyFileSync(join(folder, file), join(target, file));
+      if (existsSync(join(directory, file))) copyFileSync(join(directory, file), join(target, file));
     }
   }
-  const bundled = await writeCommonJs({ folder, modules: await modulesBehind(entries), target });
+  const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target });
 
   const declarations = entries.map(([, { types }]) => types);
-  copyDeclarations({ folder, entries: declarations, target });
-  copyDeclarations({ folder, entries: declarations, target, rename: commonJsPath });
+  copyDeclarations({ directory, entries: declarations, target });
+  copyDeclarations({ directory, entries: declarations, target, rename: commonJsPath });
 
   const exports = entries.map(([name, { types, default: script }]) => [
     name,
@@ -44,7 +44,7 @@ export async function stagePackage({ folder, manifest }, target) {
   const external = Object.keys(manifest.dependencies ?? {});
   const imports = {};
   for (const [name, library] of Object.entries(manifest.imports ?? {})) {
-    const { entry, metafile } = await bundleLibrary({ library, folder, target, external });
+    const { entry, metafile } = await bundleLibrary({ library, directory, target, external });
     imports[name] = entry;
     bundled.push(metafile);
   }
@@ -65,11 +65,11 @@ export async function stagePackage({ folder, manifest }, target) {
  * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
-export function stageApp({ folder }, target) {
-  cpSync(join(folder, 'dist/bundle'), join(target, 'dist/bundle'), { recursive: true });
+export function stageApp({ directory }, target) {
+  cpSync(join(directory, 'dist/bundle'), join(target, 'dist/bundle'), { recursive: true });
   const types = './dist/index.d.ts';
-  copyDeclarations({ folder, entries: [types], target });
-  copyDeclarations({ folder, entries: [types], target, rename: commonJsPath });
+  copyDeclarations({ directory, entries: [types], target });
+  copyDeclarations({ directory, entries: [types], target, rename: commonJsPath });
   return {
     exports: {
       '.': {
@@ -106,14 +106,14 @@ const RELATIVE_IMPORT = /(?<=\bfrom\s+|\bimport\()(['"])(\.[^'"]+)\1/g;
 
 /**
  * Copies declaration files together with all files that they import.
- * @param entries - files to begin with, relative to `folder`
+ * @param entries - files to begin with, relative to `directory`
  * @param rename - changes the paths of files and the names of the modules that they import
  */
-function copyDeclarations({ folder, entries, target, rename = (path) => path }) {
+function copyDeclarations({ directory, entries, target, rename = (path) => path }) {
   const waiting = [...entries];
   const seen = new Set(waiting);
   for (const file of waiting) {
-    const text = readFileSync(join(folder, file), 'utf8')
+    const text = readFileSync(join(directory, file), 'utf8')
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
       // Polyfills without types.
       .replace(/^import ['"][^'".]+['"];\n/gm, '');
@@ -136,13 +136,13 @@ const REQUIRE =
 
 /**
  * Bundles a library that users cannot install as it is, in both module formats.
- * @param folder - the package that uses it
+ * @param directory - the package that uses it
  * @param external - the dependencies of that package, which the bundle shares with it
  * @returns the entry of the package's `imports` that replaces the library, and what esbuild knows about the bundle
  */
-async function bundleLibrary({ library, folder, target, external }) {
+async function bundleLibrary({ library, directory, target, external }) {
   const common = {
-    stdin: { contents: `export * from '${library}';`, resolveDir: folder },
+    stdin: { contents: `export * from '${library}';`, resolveDir: directory },
     bundle: true,
     external,
     platform: 'node',

@@ -8,9 +8,9 @@ export function publishedPackages(root) {
   const found = new Map();
   for (const parent of ['packages', 'apps']) {
     for (const name of readdirSync(join(root, parent))) {
-      const folder = join(root, parent, name);
-      const manifest = readJson(join(folder, 'package.json'));
-      if (manifest.private !== true) found.set(manifest.name, { folder, manifest, isApp: parent === 'apps' });
+      const directory = join(root, parent, name);
+      const manifest = readJson(join(directory, 'package.json'));
+      if (manifest.private !== true) found.set(manifest.name, { directory, manifest, isApp: parent === 'apps' });
     }
   }
   const ordered = new Set();

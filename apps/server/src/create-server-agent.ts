@@ -26,7 +26,7 @@ import { reverseLinkModule, rpcServerModule, RpcServerOptions } from '@steppe/rp
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { builtConsole } from './built-console.js';
+import { findBuiltConsole } from './built-console.js';
 
 export interface ServerAgentOptions {
   readonly config: AgentConfig;
@@ -97,7 +97,7 @@ export function createServerAgent(options: ServerAgentOptions | DevAgentOptions)
   const { modules = [], httpListener = true } = options;
   const { host, added } = additionsOf(config, options);
   const builtIn = [
-    ...baseModules({ config, host: { ...builtConsole(), ...host }, httpListener }),
+    ...baseModules({ config, host: { ...findBuiltConsole(), ...host }, httpListener }),
     expressModule,
     ...(server.enabled ? SERVER_MODULES : [clientOnlyModule]),
     ...(client.enabled ? CLIENT_MODULES : []),

@@ -1,5 +1,5 @@
 import { flagHelp } from '@steppe/command-line';
-import { JOIN_COMMAND, joinCluster, processHost } from '@steppe/setup/internal';
+import { JOIN_COMMAND, joinCluster, createProcessHost } from '@steppe/setup/internal';
 import { errorMessage, parseGoFlags } from '@steppe/values';
 
 /** Runs `steppe-worker join` with the words after its name. @returns the exit code */
@@ -12,7 +12,7 @@ export async function runJoin(words: readonly string[]): Promise<number> {
       return 0;
     }
     const { values, args } = parseGoFlags(words, flags);
-    const host = processHost({
+    const host = createProcessHost({
       environment: process.env,
       writeOut: (text) => void stdout.write(text),
       writeError: (text) => void stderr.write(text),

@@ -93,7 +93,7 @@ async function checkAnswers(region: FleetRegion, { jobs }: HealthRegionSize): Pr
 async function requestCosts(region: FleetRegion): Promise<Costs> {
   const costs = new Map<string, number>();
   const repeatedMs = async (path: string): Promise<number> => {
-    const batchMs = await medianOf(BATCHES, () =>
+    const batchMs = await measureMedian(BATCHES, () =>
       eventLoopMs(region, async () => {
         for (let request = 0; request < BATCH_REQUESTS; request += 1) await region.request(path);
       }),
@@ -152,7 +152,7 @@ async function changeCosts(region: FleetRegion): Promise<Costs> {
 }
 
 const windowMs = (region: FleetRegion, change: () => Promise<void>): Promise<number> =>
-  medianOf(WINDOWS, () => eventLoopMs(region, () => Promise.all([change(), pause(WINDOW_MS)])));
+  measureMedian(WINDOWS, () => eventLoopMs(region, () => Promise.all([change(), pause(WINDOW_MS)])));
 
 async function commandCosts(region: FleetRegion): Promise<Costs> {
   const costs = new Map<string, number>();
@@ -171,7 +171,7 @@ async function commandCosts(region: FleetRegion): Promise<Costs> {
       if (!output.includes(expected)) throw new Error(`unexpected output of ${name}: ${output}`);
     };
     const beforeUs = endedChildrenCpuUs();
-    const serverMs = await medianOf(COMMAND_RUNS, () => eventLoopMs(region, runCommand));
+    const serverMs = await measureMedian(COMMAND_RUNS, () => eventLoopMs(region, runCommand));
     costs.set(`\`steppe ${name}\`, the command`, (endedChildrenCpuUs() - beforeUs) / 1_000 / COMMAND_RUNS);
     costs.set(`\`steppe ${name}\`, the server`, serverMs);
   }
@@ -184,7 +184,7 @@ async function eventLoopMs({ first }: FleetRegion, work: () => Promise<unknown>)
   return (mainThreadCpuUs(first.pid) - beforeUs) / 1_000;
 }
 
-async function medianOf(runs: number, measure: () => Promise<number>): Promise<number> {
+async function measureMedian(runs: number, measure: () => Promise<number>): Promise<number> {
   const values: number[] = [];
   while (values.length < runs) values.push(await measure());
   return median(values);

@@ -11,9 +11,9 @@ const PER_JOB = 10;
 
 /** CPU time of an agent for each short task that logs in to Vault and renders a secret, in milliseconds, for each count. */
 export async function vaultTaskCosts(product: Product, counts: readonly number[]): Promise<readonly number[]> {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
   const vault = await VaultServer.start();
-  const options = { folder, driver: 'raw_exec', driverConfig: 'enabled = true', vault: vault.address };
+  const options = { directory, driver: 'raw_exec', driverConfig: 'enabled = true', vault: vault.address };
   const agent = await startComparedAgent(product, options).catch(async (error: unknown) => {
     await vault.stop();
     throw error;
@@ -31,6 +31,6 @@ export async function vaultTaskCosts(product: Product, counts: readonly number[]
   } finally {
     await agent.stop();
     await vault.stop();
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }

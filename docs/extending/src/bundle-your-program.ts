@@ -1,7 +1,7 @@
 import { build } from 'esbuild';
 
 /** Bundles a program that runs an agent, and the programs that the agent starts in threads and processes. */
-export async function bundleProgram(main: string, folder: string): Promise<void> {
+export async function bundleProgram(main: string, directory: string): Promise<void> {
   await build({
     entryPoints: {
       main,
@@ -15,7 +15,7 @@ export async function bundleProgram(main: string, folder: string): Promise<void>
       'artifact-download': '@steppe/artifacts/programs/artifact-download',
       'template-renderer': '@steppe/task-files/programs/template-renderer',
     },
-    outdir: folder,
+    outdir: directory,
     outExtension: { '.js': '.mjs' },
     bundle: true,
     splitting: true,

@@ -46,12 +46,12 @@ async function startWith(settings: typeof config, ...modules: readonly Container
 }
 
 describe('the driver of the example', () => {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
 
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({
       create: () => new TimerDriver({ clock: new SystemClock() }),
-      folder,
+      folder: directory,
       tasks: { waiting: { ms: 60_000 }, ending: { ms: 1 }, invalid: { ms: 'soon' } },
       isDurable: false,
     }),

@@ -1,6 +1,6 @@
 import { ConnectionFailed, parseResponse, UnexpectedResponse } from './errors.js';
 import { fetchTransport } from './fetch-transport.js';
-import { jsonValues } from './json-values.js';
+import { readJsonValues } from './json-values.js';
 import type { BodyAt, Given, InputAt, ItemAt, ParametersAt, PathFor, ReplyAt, StreamAt } from './operation-types.js';
 import type { Page } from './page.js';
 import type { RequestParameters } from './request-path.js';
@@ -124,7 +124,7 @@ export class ApiClient {
     ...[parameters, options]: Given<ParametersAt<'get', P>, [options?: RequestOptions]>
   ): AsyncGenerator<StreamAt<P>, void, undefined> {
     const { body } = await this.send('GET', requestPath(path, (parameters ?? {}) as RequestParameters), options);
-    yield* jsonValues(body) as AsyncGenerator<StreamAt<P>>;
+    yield* readJsonValues(body) as AsyncGenerator<StreamAt<P>>;
   }
 
   /** Writes a value. @returns the JSON reply, or `undefined` if it is empty */
@@ -166,7 +166,7 @@ export class ApiClient {
     body: RequestContent,
     options: RequestOptions = {},
   ): Promise<void> {
-    await textOf(await this.send('PUT', requestPath(path, parameters), { ...options, body }));
+    await readText(await this.send('PUT', requestPath(path, parameters), { ...options, body }));
   }
 
   /** Opens a WebSocket, for commands in running tasks. */
@@ -183,9 +183,9 @@ export class ApiClient {
     const request = this.#request(method, path, options);
     return withRetries(request, this.#options.retries ?? DEFAULT_RETRIES, async () => {
       const { status, header, body } = await this.#transport.send(request);
-      const response = { status, header, body: wholeBody(body, request.signal) };
+      const response = { status, header, body: readWholeBody(body, request.signal) };
       if (response.status >= 200 && response.status < 300) return response;
-      throw new UnexpectedResponse(response, await textOf(response));
+      throw new UnexpectedResponse(response, await readText(response));
     });
   }
 
@@ -199,7 +199,7 @@ export class ApiClient {
     const nextToken = response.header('x-nomad-nexttoken') ?? '';
     const index = response.header('x-nomad-index') ?? '';
     return {
-      value: parseResponse(await textOf(response)) as T,
+      value: parseResponse(await readText(response)) as T,
       ...(nextToken === '' ? {} : { nextToken }),
       ...(index === '' ? {} : { index: Number(index) }),
     };
@@ -207,7 +207,7 @@ export class ApiClient {
 
   async #write<T>(method: string, path: string, { parameters = {}, body, options = {} }: Written): Promise<T> {
     const content = body === undefined ? {} : { body: JSON.stringify(body, plainNumber) };
-    const text = await textOf(await this.send(method, requestPath(path, parameters), { ...options, ...content }));
+    const text = await readText(await this.send(method, requestPath(path, parameters), { ...options, ...content }));
     return (text === '' ? undefined : parseResponse(text)) as T;
   }
 
@@ -239,7 +239,7 @@ export class ApiClient {
 const plainNumber = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? Number(value) : value);
 
 /** Throws {@link ConnectionFailed} if the connection is lost before the end of the body. */
-async function* wholeBody(body: ApiResponse['body'], signal: AbortSignal | undefined): ApiResponse['body'] {
+async function* readWholeBody(body: ApiResponse['body'], signal: AbortSignal | undefined): ApiResponse['body'] {
   try {
     yield* body;
   } catch (error) {
@@ -248,7 +248,7 @@ async function* wholeBody(body: ApiResponse['body'], signal: AbortSignal | undef
   }
 }
 
-async function textOf({ body }: Pick<ApiResponse, 'body'>): Promise<string> {
+async function readText({ body }: Pick<ApiResponse, 'body'>): Promise<string> {
   const decoder = new TextDecoder();
   let text = '';
   for await (const chunk of body) text += decoder.decode(chunk, { stream: true });

@@ -22,7 +22,7 @@ export function fetchTransport(address = defaultAddress()): Transport {
           isUnsent: UNSENT.has(codeOf(error)),
         });
       });
-      return { status: response.status, header: (name) => response.headers.get(name), body: chunksOf(response) };
+      return { status: response.status, header: (name) => response.headers.get(name), body: readChunks(response) };
     },
     open: (request) => openSocket(base, request),
   };
@@ -51,9 +51,9 @@ function problemOf(error: unknown): string {
 const contentOf = (body: RequestContent | undefined): RequestInit =>
   body === undefined || typeof body === 'string' || body instanceof Uint8Array
     ? { body: (body as BodyInit | undefined) ?? null }
-    : ({ body: streamOf(body), duplex: 'half' } as RequestInit);
+    : ({ body: createStream(body), duplex: 'half' } as RequestInit);
 
-function streamOf(body: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
+function createStream(body: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
   const chunks = body[Symbol.asyncIterator]();
   return new ReadableStream({
     pull: async (controller) => {
@@ -66,7 +66,7 @@ function streamOf(body: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
 }
 
 /** Not all browsers can iterate over streams. */
-async function* chunksOf({ body }: Response): ApiResponse['body'] & AsyncGenerator<Uint8Array> {
+async function* readChunks({ body }: Response): ApiResponse['body'] & AsyncGenerator<Uint8Array> {
   if (body === null) return;
   const reader = body.getReader();
   let isComplete = false;

@@ -1,5 +1,5 @@
 /** Reads a stream of JSON objects. Skips empty ones, which are heartbeats. */
-export async function* jsonValues(body: AsyncIterable<Uint8Array>): AsyncGenerator {
+export async function* readJsonValues(body: AsyncIterable<Uint8Array>): AsyncGenerator {
   const decoder = new TextDecoder();
   const splitter = new ObjectSplitter();
   for await (const chunk of body) {
@@ -33,7 +33,7 @@ class ObjectSplitter {
   push(text: string): readonly string[] {
     this.#text += text;
     const found: string[] = [];
-    for (let mark = this.#next(); mark !== undefined; mark = this.#next()) {
+    for (let mark = this.#readNext(); mark !== undefined; mark = this.#readNext()) {
       if (this.#isInString) {
         if (mark === '"') this.#isInString = false;
         // The next character is part of an escape.
@@ -53,7 +53,7 @@ class ObjectSplitter {
   }
 
   /** Advances past the next significant character, and returns it. */
-  #next(): string | undefined {
+  #readNext(): string | undefined {
     const pattern = this.#isInString ? END_OF_STRING : MARK;
     pattern.lastIndex = this.#at;
     const mark = this.#at > this.#text.length ? undefined : pattern.exec(this.#text)?.[0];

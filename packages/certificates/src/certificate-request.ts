@@ -22,7 +22,7 @@ export async function createCertificateRequest(key: string): Promise<string> {
 }
 
 /** The public key of a request that this key has signed. @throws CERTIFICATE_REQUEST_INVALID */
-export async function requestedKey(pem: string): Promise<KeyObject> {
+export async function readRequestedKey(pem: string): Promise<KeyObject> {
   if (pem.length > MAX_REQUEST_LENGTH) throw invalid(`is longer than ${MAX_REQUEST_LENGTH} characters`);
   const { parseRequest } = await loadX509();
   let request: ReturnType<typeof parseRequest>;

@@ -1,6 +1,6 @@
 import type { CertificateAuthority } from './authority.js';
 import { newSerialNumber, openCa } from './authority.js';
-import { requestedKey } from './certificate-request.js';
+import { readRequestedKey } from './certificate-request.js';
 import { certificateError } from './errors.js';
 import { loadX509 } from './load-x509.js';
 import type { Lifetime } from './validity.js';
@@ -25,7 +25,7 @@ export async function issueCertificate(order: CertificateOrder, authority: Certi
   if (caEndMs <= order.nowMs) {
     throw certificateError('CA_UNUSABLE', `the CA expired at ${new Date(caEndMs).toISOString()}`);
   }
-  const key = await requestedKey(order.request);
+  const key = await readRequestedKey(order.request);
   const { signLeaf, normalizeIp } = await loadX509();
   return signLeaf(
     {

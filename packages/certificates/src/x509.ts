@@ -94,7 +94,7 @@ export async function signRequest(key: KeyObject): Promise<string> {
   const algorithm = algorithmOf(key);
   const request = await Pkcs10CertificateRequestGenerator.create({
     keys: {
-      privateKey: await signingKey(key),
+      privateKey: await importSigningKey(key),
       publicKey: await crypto.subtle.importKey('spki', spki(key), algorithm, true, ['verify']),
     },
     signingAlgorithm: algorithm,
@@ -123,7 +123,7 @@ async function sign(
     notBefore: wholeSeconds(template.validFrom),
     notAfter: wholeSeconds(template.validTo),
     publicKey: spki(template.key),
-    signingKey: await signingKey(issuer.key),
+    signingKey: await importSigningKey(issuer.key),
     extensions,
   });
   return `${certificate.toString('pem')}\n`;
@@ -140,7 +140,7 @@ function algorithmOf(key: KeyObject): { readonly name: string; readonly hash: st
     : { name: 'ECDSA', hash: 'SHA-256', namedCurve: key.export({ format: 'jwk' }).crv ?? '' };
 }
 
-const signingKey = (key: KeyObject): Promise<webcrypto.CryptoKey> =>
+const importSigningKey = (key: KeyObject): Promise<webcrypto.CryptoKey> =>
   crypto.subtle.importKey('pkcs8', key.export({ format: 'der', type: 'pkcs8' }), algorithmOf(key), false, ['sign']);
 
 /** Names the string type of each value, because the library treats quotes, backslashes and `#` in plain strings as syntax. */

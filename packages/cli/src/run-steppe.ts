@@ -12,8 +12,8 @@ export async function runSteppe(options: CliOptions): Promise<number> {
     {
       name: 'steppe',
       candidates: async (line) => {
-        const { steppeCandidates } = await import('./completion/steppe-candidates.js');
-        return steppeCandidates(line, { environment: process.env }, options.commands);
+        const { findSteppeCandidates } = await import('./completion/steppe-candidates.js');
+        return findSteppeCandidates(line, { environment: process.env }, options.commands);
       },
     },
     process,

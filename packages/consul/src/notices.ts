@@ -11,7 +11,7 @@ export class Notices {
   }
 
   /** Begins another attempt. Problems that the last one did not have are logged again. */
-  nextAttempt(): void {
+  beginAttempt(): void {
     this.#earlier = this.#current;
     this.#current = new Set();
   }

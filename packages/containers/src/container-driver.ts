@@ -131,7 +131,7 @@ export class ContainerDriver implements TaskDriver {
 
   async start(task: TaskStart): Promise<RunningTask> {
     const asked = this.#options.readSettings(task.config, task);
-    const stateFile = this.#stateFile(task).importLegacy([task.before?.['containerId']]);
+    const stateFile = this.#createStateFile(task).importLegacy([task.before?.['containerId']]);
     const found = task.before === undefined ? undefined : await this.#find(task, stateFile);
     if (found !== undefined) return found;
     await this.#deps.health.completeAbilities();
@@ -154,13 +154,13 @@ export class ContainerDriver implements TaskDriver {
       if (this.#options.plugin.gc.container) this.#leftovers.add(containerId);
       return undefined;
     }
-    this.#stateFile(task).importLegacy([containerId, task.before?.['containerId']]);
+    this.#createStateFile(task).importLegacy([containerId, task.before?.['containerId']]);
     return this.#resume(task, { containerId, name: containerName(task), imageId, network });
   }
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {
     if (!(await waitForEngine(task, this.#deps))) return undefined;
-    return this.#find(task, this.#stateFile(task).importLegacy([task.before?.['containerId']]));
+    return this.#find(task, this.#createStateFile(task).importLegacy([task.before?.['containerId']]));
   }
 
   async clear(taskDir: string): Promise<void> {
@@ -178,7 +178,7 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.close();
   }
 
-  #stateFile({ taskFolder, onUnreadableRecord }: TaskStart): ContainerStateFile {
+  #createStateFile({ taskFolder, onUnreadableRecord }: TaskStart): ContainerStateFile {
     return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
   }
 
@@ -242,7 +242,7 @@ export class ContainerDriver implements TaskDriver {
   async #resume(task: TaskStart, found: Omit<StartedTask, 'task' | 'exit'>): Promise<RunningTask | undefined> {
     const { engine } = this.#deps;
     const { containerId, imageId, name } = found;
-    const record = this.#stateFile(task).read();
+    const record = this.#createStateFile(task).read();
     if (record?.exit !== undefined && record.containerId === containerId) {
       // The agent may have been killed before it removed the container.
       if (this.#options.plugin.gc.container) await this.#remove(containerId);
@@ -267,18 +267,18 @@ export class ContainerDriver implements TaskDriver {
   #follow(started: StartedTask, logs: ContainerLogs | undefined, sharedCores = ''): RunningTask {
     const { containerId, task } = started;
     if ((task.surroundings?.cores ?? []).length === 0) this.#cores.add(containerId, sharedCores);
-    const onEnd = (exit: TaskExit): Promise<void> => this.#ended(started, exit);
+    const onEnd = (exit: TaskExit): Promise<void> => this.#handleEnded(started, exit);
     return new ContainerTask({ ...started, logs }, { ...this.#deps, exitOf: this.#options.exitOf, onEnd });
   }
 
   /** Records the exit before the container is removed, so that a crash of the agent now does not run the task again. */
-  async #ended({ task, containerId, name, imageId }: StartedTask, exit: TaskExit): Promise<void> {
+  async #handleEnded({ task, containerId, name, imageId }: StartedTask, exit: TaskExit): Promise<void> {
     this.#collector.release(imageId, name);
     this.#known.delete(containerId);
     this.#cores.remove(containerId);
     const { gc } = this.#options.plugin;
     try {
-      this.#stateFile(task).write({ containerId, name, imageId, exit });
+      this.#createStateFile(task).write({ containerId, name, imageId, exit });
       if (gc.container) await this.#remove(containerId);
     } catch (error) {
       // Without a state file, only the container records its exit, so it is removed a little later.
@@ -308,7 +308,7 @@ export class ContainerDriver implements TaskDriver {
 
   #logs(task: TaskStart, containerId: string, settings: TaskSettings): ContainerLogs | undefined {
     if (task.logs.disabled || this.#options.plugin.disableLogCollection) return undefined;
-    const stateFile = this.#stateFile(task);
+    const stateFile = this.#createStateFile(task);
     const { allocId, taskName } = task;
     const saved = stateFile.readLogs(containerId);
     const fileBytes = logFileBytes(logConfig(settings, this.#options.plugin, this.#deps.health.abilities));

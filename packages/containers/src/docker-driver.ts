@@ -14,7 +14,7 @@ import { EngineClient } from './engine/engine-client.js';
 import { engineAbilities } from './fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from './fingerprint/engine-health.js';
 import { bridgeAddress, EngineHealth, runtimes } from './fingerprint/engine-health.js';
-import { helperRunner } from './images/helper-program.js';
+import { createHelperRunner } from './images/helper-program.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
 import { readPluginSettings } from './settings/plugin-settings.js';
 import { readTaskSettings } from './settings/task-settings.js';
@@ -44,7 +44,7 @@ export function dockerDriver(
   deps: ContainerRuntimeDeps,
 ): ContainerDriver {
   const plugin = readPluginSettings(config);
-  return containerDriver(
+  return createContainerDriver(
     {
       name: 'docker',
       plugin,
@@ -76,7 +76,7 @@ export interface EngineDescription {
 }
 
 /** Connects a driver to its engine. */
-export function containerDriver(
+export function createContainerDriver(
   options: ContainerDriverOptions,
   {
     endpoint,
@@ -93,7 +93,7 @@ export function containerDriver(
   const findEndpoint = (answered?: string) =>
     engineEndpoint(endpoint, {
       environment: engineVariables,
-      fallback: answered ?? defaultSocket({ uid: process.getuid?.() ?? 0, environment, access: socketAccess }),
+      fallback: answered ?? defaultSocket({ uid: process.getuid?.() ?? 0, environment, access: checkSocketAccess }),
       readFile: (path) => readFileSync(path),
     });
   const engine = new Engine(new EngineClient(findEndpoint, { clock }, timeoutMs), { clock });
@@ -101,8 +101,8 @@ export function containerDriver(
   return new ContainerDriver(options, {
     engine,
     health: new EngineHealth({ texts, attributesOf: describe, isConfigured }, { engine, logger }),
-    credentials: { readFile: (path) => readFile(path, 'utf8'), run: helperRunner({ environment, clock }) },
-    sharedCores,
+    credentials: { readFile: (path) => readFile(path, 'utf8'), run: createHelperRunner({ environment, clock }) },
+    sharedCores: readSharedCores,
     clock,
     logger,
   });
@@ -132,7 +132,7 @@ function attributesOf(
   return Object.fromEntries(known.map(([name, value]) => [`driver.docker.${name}`, value]));
 }
 
-function socketAccess(path: string): ReturnType<SocketContext['access']> {
+function checkSocketAccess(path: string): ReturnType<SocketContext['access']> {
   try {
     accessSync(path, constants.W_OK);
     return 'allowed';
@@ -142,7 +142,7 @@ function socketAccess(path: string): ReturnType<SocketContext['access']> {
 }
 
 /** Confines containers like the agent, unless it is not root and so leaves cpusets alone. */
-function sharedCores(): string {
+function readSharedCores(): string {
   if (process.getuid?.() !== 0) return '';
   try {
     return agentCores(

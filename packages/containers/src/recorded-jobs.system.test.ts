@@ -149,12 +149,12 @@ function planRefusedPull(job: RecordedJob, engine: FakeEngine): void {
 }
 
 /** The task as the client would pass it to the driver. */
-function taskOf(job: RecordedJob, task: RecordedTask, reports: string[]): TaskStart {
+function createTask(job: RecordedJob, task: RecordedTask, reports: string[]): TaskStart {
   const name = task.Name;
   const allocation = join(DIRECTORY, 'alloc', ALLOC);
-  const taskFolder = join(allocation, name);
-  for (const directory of ['local', 'secrets']) mkdirSync(join(taskFolder, directory), { recursive: true });
-  if (task.Config['load'] !== undefined) writeFileSync(join(taskFolder, 'local', 'img.tar'), 'archive');
+  const taskDirectory = join(allocation, name);
+  for (const directory of ['local', 'secrets']) mkdirSync(join(taskDirectory, directory), { recursive: true });
+  if (task.Config['load'] !== undefined) writeFileSync(join(taskDirectory, 'local', 'img.tar'), 'archive');
   const body = job.create.find(({ call }) => call.includes(`${name}-`))?.body;
   const ports = (job.ports ?? []).map(
     ({ Label, Value, To = 0, HostIP }): AllocatedPort => ({ label: Label, value: Value, to: To, hostIp: HostIP }),
@@ -176,10 +176,10 @@ function taskOf(job: RecordedJob, task: RecordedTask, reports: string[]): TaskSt
     env,
     user: task.User ?? '',
     resources: { ...TASK_RESOURCES_WIRE.empty, cpu, cores: Cores, memoryMb: MemoryMB, memoryMaxMb: MemoryMaxMB },
-    taskFolder,
+    taskFolder: taskDirectory,
     logFolder: join(allocation, 'alloc', 'logs'),
     logs: { maxFiles: 2, maxFileSizeMb: 1, disabled: false },
-    surroundings: surroundingsOf(job, task, { ports, isOld, allocation, taskFolder }),
+    surroundings: surroundingsOf(job, task, { ports, isOld, allocation, taskFolder: taskDirectory }),
     report: (progress) => reports.push(progress),
   };
 }
@@ -299,7 +299,7 @@ describe('jobs recorded with Nomad', () => {
     for (const [at, task] of job.tasks.entries()) {
       const reports: string[] = [];
       const failures = [...textsOf(job, task.Name, 'Failed Validation'), ...textsOf(job, task.Name, 'Driver Failure')];
-      const started = await driver.start(taskOf(job, task, reports)).catch((error: unknown) => error as Error);
+      const started = await driver.start(createTask(job, task, reports)).catch((error: unknown) => error as Error);
       const expected = job.create.filter(({ call }) => call.includes(`${task.Name}-`)).slice(0, 1);
       const created = engine.calls.filter(({ call }) => call === `POST ${expected[0]?.call}`);
       expect(created.slice(0, 1).map(({ body }) => comparable(body, task, job.tasks.length === 1))).toEqual(
@@ -334,7 +334,7 @@ describe('jobs recorded with Nomad', () => {
       const { driver } = await start(job);
       const [task] = job.tasks;
       if (task === undefined) continue;
-      const error = await driver.start(taskOf(job, task, [])).then(
+      const error = await driver.start(createTask(job, task, [])).then(
         () => undefined,
         (failure: unknown) => failure,
       );

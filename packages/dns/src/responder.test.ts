@@ -111,7 +111,7 @@ describe('on the port for tasks', () => {
     includes: (address) => address === '172.26.64.2',
     forwarder: {
       forward: async () => upstream,
-      addressesOf: async ({ name }) => [{ name, type: 'A', data: '192.0.2.1' }],
+      resolveAddresses: async ({ name }) => [{ name, type: 'A', data: '192.0.2.1' }],
     },
   });
   const from = (address: string, name: string) => forTasks.respond(queryFor(name), { address, protocol: 'udp' });

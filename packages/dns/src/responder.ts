@@ -13,7 +13,7 @@ export interface ResponderDeps {
   /** Only on the port for tasks, which refuses all other clients, and resolves all names. */
   readonly tasks?: {
     readonly includes: (address: string) => boolean;
-    readonly forwarder: Pick<Forwarder, 'forward' | 'addressesOf'>;
+    readonly forwarder: Pick<Forwarder, 'forward' | 'resolveAddresses'>;
   };
 }
 
@@ -52,7 +52,7 @@ export class Responder {
     const resolution = await zone.resolve(question);
     const { outsideName: name, answers = [] } = resolution;
     if (name === undefined || tasks === undefined) return resolution;
-    const rest = await tasks.forwarder.addressesOf({ name, type: question.type }, client);
+    const rest = await tasks.forwarder.resolveAddresses({ name, type: question.type }, client);
     return rest === undefined ? { rcode: 'SERVFAIL' } : { ...resolution, answers: [...answers, ...rest] };
   }
 

@@ -83,7 +83,7 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     {
       ...deps,
       transport: new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, deps),
-      ...(options.encryptKey === undefined ? {} : { keyring: keyringOf(options.encryptKey) }),
+      ...(options.encryptKey === undefined ? {} : { keyring: createKeyring(options.encryptKey) }),
     },
   );
   await serf.start();
@@ -108,7 +108,7 @@ function checkValues(name: string, tags: Readonly<Record<string, unknown>>): voi
 const randomName = (random: Random): string =>
   `${hostname().slice(0, 64)}-${Math.floor(random.next() * 2 ** 40).toString(36)}`;
 
-function keyringOf(key: string | Secret): LocalKeyring {
+function createKeyring(key: string | Secret): LocalKeyring {
   const bytes = decodeBase64((typeof key === 'string' ? key : key.reveal()).trim());
   if (bytes !== undefined && [16, 24, 32].includes(bytes.length)) return new LocalKeyring([bytes]);
   throw gossipError({ code: 'KEYRING_KEY_INVALID' }, 'encryptKey must be 16, 24 or 32 bytes in base64');

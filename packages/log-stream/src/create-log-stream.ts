@@ -1,7 +1,7 @@
 import type { Clock, Logger, LogLevel, Metrics } from '@steppe/runtime';
 import { LOG_LEVELS, noMetrics, SystemClock } from '@steppe/runtime';
 import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
-import { httpHandler, HttpRefusal, Operations } from '@steppe/runtime/internal';
+import { createHttpHandler, HttpRefusal, Operations } from '@steppe/runtime/internal';
 import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { MemoryRing } from './history/memory-ring.js';
@@ -72,7 +72,7 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
     logger,
     hub,
     handler: (handlerOptions = {}) =>
-      httpHandler(handlerOptions, {
+      createHttpHandler(handlerOptions, {
         logger: logger.named('log-stream'),
         serve: (exchange) =>
           streams.run(exchange.signal, (signal) => serveLog({ ...exchange, signal }, { hub, clock, history })),

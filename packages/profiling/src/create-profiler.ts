@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
-import { httpHandler, Operations } from '@steppe/runtime/internal';
+import { createHttpHandler, Operations } from '@steppe/runtime/internal';
 import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { profilingError } from './errors.js';
@@ -64,7 +64,7 @@ export function createProfiler(options: CreateProfilerOptions = {}): StandaloneP
     trace: (request) => captures.run(request?.signal, (signal) => inner.trace({ ...request, signal })),
     lookup: (name, request) => captures.run(request?.signal, (signal) => inner.lookup(name, { ...request, signal })),
     handler: (handlerOptions = {}) =>
-      httpHandler(handlerOptions, { logger, serve: (exchange) => serveProfile(profiler, maxSeconds, exchange) }),
+      createHttpHandler(handlerOptions, { logger, serve: (exchange) => serveProfile(profiler, maxSeconds, exchange) }),
     close: async () => {
       const message = 'profiling is not available: the profiler is closed';
       await captures.close(profilingError({ code: 'PROFILING_UNAVAILABLE' }, message));

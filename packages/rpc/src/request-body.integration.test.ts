@@ -24,7 +24,7 @@ const Ping = defineRpcMethod<null, string>('Test.Ping', anyone);
 /** How reading each body ended. */
 let endings: unknown[] = [];
 let letRead: () => void = () => undefined;
-const sizeOf = async (body: AsyncIterable<Uint8Array>): Promise<number> => {
+const measureSize = async (body: AsyncIterable<Uint8Array>): Promise<number> => {
   let size = 0;
   try {
     for await (const chunk of body) size += chunk.length;
@@ -39,7 +39,7 @@ const endpoints = [
   rpcEndpoint(Ping, async () => 'pong'),
   rpcStreamEndpoint(Count, async function* ({ from }, { body }) {
     yield from;
-    yield await sizeOf(body);
+    yield await measureSize(body);
   }),
   rpcStreamEndpoint(Refuse, async function* (_, { body }) {
     for await (const chunk of body) throw new Error(`not wanted: ${chunk.length > 0}`);
@@ -50,10 +50,10 @@ const endpoints = [
   }),
   rpcStreamEndpoint(Stall, async function* (_, { body }) {
     await new Promise<void>((resolve) => (letRead = resolve));
-    yield await sizeOf(body);
+    yield await measureSize(body);
   }),
   rpcStreamEndpoint(Bare, async function* (_, { body }) {
-    yield await sizeOf(body);
+    yield await measureSize(body);
   }),
 ];
 

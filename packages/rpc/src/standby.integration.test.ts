@@ -56,7 +56,7 @@ function sessionDeps() {
   return { clock, meter, logger: agents.logger, endpoints: endpointTable(endpoints), onClose: () => undefined };
 }
 
-async function sessionOf(server: RpcServer): Promise<ReverseSession> {
+async function waitForSession(server: RpcServer): Promise<ReverseSession> {
   await until(() => server.reverseSessions.get(CLIENT.id) !== undefined);
   return server.reverseSessions.get(CLIENT.id) as ReverseSession;
 }
@@ -101,7 +101,7 @@ describe.each([
     for (let round = 0; round < 10; round += 1) {
       const server = await agents.server([], { security, ...pings });
       const link = await agents.link(() => [addressOf(server)], endpoints, { security: nodeSecurity, ...pings });
-      const session = await sessionOf(server);
+      const session = await waitForSession(server);
       const body = (async function* () {
         yield Buffer.from('body');
       })();
@@ -117,7 +117,7 @@ describe.each([
     const clock = new SimClock();
     const server = await agents.server([], { security, clock });
     const { socket } = await dial(server, { canStandBy: true }, nodeSecurity);
-    const session = await sessionOf(server);
+    const session = await waitForSession(server);
     const bytes = record(socket);
     await clock.advance(30_000);
     socket.write(Buffer.of(pong, ping));
@@ -147,7 +147,7 @@ describe('peers without standby get HTTP/2 at once', () => {
     const server = await agents.server([]);
     const { socket, peer } = await dial(server, {});
     const node = new ServeSession(socket, { limits, isOnStandby: false, peer, direction: 'reverse' }, sessionDeps());
-    await expect((await sessionOf(server)).call(Echo, 1)).resolves.toBe(1);
+    await expect((await waitForSession(server)).call(Echo, 1)).resolves.toBe(1);
     node.close();
   });
 
@@ -168,7 +168,7 @@ describe('a frozen node', () => {
     const clock = new SimClock();
     const server = await agents.server([], { clock, maxQueuedCalls: 2 });
     const connection = await dial(server, { canStandBy: true });
-    return { clock, server, connection, session: await sessionOf(server) };
+    return { clock, server, connection, session: await waitForSession(server) };
   }
 
   test.each([false, true])('is detected by the keep-alive (waking: %s)', async (isWaking) => {

@@ -29,7 +29,7 @@ export class ContainerEngine {
   readonly pauseImage = 'local/pause:1';
   /** An image whose programs run as user 1000. */
   readonly userImage = 'local/user:1';
-  readonly folder = createTempDirectory();
+  readonly directory = createTempDirectory();
   readonly #program: EngineProgram;
   #helper: ChildProcess | undefined;
   #service: ChildProcess | undefined;
@@ -40,7 +40,7 @@ export class ContainerEngine {
   }: EngineOptions = {}) {
     this.#program = PROGRAMS[kind](this, settings);
     // Jest skips the hook that stops the engine if it runs none of the suite's tests.
-    deferCleanup(() => killProcessesIn(this.folder));
+    deferCleanup(() => killProcessesIn(this.directory));
   }
 
   /** Starts an engine. @returns the reason if this machine cannot run containers */
@@ -59,7 +59,7 @@ export class ContainerEngine {
   }
 
   get socket(): string {
-    return join(this.folder, 'engine.sock');
+    return join(this.directory, 'engine.sock');
   }
 
   /** For the setting `endpoint`. */
@@ -119,14 +119,14 @@ export class ContainerEngine {
     await this.kill();
     await ended(this.#helper, 'SIGTERM');
     // Containers outlive a killed service, and Podman cleans up after each in a process of its own.
-    killProcessesIn(this.folder);
+    killProcessesIn(this.directory);
     try {
       this.#program.cleanUp?.();
     } catch {
       // The engine did not get as far as starting them.
     }
-    for (const path of mountsBelow(this.folder)) await run('umount', ['-l', path]).catch(() => undefined);
-    rmSync(this.folder, { recursive: true, force: true });
+    for (const path of mountsBelow(this.directory)) await run('umount', ['-l', path]).catch(() => undefined);
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   async #prepare(): Promise<void> {
@@ -140,7 +140,7 @@ export class ContainerEngine {
   }
 
   async #importImages(): Promise<void> {
-    const root = join(this.folder, 'image');
+    const root = join(this.directory, 'image');
     for (const name of ['bin', 'etc', 'tmp']) mkdirSync(join(root, name), { recursive: true });
     const busybox = programOnPath('busybox') ?? '';
     copyFileSync(busybox, join(root, 'bin', 'busybox'));
@@ -150,7 +150,7 @@ export class ContainerEngine {
     }
     writeFileSync(join(root, 'etc', 'passwd'), 'root:x:0:0:root:/root:/bin/sh\napp:x:1000:1000:app:/tmp:/bin/sh\n');
     writeFileSync(join(root, 'etc', 'group'), 'root:x:0:\napp:x:1000:\n');
-    const archive = join(this.folder, 'image.tar');
+    const archive = join(this.directory, 'image.tar');
     await run('tar', ['-C', root, '-cf', archive, '.']);
     await this.run('import', archive, this.image);
     await this.run('import', '--change', 'CMD ["sleep","1000000"]', archive, this.pauseImage);

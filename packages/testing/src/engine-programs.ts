@@ -24,7 +24,7 @@ export interface EngineProgram {
 
 /** Files of an engine are in a directory, its API is at a socket. */
 interface Place {
-  readonly folder: string;
+  readonly directory: string;
   readonly socket: string;
 }
 
@@ -45,8 +45,8 @@ const plainEnvironment = (): NodeJS.ProcessEnv => ({
 });
 
 /** A network namespace that is mounted in the engine's directory. `nsenter` fails until it has been created. */
-function networkNamespace(folder: string) {
-  const path = join(folder, 'network');
+function networkNamespace(directory: string) {
+  const path = join(directory, 'network');
   const create = (): void => {
     writeFileSync(path, '');
     execFileSync('unshare', [`--net=${path}`, 'ip', 'link', 'set', 'lo', 'up'], { env: plainEnvironment() });
@@ -63,17 +63,17 @@ runtime = "runc"
 network_config_dir = "${directory}/networks"
 `;
 
-export function podman({ folder, socket }: Place, { ownNetwork = false }: ProgramSettings): EngineProgram {
+export function podman({ directory, socket }: Place, { ownNetwork = false }: ProgramSettings): EngineProgram {
   const environment = {
     ...plainEnvironment(),
-    CONTAINERS_CONF: join(folder, 'containers.conf'),
-    CONTAINERS_REGISTRIES_CONF: join(folder, 'registries.conf'),
+    CONTAINERS_CONF: join(directory, 'containers.conf'),
+    CONTAINERS_REGISTRIES_CONF: join(directory, 'registries.conf'),
   };
-  const roots = ['--root', join(folder, 'store'), '--runroot', join(folder, 'run')];
-  writeFileSync(environment.CONTAINERS_CONF, configuration(folder));
+  const roots = ['--root', join(directory, 'store'), '--runroot', join(directory, 'run')];
+  writeFileSync(environment.CONTAINERS_CONF, configuration(directory));
   // Docker allows plain HTTP on loopback by default.
   writeFileSync(environment.CONTAINERS_REGISTRIES_CONF, '[[registry]]\nlocation = "127.0.0.1"\ninsecure = true\n');
-  const network = ownNetwork ? networkNamespace(folder) : undefined;
+  const network = ownNetwork ? networkNamespace(directory) : undefined;
   const command: EngineProgram['command'] =
     network === undefined ? ['podman', ...roots] : [...network.enter, 'podman', ...roots];
   const [program, ...service] = [...command, 'system', 'service', '--time=0', `unix://${socket}`];
@@ -92,15 +92,15 @@ export function podman({ folder, socket }: Place, { ownNetwork = false }: Progra
 }
 
 /** Podman as the user `nobody`, who has no subordinate ids: containers have only root, and no network. */
-export function rootlessPodman({ folder, socket }: Place): EngineProgram {
-  const runtime = join(folder, 'runtime');
+export function rootlessPodman({ directory, socket }: Place): EngineProgram {
+  const runtime = join(directory, 'runtime');
   const environment = {
     PATH: plainEnvironment()['PATH'],
-    HOME: folder,
+    HOME: directory,
     XDG_RUNTIME_DIR: runtime,
-    CONTAINERS_CONF: join(folder, 'containers.conf'),
+    CONTAINERS_CONF: join(directory, 'containers.conf'),
   };
-  const asNobody = [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', 'env', `--chdir=${folder}`];
+  const asNobody = [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', 'env', `--chdir=${directory}`];
   const args = [...asNobody, 'podman', '--storage-driver=vfs', '--cgroup-manager=cgroupfs'];
   const service = [...args, 'system', 'service', '--time=0', `unix://${socket}`];
   return {
@@ -110,9 +110,9 @@ export function rootlessPodman({ folder, socket }: Place): EngineProgram {
     enter: [],
     probe: ['--network=none'],
     prepare: () => {
-      writeFileSync(environment.CONTAINERS_CONF, configuration(folder));
+      writeFileSync(environment.CONTAINERS_CONF, configuration(directory));
       mkdirSync(runtime, { mode: 0o700 });
-      for (const path of [folder, runtime]) chownSync(path, NOBODY, NOBODY);
+      for (const path of [directory, runtime]) chownSync(path, NOBODY, NOBODY);
       return undefined;
     },
     serve: () => spawn('setpriv', service, { env: environment, stdio: 'ignore' }),
@@ -122,19 +122,19 @@ export function rootlessPodman({ folder, socket }: Place): EngineProgram {
 }
 
 /** Docker in a network namespace of its own, which has its bridges and its firewall rules. */
-export function docker({ folder, socket }: Place, { flags: more = [] }: ProgramSettings): EngineProgram {
-  const environment = { ...plainEnvironment(), DOCKER_CONFIG: join(folder, 'client') };
-  const network = networkNamespace(folder);
+export function docker({ directory, socket }: Place, { flags: more = [] }: ProgramSettings): EngineProgram {
+  const environment = { ...plainEnvironment(), DOCKER_CONFIG: join(directory, 'client') };
+  const network = networkNamespace(directory);
   const [nsenter, namespace] = network.enter;
   const inside = (...command: readonly string[]): ChildProcess =>
     spawn(nsenter, [namespace, ...command], { env: environment, stdio: 'ignore' });
-  const containerd = join(folder, 'containerd.sock');
-  const file = join(folder, 'containerd.toml');
+  const containerd = join(directory, 'containerd.sock');
+  const file = join(directory, 'containerd.toml');
   writeFileSync(
     file,
     `version = 2
-root = "${folder}/containerd"
-state = "${folder}/containerd-state"
+root = "${directory}/containerd"
+state = "${directory}/containerd-state"
 disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]
 [grpc]
 address = "${containerd}"
@@ -142,10 +142,10 @@ address = "${containerd}"
   );
   const flags = {
     containerd,
-    'config-file': join(folder, 'daemon.json'),
-    'data-root': join(folder, 'store'),
-    'exec-root': join(folder, 'run'),
-    pidfile: join(folder, 'docker.pid'),
+    'config-file': join(directory, 'daemon.json'),
+    'data-root': join(directory, 'store'),
+    'exec-root': join(directory, 'run'),
+    pidfile: join(directory, 'docker.pid'),
     host: `unix://${socket}`,
     'storage-driver': 'vfs',
     'live-restore': true,

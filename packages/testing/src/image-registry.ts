@@ -52,9 +52,9 @@ export class ImageRegistry {
   readonly #manifests = new Map<string, Buffer>();
   readonly #base: Layer;
 
-  private constructor({ folder }: ContainerEngine) {
-    this.#directory = createTempDirectory(folder);
-    this.#base = this.#addLayer(readFileSync(join(folder, 'image.tar')));
+  private constructor({ directory }: ContainerEngine) {
+    this.#directory = createTempDirectory(directory);
+    this.#base = this.#addLayer(readFileSync(join(directory, 'image.tar')));
   }
 
   static async start(engine: ContainerEngine): Promise<ImageRegistry> {

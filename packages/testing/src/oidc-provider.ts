@@ -62,7 +62,9 @@ export class OidcProvider {
     const standard = { client_id: provider.clientId, client_secret: provider.clientSecret };
     // Not in the configuration: the provider would clone them into another realm than Jest's, and then refuse their keys.
     for (const client of [standard, ...(options.clients ?? [])]) {
-      await provider.#storageOf('Client').upsert(client.client_id, { redirect_uris: ['http://localhost/'], ...client });
+      await provider
+        .#ensureStorage('Client')
+        .upsert(client.client_id, { redirect_uris: ['http://localhost/'], ...client });
     }
     await provider.restart();
     return provider;
@@ -150,7 +152,7 @@ export class OidcProvider {
     return provider;
   }
 
-  #storageOf(kind: string): OidcStorage {
+  #ensureStorage(kind: string): OidcStorage {
     const storage = this.#storages.get(kind) ?? new OidcStorage();
     this.#storages.set(kind, storage);
     return storage;
@@ -161,7 +163,7 @@ export class OidcProvider {
     const names = new Set(Object.values(accounts).flatMap((claims) => Object.keys(claims)));
     const lifetimes = ['AccessToken', 'Grant', 'IdToken', 'Interaction', 'Session'].map((name) => [name, LIFETIME_S]);
     return {
-      adapter: (kind) => this.#storageOf(kind),
+      adapter: (kind) => this.#ensureStorage(kind),
       jwks: { keys: this.#keys.map((key) => ({ ...key })) },
       cookies: { keys: ['key of the cookies'] },
       claims: {

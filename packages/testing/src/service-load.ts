@@ -71,7 +71,7 @@ export class ServiceLoad {
     const first = turn % Math.max(1, instances.length);
     for (const instance of [...instances.slice(first), ...instances.slice(0, first)]) {
       try {
-        return await bodyOf(instance);
+        return await fetchBody(instance);
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error;
       }
@@ -80,7 +80,7 @@ export class ServiceLoad {
   }
 }
 
-const bodyOf = ({ Address: host, Port: port }: Instance): Promise<string> =>
+const fetchBody = ({ Address: host, Port: port }: Instance): Promise<string> =>
   new Promise((resolve, reject) => {
     const options = { host, port, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
     get(options, (response) => resolve(text(response))).on('error', reject);

@@ -34,7 +34,7 @@ let north: TestAgent;
 let south: TestAgent;
 
 /** Reaches the service that the login routes use. */
-const loginsOf = (region: string): ContainerModule =>
+const createLoginsModule = (region: string): ContainerModule =>
   new ContainerModule(({ bind }) => {
     provide(bind(Startable), { tokens: LoginTokens }, ({ tokens }) => ({
       name: 'test-logins',
@@ -51,7 +51,7 @@ async function startOtherRegion(region: string, token: string): Promise<TestAgen
   const serverJoin = { retryJoin: Members.map(({ Addr, Port }) => `${Addr}:${Port}`) };
   const acl = { enabled: true, replicationToken: new Secret(secretOf(token)) };
   return startServerAgent({
-    modules: [loginsOf(region)],
+    modules: [createLoginsModule(region)],
     settings: { region, server: { ...SERVER, serverJoin }, acl },
   });
 }
@@ -59,7 +59,7 @@ async function startOtherRegion(region: string, token: string): Promise<TestAgen
 beforeAll(async () => {
   north = await startServerAgent({
     tokens: SPEC_TOKENS,
-    modules: [loginsOf('north')],
+    modules: [createLoginsModule('north')],
     settings: {
       region: 'north',
       server: SERVER,

@@ -6,7 +6,7 @@ import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
-import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
+import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 const [KEY, NEXT_KEY] = [1, 2].map((byte) => new Secret(Buffer.alloc(32, byte).toString('base64'))) as [Secret, Secret];
 const AgentApi = defineRpcStream<{ readonly authToken: string }>('Agent.Api', {
@@ -39,7 +39,7 @@ const connected = (name: string): Promise<string> =>
 beforeAll(async () => {
   const tokens = { agent: 'agent { policy = "read" }', node: 'node { policy = "read" }' };
   server = await startServerAgent({ tokens, settings: { server: { encrypt: KEY } } });
-  address = await rpcAddressOf(server);
+  address = await fetchRpcAddress(server);
   const client = { servers: [address], key: deriveClientKey(KEY) };
   worker = await startWorkerAgent({ tokens, settings: { name: 'worker', client } });
   node = new UntrustedNode(address, { clientKeys: () => [client.key] });

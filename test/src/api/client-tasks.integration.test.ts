@@ -41,7 +41,7 @@ beforeAll(async () => {
     shellTask('init', 'echo begun', { Lifecycle: { Hook: 'prestart' } }),
   ];
   alloc = await runJob(server, 'keeps', tasks, { RestartPolicy: policy });
-  await eventually(async () => expect(await logOf('main')).toBe('begun\n'));
+  await eventually(async () => expect(await fetchLog('main')).toBe('begun\n'));
 });
 afterAll(async () => {
   await worker.stop();
@@ -55,7 +55,7 @@ const put = (operation: string, body: unknown, { token = 'keeper', id = alloc.ID
     body: typeof body === 'string' ? body : JSON.stringify(body),
   });
 
-const logOf = async (task: string): Promise<string> =>
+const fetchLog = async (task: string): Promise<string> =>
   (
     await server.request(`/v1/client/fs/logs/${alloc.ID}?task=${task}&type=stdout&plain=true`, {
       token: 'keeper',
@@ -202,7 +202,7 @@ describe('signaling a task', () => {
   test('works through a server and adds a task event', async () => {
     expect(await put('signal', { Task: 'main', Signal: 'SIGHUP' })).toMatchObject({ status: 200, text: '{"Index":0}' });
     await eventually(async () => {
-      expect(await logOf('main')).toBe('begun\nhang-up\n');
+      expect(await fetchLog('main')).toBe('begun\nhang-up\n');
       const { main, other } = await taskStates();
       expect(main?.Events.at(-1)).toMatchObject({
         Type: 'Signaling',
@@ -231,7 +231,7 @@ describe('signaling a task', () => {
 describe('restarting tasks', () => {
   test('restarts a single task although its policy allows no restarts', async () => {
     const before = await taskStates();
-    const written = await logOf('main');
+    const written = await fetchLog('main');
     expect(await put('restart', { TaskName: 'main' })).toMatchObject({ status: 200, text: '{"Index":0}' });
     await eventually(async () => {
       const { main, other } = await taskStates();
@@ -243,7 +243,7 @@ describe('restarting tasks', () => {
         'Started',
       ]);
       expect(other).toEqual(before['other']);
-      expect(await logOf('main')).toBe(`${written}begun\n`);
+      expect(await fetchLog('main')).toBe(`${written}begun\n`);
     });
   });
 
@@ -256,7 +256,7 @@ describe('restarting tasks', () => {
         expect(after[task]?.Restarts).toBe((before[task]?.Restarts ?? 0) + 1);
       }
       expect([after['init']?.State, after['main']?.State]).toEqual(['dead', 'running']);
-      expect(await logOf('init')).toBe('begun\nbegun\n');
+      expect(await fetchLog('init')).toBe('begun\nbegun\n');
     });
   });
 

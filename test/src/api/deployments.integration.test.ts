@@ -65,7 +65,7 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const idsOf = async (path: string, token = 'root'): Promise<readonly string[]> =>
+const fetchIds = async (path: string, token = 'root'): Promise<readonly string[]> =>
   (await agent.get<readonly DeploymentShape[]>(path, token)).map(({ ID }) => ID);
 
 describe('a deployment', () => {
@@ -142,22 +142,22 @@ describe('a deployment', () => {
 
 describe('lists of deployments', () => {
   test('are in the order of creation, or of ids with a prefix', async () => {
-    expect(await idsOf('/v1/deployments')).toEqual([3, 2, 1].map(uuidOf));
-    expect(await idsOf('/v1/deployments?reverse=true')).toEqual([1, 2, 3].map(uuidOf));
-    expect(await idsOf('/v1/deployments?prefix=0000')).toEqual([1, 2, 3].map(uuidOf));
+    expect(await fetchIds('/v1/deployments')).toEqual([3, 2, 1].map(uuidOf));
+    expect(await fetchIds('/v1/deployments?reverse=true')).toEqual([1, 2, 3].map(uuidOf));
+    expect(await fetchIds('/v1/deployments?prefix=0000')).toEqual([1, 2, 3].map(uuidOf));
     const filter = encodeURIComponent('JobVersion == 1 and TaskGroups.front.AutoRevert == true');
-    expect(await idsOf(`/v1/deployments?filter=${filter}`)).toEqual([uuidOf(1)]);
+    expect(await fetchIds(`/v1/deployments?filter=${filter}`)).toEqual([uuidOf(1)]);
   });
 
   test('support pages', async () => {
     const first = await agent.request('/v1/deployments?per_page=2', { token: 'root' });
     const next = encodeURIComponent(first.headers.get('x-nomad-nexttoken') ?? '');
-    expect(await idsOf(`/v1/deployments?per_page=2&next_token=${next}`)).toEqual([uuidOf(1)]);
+    expect(await fetchIds(`/v1/deployments?per_page=2&next_token=${next}`)).toEqual([uuidOf(1)]);
   });
 
   test('contain only what the caller may read', async () => {
-    expect(await idsOf('/v1/deployments?namespace=*')).toHaveLength(4);
-    expect(await idsOf('/v1/deployments?namespace=*', 'team')).toEqual([uuidOf(4)]);
+    expect(await fetchIds('/v1/deployments?namespace=*')).toHaveLength(4);
+    expect(await fetchIds('/v1/deployments?namespace=*', 'team')).toEqual([uuidOf(4)]);
     expect((await agent.request('/v1/deployments', { token: 'lister' })).status).toBe(403);
     expect((await agent.request('/v1/deployments', { token: 'root', method: 'POST' })).status).toBe(405);
   });
@@ -165,8 +165,8 @@ describe('lists of deployments', () => {
 
 describe('the deployments of a job', () => {
   test('are those of its present registration, unless all are requested', async () => {
-    expect(await idsOf('/v1/job/web/deployments')).toEqual([uuidOf(2), uuidOf(1)]);
-    expect(await idsOf('/v1/job/web/deployments?all=true')).toEqual([uuidOf(3), uuidOf(2), uuidOf(1)]);
+    expect(await fetchIds('/v1/job/web/deployments')).toEqual([uuidOf(2), uuidOf(1)]);
+    expect(await fetchIds('/v1/job/web/deployments?all=true')).toEqual([uuidOf(3), uuidOf(2), uuidOf(1)]);
     expect(await agent.get('/v1/job/web/deployment', 'root')).toMatchObject({ ID: uuidOf(1) });
   });
 
@@ -225,7 +225,7 @@ describe('the allocations of a deployment', () => {
 
   test('are listed with their health', async () => {
     const path = `/v1/deployment/allocations/${uuidOf(1)}`;
-    expect(await idsOf(path, 'reader')).toEqual([21, 22, 23, 24, 25].map(uuidOf));
+    expect(await fetchIds(path, 'reader')).toEqual([21, 22, 23, 24, 25].map(uuidOf));
     const [first, , , pending] = await agent.get<readonly object[]>(path, 'reader');
     expect(first).toMatchObject({ DeploymentStatus: { Healthy: true, Canary: false } });
     expect(pending).toMatchObject({ DeploymentStatus: null });

@@ -5,7 +5,7 @@ import { closedPort, eventually } from '@steppe/testing';
 import { ObservedClock } from '../kit/observed-clock.js';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startDevAgent } from '../kit/test-agent.js';
-import { firstFormat, recordsOf } from './snapshot-text.js';
+import { firstFormat, readRecords } from './snapshot-text.js';
 
 const clock = new ObservedClock();
 let agent: TestAgent;
@@ -453,7 +453,7 @@ describe('nodes', () => {
 
 /** Adds nodes to a snapshot by copying its first one. */
 function withNodes(snapshot: Buffer, ids: readonly string[]): string {
-  const [first = '', ...lines] = recordsOf(snapshot);
+  const [first = '', ...lines] = readRecords(snapshot);
   const header = JSON.parse(first) as { tables: { name: string; rows: number }[] };
   const rows = lines.map((line) => JSON.parse(line) as [table: number, key: string, number, number, value: string]);
   const table = header.tables.findIndex(({ name }) => name === 'nodes');
@@ -495,7 +495,7 @@ describe('snapshots', () => {
   });
 
   test('may exceed the body limit of other routes', async () => {
-    const body = Buffer.from(firstFormat(recordsOf((await save()).body)));
+    const body = Buffer.from(firstFormat(readRecords((await save()).body)));
     const reply = await restore(Buffer.concat([body, Buffer.alloc(3 * 1024 * 1024, ' '), Buffer.from('\n')]));
     expect(reply).toMatchObject({ status: 400, text: 'the snapshot cannot be used: there is data after the checksum' });
   });
@@ -536,7 +536,7 @@ describe('snapshots', () => {
     ['a truncated snapshot', (body) => body.slice(0, body.length / 2), 'it is truncated'],
     ['a modified snapshot', (body) => body.replace('ready', 'steady'), 'the checksum does not match'],
   ])('%s gives 400 with the reason and changes nothing', async (_, damage, reason) => {
-    const text = firstFormat(recordsOf((await save()).body));
+    const text = firstFormat(readRecords((await save()).body));
     const index = (await agent.request('/v1/nodes')).headers.get('x-nomad-index');
     expect(await restore(damage(text))).toMatchObject({
       status: 400,

@@ -3,7 +3,7 @@ import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { eventually } from '@steppe/testing';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startServerAgent } from '../kit/test-agent.js';
-import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
+import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 let server: TestAgent;
 let source: UntrustedNode;
@@ -50,7 +50,7 @@ async function move(job: string, disk: object): Promise<readonly [string, string
 
 beforeAll(async () => {
   server = await startServerAgent({ settings: { server: { heartbeatGraceMs: 3_600_000 } } });
-  const address = await rpcAddressOf(server);
+  const address = await fetchRpcAddress(server);
   [source, target, stranger] = [new UntrustedNode(address), new UntrustedNode(address), new UntrustedNode(address)];
   await Promise.all([source, target, stranger].map((node) => node.register()));
   const send = defineRpcStream<object>('Disk.Send', { callers: ['server'], items: 'bytes' });

@@ -49,17 +49,17 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const idsOf = async (path: string): Promise<readonly string[]> =>
+const fetchIds = async (path: string): Promise<readonly string[]> =>
   (await agent.get<readonly { readonly ID: string }[]>(path)).map(({ ID }) => ID);
 
 describe('evaluations', () => {
   test('are listed in the order of their creation, or by id with a prefix', async () => {
-    expect(await idsOf('/v1/evaluations')).toEqual([uuidOf(3), uuidOf(1), uuidOf(2), uuidOf(9)]);
-    expect(await idsOf('/v1/evaluations?reverse=true')).toEqual([uuidOf(9), uuidOf(2), uuidOf(1), uuidOf(3)]);
-    expect(await idsOf('/v1/evaluations?prefix=0000')).toEqual([1, 2, 3, 9].map(uuidOf));
-    expect(await idsOf('/v1/evaluations?job=web&status=blocked')).toEqual([uuidOf(2)]);
+    expect(await fetchIds('/v1/evaluations')).toEqual([uuidOf(3), uuidOf(1), uuidOf(2), uuidOf(9)]);
+    expect(await fetchIds('/v1/evaluations?reverse=true')).toEqual([uuidOf(9), uuidOf(2), uuidOf(1), uuidOf(3)]);
+    expect(await fetchIds('/v1/evaluations?prefix=0000')).toEqual([1, 2, 3, 9].map(uuidOf));
+    expect(await fetchIds('/v1/evaluations?job=web&status=blocked')).toEqual([uuidOf(2)]);
     const filter = encodeURIComponent('TriggeredBy == "node-update"');
-    expect(await idsOf(`/v1/evaluations?filter=${filter}`)).toEqual([uuidOf(1)]);
+    expect(await fetchIds(`/v1/evaluations?filter=${filter}`)).toEqual([uuidOf(1)]);
     const both = await agent.request(`/v1/evaluations?job=web&filter=${filter}`);
     expect([both.status, both.text]).toEqual([400, 'Filter expression cannot be used with other filter parameters']);
     expect(await agent.get('/v1/evaluations/count')).toMatchObject({ Count: 4 });
@@ -69,7 +69,7 @@ describe('evaluations', () => {
   test('support pages', async () => {
     const first = await agent.request('/v1/evaluations?per_page=3');
     const token = encodeURIComponent(first.headers.get('x-nomad-nexttoken') ?? '');
-    expect(await idsOf(`/v1/evaluations?per_page=3&next_token=${token}`)).toEqual([uuidOf(9)]);
+    expect(await fetchIds(`/v1/evaluations?per_page=3&next_token=${token}`)).toEqual([uuidOf(9)]);
   });
 
   test('omit zero values, and include related evaluations on request', async () => {
@@ -97,8 +97,8 @@ describe('evaluations', () => {
   });
 
   test('list their allocations', async () => {
-    expect(await idsOf(`/v1/evaluation/${uuidOf(3)}/allocations`)).toEqual([uuidOf(10), uuidOf(11)]);
-    expect(await idsOf(`/v1/evaluation/${uuidOf(1)}/allocations`)).toEqual([]);
+    expect(await fetchIds(`/v1/evaluation/${uuidOf(3)}/allocations`)).toEqual([uuidOf(10), uuidOf(11)]);
+    expect(await fetchIds(`/v1/evaluation/${uuidOf(1)}/allocations`)).toEqual([]);
   });
 
   test('a blocking read is woken only by a change of its own evaluation', async () => {
@@ -150,14 +150,14 @@ describe('evaluations', () => {
 
 describe('allocations', () => {
   test('are listed in short form', async () => {
-    expect(await idsOf('/v1/allocations')).toEqual([uuidOf(11), uuidOf(10)]);
-    expect(await idsOf(`/v1/allocations?prefix=${uuidOf(1).slice(0, 8)}`)).toEqual([uuidOf(10), uuidOf(11)]);
+    expect(await fetchIds('/v1/allocations')).toEqual([uuidOf(11), uuidOf(10)]);
+    expect(await fetchIds(`/v1/allocations?prefix=${uuidOf(1).slice(0, 8)}`)).toEqual([uuidOf(10), uuidOf(11)]);
     const filter = encodeURIComponent('ClientStatus == "pending"');
-    expect(await idsOf(`/v1/allocations?filter=${filter}`)).toEqual([uuidOf(10)]);
+    expect(await fetchIds(`/v1/allocations?filter=${filter}`)).toEqual([uuidOf(10)]);
     const states = 'any TaskStates as task, state { task == main and state.State == running }';
-    expect(await idsOf(`/v1/allocations?filter=${encodeURIComponent(states)}`)).toEqual([uuidOf(11)]);
+    expect(await fetchIds(`/v1/allocations?filter=${encodeURIComponent(states)}`)).toEqual([uuidOf(11)]);
     const unset = 'DeploymentStatus is nil and PreemptedAllocations is empty and Job is nil';
-    expect(await idsOf(`/v1/allocations?filter=${encodeURIComponent(unset)}`)).toHaveLength(2);
+    expect(await fetchIds(`/v1/allocations?filter=${encodeURIComponent(unset)}`)).toHaveLength(2);
     const [full] = await agent.get<readonly Record<string, unknown>[]>('/v1/allocations?resources=true');
     expect(full).toMatchObject({
       AllocatedResources: { Shared: { DiskMB: 150 } },

@@ -14,7 +14,7 @@ import { SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
 import type { TwoRegions } from './forwarding-cluster.js';
 import { NORTH, rpcSecurity, startTwoRegions } from './forwarding-cluster.js';
 import { openStream } from './open-stream.js';
-import { recordsOf } from './snapshot-text.js';
+import { readRecords } from './snapshot-text.js';
 
 const NodeRegister = defineRpcMethod<{ readonly node: NodeRegistration; readonly secretId: string }, unknown>(
   'Node.Register',
@@ -193,7 +193,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     const direct = await download(south, path);
     const relayed = await download(workers[0], path);
     // The snapshots were taken at different times.
-    const timeless = (body: Buffer) => recordsOf(body).map((record) => record.replace(/"createdMs":\d+/, ''));
+    const timeless = (body: Buffer) => readRecords(body).map((record) => record.replace(/"createdMs":\d+/, ''));
     expect([relayed.status, timeless(relayed.body)]).toEqual([200, timeless(direct.body)]);
     const digest = createHash('sha256').update(relayed.body).digest('base64');
     expect(relayed.headers.get('digest')).toBe(`sha-256=${digest}`);
@@ -215,7 +215,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
       const refused = await workers[0].request(path, { method: 'PUT', body });
       expect(refused).toMatchObject({ status: 400, text: expect.stringMatching(/^the snapshot cannot be used: /) });
     }
-    const rowsOf = (body: Buffer) => recordsOf(body).slice(1);
+    const rowsOf = (body: Buffer) => readRecords(body).slice(1);
     expect(rowsOf((await download(south, path)).body)).toEqual(rowsOf(before.body));
     expect(await workers[0].request(path, { method: 'PUT', body: large })).toMatchObject({ status: 200, text: '' });
     const nodes = (await ask(workers[1], '/v1/nodes?region=elsewhere&prefix=00000001')).json() as { Name: string }[];

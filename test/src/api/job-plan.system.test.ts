@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const planOf = async (job: object & { readonly ID: string }, Diff = true): Promise<Plan> => {
+const fetchPlan = async (job: object & { readonly ID: string }, Diff = true): Promise<Plan> => {
   const before = agent.jobsIndex();
   const reply = await agent.put(`/v1/job/${job.ID}/plan`, { Job: job, Diff });
   expect([reply.status, reply.status === 200 ? '' : reply.text]).toEqual([200, '']);
@@ -36,7 +36,7 @@ const updatesOf = ({ Annotations }: Plan) =>
 
 describe('job plan', () => {
   test('explains which allocations of a new job cannot be placed without nodes', async () => {
-    const plan = await planOf(withCount('new', 3));
+    const plan = await fetchPlan(withCount('new', 3));
     expect(plan).toMatchObject({
       JobModifyIndex: 0,
       FailedTGAllocs: { front: { NodesEvaluated: 0 } },
@@ -68,11 +68,11 @@ describe('job plan', () => {
         jobModifyIndex: index,
       });
     }
-    const same = await planOf(withCount('web', 2));
+    const same = await fetchPlan(withCount('web', 2));
     expect(updatesOf(same)).toEqual({ Ignore: 2 });
     expect(same).toMatchObject({ JobModifyIndex: index, FailedTGAllocs: null, Diff: { Type: 'None' } });
 
-    const more = await planOf(withCount('web', 3));
+    const more = await fetchPlan(withCount('web', 3));
     // All allocations get the new version; running ones are updated in place.
     expect(updatesOf(more)).toEqual({ Place: 1, InPlaceUpdate: 2 });
     expect(more.Diff).toMatchObject({
@@ -85,9 +85,9 @@ describe('job plan', () => {
       ],
     });
 
-    expect(updatesOf(await planOf(withCount('web', 1)))).toEqual({ Stop: 1, InPlaceUpdate: 1 });
+    expect(updatesOf(await fetchPlan(withCount('web', 1)))).toEqual({ Stop: 1, InPlaceUpdate: 1 });
 
-    const changed = await planOf(withCount('web', 2, { Env: { A: '1' } }));
+    const changed = await fetchPlan(withCount('web', 2, { Env: { A: '1' } }));
     expect(updatesOf(changed)).toEqual({ DestructiveUpdate: 1, Ignore: 1 });
     // The deployment continues the update.
     expect(changed.CreatedEvals).toBeNull();
@@ -95,7 +95,7 @@ describe('job plan', () => {
       TaskGroups: [{ Tasks: [{ Name: 'main', Type: 'Edited', Annotations: ['forces create/destroy update'] }] }],
     });
 
-    const huge = await planOf(withCount('web', 2, { Resources: { CPU: 99_000, MemoryMB: 100 } }), false);
+    const huge = await fetchPlan(withCount('web', 2, { Resources: { CPU: 99_000, MemoryMB: 100 } }), false);
     expect(updatesOf(huge)).toEqual({ DestructiveUpdate: 1, Ignore: 1 });
     expect(huge).toMatchObject({ Diff: null, FailedTGAllocs: { front: { NodesExhausted: 1 } } });
   });
@@ -109,13 +109,13 @@ describe('job plan', () => {
     expect((await agent.put('/v1/jobs', { Job: written })).status).toBe(200);
     const kept = await agent.get<typeof written>('/v1/job/scaled');
     for (const job of [written, kept]) {
-      expect((await planOf(job)).Diff).toMatchObject({ Type: 'None', TaskGroups: [{ Type: 'None', Fields: null }] });
+      expect((await fetchPlan(job)).Diff).toMatchObject({ Type: 'None', TaskGroups: [{ Type: 'None', Fields: null }] });
     }
   });
 
   test('counts the nodes of a system job', async () => {
     const job = sampleJob('everywhere', { Type: 'system', TaskGroups: [{ Name: 'front', Tasks: [SAMPLE_TASK] }] });
-    expect(updatesOf(await planOf(job))).toEqual({ Place: 1 });
+    expect(updatesOf(await fetchPlan(job))).toEqual({ Place: 1 });
   });
 
   test('rejects the same jobs as registration', async () => {
@@ -137,12 +137,12 @@ test('a plan names the allocations that a more important job would evict', async
   await agent.placeAllocation({ ...there, jobModifyIndex: low.JobModifyIndex, allocatedResources });
   const Tasks = [{ ...SAMPLE_TASK, Resources: { CPU: 2_000, MemoryMB: 300 } }];
   const system = { Type: 'system', Priority: 50, Datacenters, TaskGroups: [{ Name: 'front', Tasks }] };
-  const plan = await planOf(sampleJob('important', system));
+  const plan = await fetchPlan(sampleJob('important', system));
   expect(updatesOf(plan)).toEqual({ Place: 1, Preemptions: 1 });
   expect(plan.Annotations.PreemptedAllocs).toMatchObject([
     { ID: uuidOf(90), JobID: 'low', Name: 'low.front[0]', TaskGroup: 'front', PreemptedByAllocation: '' },
   ]);
-  expect((await planOf(sampleJob('modest', { ...system, Priority: 29 }))).Annotations.PreemptedAllocs).toBeNull();
+  expect((await fetchPlan(sampleJob('modest', { ...system, Priority: 29 }))).Annotations.PreemptedAllocs).toBeNull();
 });
 
 test('validating a job reports all errors', async () => {
@@ -176,7 +176,7 @@ test('validating a job reports everything for which it could not be registered',
 test('answers for a job with as many groups as allowed, and refuses more', async () => {
   const withGroups = (length: number) =>
     sampleJob('wide', { TaskGroups: Array.from({ length }, (_, i) => ({ Name: `g${i}`, Tasks: [SAMPLE_TASK] })) });
-  const { Diff } = await planOf(withGroups(1_000));
+  const { Diff } = await fetchPlan(withGroups(1_000));
   expect(Diff?.TaskGroups).toHaveLength(1_000);
   expect(Diff?.TaskGroups[0]).toMatchObject({ Name: 'g0', Type: 'Added', Tasks: [{ Name: 'main', Type: 'Added' }] });
   for (const path of ['/v1/job/wide/plan', '/v1/jobs']) {

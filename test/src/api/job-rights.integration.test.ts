@@ -37,7 +37,7 @@ beforeAll(async () => {
 afterAll(() => agent.stop());
 
 type Token = keyof typeof TOKENS | '';
-const statusOf = async (token: Token, path: string, init: RequestInit = {}): Promise<number> =>
+const fetchStatus = async (token: Token, path: string, init: RequestInit = {}): Promise<number> =>
   (await agent.request(path, { ...init, ...(token === '' ? {} : { token }) })).status;
 
 test.each<[Token, string, number]>([
@@ -66,7 +66,7 @@ test.each<[Token, string, number]>([
   ['pools', '/v1/node/pool/gpu1/nodes', 404],
   ['reader', '/v1/node/pool/gpu1/nodes', 403],
 ])('"%s" requests %s: %i', async (token, path, status) => {
-  expect(await statusOf(token, path)).toBe(status);
+  expect(await fetchStatus(token, path)).toBe(status);
 });
 
 test('the namespace * stands for all namespaces that the caller may read', async () => {
@@ -79,7 +79,7 @@ test('the namespace * stands for all namespaces that the caller may read', async
   expect(await seen('team', '/v1/allocations?namespace=*')).toEqual(['team']);
   expect(await seen('reader', '/v1/evaluations?namespace=*')).toEqual(['default']);
   expect(await seen('pools', '/v1/node/pools')).toEqual([]);
-  expect(await statusOf('pools', `/v1/node/${uuidOf(9)}/allocations`)).toBe(200);
+  expect(await fetchStatus('pools', `/v1/node/${uuidOf(9)}/allocations`)).toBe(200);
   expect(await agent.get(`/v1/node/${uuidOf(9)}/allocations`, 'pools')).toEqual([]);
   const namespaces = await agent.get<readonly { readonly Name: string }[]>('/v1/namespaces', 'team');
   expect(namespaces.map(({ Name }) => Name)).toEqual(['team']);
@@ -94,20 +94,23 @@ test.each<[Token, string, number]>([
   ['', 'default', 403],
 ])('"%s" registers a job in %s: %i', async (token, Namespace, status) => {
   const body = JSON.stringify({ Job: sampleJob('mine', { Namespace }) });
-  expect(await statusOf(token, '/v1/jobs', { method: 'PUT', body })).toBe(status);
+  expect(await fetchStatus(token, '/v1/jobs', { method: 'PUT', body })).toBe(status);
   // The namespace of the request takes precedence over that of the job.
   const elsewhere = JSON.stringify({
     Job: sampleJob('mine', { Namespace: Namespace === 'team' ? 'default' : 'team' }),
   });
   const path = `/v1/job/mine?namespace=${Namespace}`;
-  expect(await statusOf(token, path, { method: 'PUT', body: elsewhere })).toBe(status);
-  const planned = await statusOf(token, `/v1/job/mine/plan?namespace=${Namespace}`, { method: 'PUT', body: elsewhere });
+  expect(await fetchStatus(token, path, { method: 'PUT', body: elsewhere })).toBe(status);
+  const planned = await fetchStatus(token, `/v1/job/mine/plan?namespace=${Namespace}`, {
+    method: 'PUT',
+    body: elsewhere,
+  });
   // The right to register a job does not include planning it.
   expect(planned).toBe(token === 'registrar' ? 403 : status);
 });
 
 test('stopping a job needs fewer rights than purging it', async () => {
-  const remove = (token: Token, query: string) => statusOf(token, `/v1/job/web${query}`, { method: 'DELETE' });
+  const remove = (token: Token, query: string) => fetchStatus(token, `/v1/job/web${query}`, { method: 'DELETE' });
   expect(await remove('reader', '')).toBe(403);
   expect(await remove('stopper', '')).toBe(200);
   expect(await remove('stopper', '?purge=true')).toBe(403);
@@ -117,7 +120,7 @@ test('stopping a job needs fewer rights than purging it', async () => {
 
 test('stopping an allocation requires the right in its namespace', async () => {
   const stop = (token: Token, id: string) =>
-    statusOf(token, `/v1/allocation/${id}/stop?namespace=team`, { method: 'PUT' });
+    fetchStatus(token, `/v1/allocation/${id}/stop?namespace=team`, { method: 'PUT' });
   expect(await stop('writer', uuidOf(2))).toBe(403);
   expect(await stop('team', uuidOf(2))).toBe(200);
   expect(await stop('team', uuidOf(99))).toBe(404);
@@ -126,7 +129,7 @@ test('stopping an allocation requires the right in its namespace', async () => {
 
 test('creating a node pool requires the right to write this pool', async () => {
   const make = (token: Token, Name: string) =>
-    statusOf(token, '/v1/node/pools', { method: 'PUT', body: JSON.stringify({ Name }) });
+    fetchStatus(token, '/v1/node/pools', { method: 'PUT', body: JSON.stringify({ Name }) });
   expect(await make('pools', 'gpu1')).toBe(200);
   expect(await make('pools', 'other')).toBe(403);
   expect(await make('writer', 'gpu2')).toBe(403);

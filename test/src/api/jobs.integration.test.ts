@@ -39,7 +39,7 @@ const register = async (job: object, rest: object = {}): Promise<Written> => {
   expect([reply.status, reply.status === 200 ? '' : reply.text]).toEqual([200, '']);
   return reply.json();
 };
-const evalOf = ({ EvalID }: Written): Promise<Eval> => agent.get(`/v1/evaluation/${EvalID}`);
+const fetchEval = ({ EvalID }: Written): Promise<Eval> => agent.get(`/v1/evaluation/${EvalID}`);
 
 describe('registering a job', () => {
   test('stores the job with all defaults, and its evaluation, in the same write', async () => {
@@ -47,7 +47,7 @@ describe('registering a job', () => {
     const written = reply.json() as Written;
     expect(reply.headers.get('x-nomad-index')).toBe(`${written.JobModifyIndex}`);
     expect(written.EvalCreateIndex).toBe(written.JobModifyIndex);
-    expect(await evalOf(written)).toMatchObject({
+    expect(await fetchEval(written)).toMatchObject({
       JobID: 'web',
       Type: 'service',
       TriggeredBy: 'job-register',
@@ -80,7 +80,7 @@ describe('registering a job', () => {
     expect(await agent.get<JobShape>('/v1/job/same')).toMatchObject({ Version: 0 });
     const third = await register(sampleJob('same', { Priority: 70 }), { EvalPriority: 80 });
     expect(third.JobModifyIndex).toBeGreaterThan(first.JobModifyIndex);
-    expect(await evalOf(third)).toMatchObject({ Priority: 80 });
+    expect(await fetchEval(third)).toMatchObject({ Priority: 80 });
     const { Versions } = await agent.get<{ Versions: readonly JobShape[] }>('/v1/job/same/versions');
     expect(Versions.map(({ Version }) => Version)).toEqual([1, 0]);
     expect(new Set(Versions.map(({ CreateIndex }) => CreateIndex)).size).toBe(1);
@@ -351,7 +351,7 @@ describe('stopping a job', () => {
     const { JobModifyIndex } = await register(sampleJob('batch', { Type: 'batch', Priority: 30 }));
     const stopped = (await agent.request('/v1/job/batch?eval_priority=90', { method: 'DELETE' })).json() as Written;
     expect(stopped.JobModifyIndex).toBeGreaterThan(JobModifyIndex);
-    expect(await evalOf(stopped)).toMatchObject({ Type: 'service', TriggeredBy: 'job-deregister', Priority: 90 });
+    expect(await fetchEval(stopped)).toMatchObject({ Type: 'service', TriggeredBy: 'job-deregister', Priority: 90 });
     expect(await agent.get<JobShape>('/v1/job/batch')).toMatchObject({ Stop: true, Version: 1 });
     // Registering the job again starts it.
     await register(sampleJob('batch', { Type: 'batch', Priority: 30 }));
@@ -416,7 +416,7 @@ describe('changing a job', () => {
     const written = (
       await agent.put('/v1/job/scaled/scale', { Count: 4, Target: { Namespace: 'default', Group: 'front' } })
     ).json() as Written;
-    expect(await evalOf(written)).toMatchObject({ TriggeredBy: 'job-scaling' });
+    expect(await fetchEval(written)).toMatchObject({ TriggeredBy: 'job-scaling' });
     expect(await agent.get('/v1/job/scaled/scale')).toMatchObject({
       JobID: 'scaled',
       JobStopped: false,
@@ -544,7 +544,7 @@ describe('changing a job', () => {
       await agent.put('/v1/job/evaluated/evaluate', { JobID: 'evaluated', EvalOptions: { ForceReschedule: true } })
     ).json() as Written;
     expect(written.JobModifyIndex).toBe(JobModifyIndex);
-    expect(await evalOf(written)).toMatchObject({ TriggeredBy: 'job-register' });
+    expect(await fetchEval(written)).toMatchObject({ TriggeredBy: 'job-register' });
     expect(await agent.get(`/v1/allocation/${id}`)).toMatchObject({ DesiredTransition: { ForceReschedule: true } });
     const missing = await agent.put('/v1/job/nobody/evaluate', {});
     expect([missing.status, missing.text]).toEqual([404, 'job not found']);

@@ -22,7 +22,7 @@ const routesOf = ({ agent }: TestAgent): readonly AnyHttpRoute[] =>
   agent.routes.filter(({ path }) => /^\/(v1\/(agent\/|metrics|openapi|client\/(stats|gc))|debug\/)/.test(path));
 
 /** Sends a request that is valid except for its target. */
-async function statusOf(agent: TestAgent, { path, methods }: AnyHttpRoute, target: string): Promise<number> {
+async function fetchStatus(agent: TestAgent, { path, methods }: AnyHttpRoute, target: string): Promise<number> {
   const url = `${path.replace('keyring/*', 'keyring/list').replace('*', 'cmdline')}?${target}`;
   const method = methods === 'any' ? 'GET' : (methods[0] ?? 'GET');
   const rest = `address=${cluster.rpcAddress}&node=nobody&on_disk=true&follow=false`;
@@ -34,7 +34,7 @@ async function accepting(target: string, skip: RegExp = /^$/): Promise<readonly 
   const found = new Set<string>();
   for (const agent of [cluster.north, cluster.workers[0]]) {
     for (const route of routesOf(agent).filter(({ path }) => !skip.test(path))) {
-      if ((await statusOf(agent, route, target)) < 400) found.add(route.path);
+      if ((await fetchStatus(agent, route, target)) < 400) found.add(route.path);
     }
   }
   return [...found].toSorted();

@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const namesOf = async (path: string): Promise<readonly string[]> =>
+const fetchNames = async (path: string): Promise<readonly string[]> =>
   (await agent.get<readonly { readonly Name: string }[]>(path)).map(({ Name }) => Name);
 const remove = async (path: string) => {
   const { status, text } = await agent.request(path, { method: 'DELETE' });
@@ -18,14 +18,14 @@ const remove = async (path: string) => {
 
 describe('namespaces', () => {
   test('can be created, read, updated and deleted', async () => {
-    expect(await namesOf('/v1/namespaces')).toEqual(['default']);
+    expect(await fetchNames('/v1/namespaces')).toEqual(['default']);
     expect((await agent.put('/v1/namespace', { Name: 'team', Description: 'ours', Meta: { a: 'b' } })).status).toBe(
       200,
     );
     expect((await agent.put('/v1/namespace/team', { Name: 'team', Description: 'theirs' })).status).toBe(200);
     expect(await agent.get('/v1/namespace/team')).toMatchObject({ Name: 'team', Description: 'theirs', Meta: null });
-    expect(await namesOf('/v1/namespaces')).toEqual(['default', 'team']);
-    expect(await namesOf('/v1/namespaces?prefix=te')).toEqual(['team']);
+    expect(await fetchNames('/v1/namespaces')).toEqual(['default', 'team']);
+    expect(await fetchNames('/v1/namespaces?prefix=te')).toEqual(['team']);
     expect(await remove('/v1/namespace/team')).toEqual([200, '']);
     expect(await remove('/v1/namespace/team')).toEqual([404, 'Namespace not found']);
     expect((await agent.request('/v1/namespace/team')).status).toBe(404);
@@ -106,13 +106,13 @@ describe('namespaces', () => {
 
 describe('node pools', () => {
   test('can be created, read and deleted; two are built in', async () => {
-    expect(await namesOf('/v1/node/pools')).toEqual(['all', 'default']);
+    expect(await fetchNames('/v1/node/pools')).toEqual(['all', 'default']);
     const first = await agent.request('/v1/node/pools?per_page=1');
     expect(first.json()).toMatchObject([{ Name: 'all' }]);
     expect(first.headers.get('x-nomad-nexttoken')).toBe('default');
-    expect(await namesOf('/v1/node/pools?per_page=1&next_token=default')).toEqual(['default']);
-    expect(await namesOf('/v1/node/pools?reverse=true')).toEqual(['default', 'all']);
-    expect(await namesOf('/v1/node/pools?reverse=true&next_token=all')).toEqual(['all']);
+    expect(await fetchNames('/v1/node/pools?per_page=1&next_token=default')).toEqual(['default']);
+    expect(await fetchNames('/v1/node/pools?reverse=true')).toEqual(['default', 'all']);
+    expect(await fetchNames('/v1/node/pools?reverse=true&next_token=all')).toEqual(['all']);
     const gpu = { Name: 'gpu', Description: 'fast', NodeIdentityTTL: '' };
     expect((await agent.put('/v1/node/pools', gpu)).status).toBe(200);
     expect(await agent.get('/v1/node/pool/gpu')).toMatchObject({ Name: 'gpu', Description: 'fast' });

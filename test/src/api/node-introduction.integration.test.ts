@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';
 import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from '../kit/test-agent.js';
-import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
+import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 const TOKEN_PATH = '/v1/acl/identity/client-introduction-token';
 
@@ -32,7 +32,7 @@ const claimsOf = (jwt: string) =>
   JSON.parse(Buffer.from(jwt.split('.')[1] ?? '', 'base64url').toString()) as { iat: number; exp: number };
 
 async function startWorker(name: string, client: object): Promise<TestAgent> {
-  const settings = { name, client: { servers: [await rpcAddressOf(server)], ...client } };
+  const settings = { name, client: { servers: [await fetchRpcAddress(server)], ...client } };
   const worker = await startWorkerAgent({ tokens: {}, settings });
   workers.push(worker);
   return worker;
@@ -66,7 +66,7 @@ test('introduction tokens have a default and a maximum lifetime, and never a neg
 
 test('the node of a server needs no token, and a client agent cannot pose as one', async () => {
   await readyNode('own');
-  const stranger = new UntrustedNode(await rpcAddressOf(server));
+  const stranger = new UntrustedNode(await fetchRpcAddress(server));
   const request = { node: stranger.registration, secretId: stranger.proof.secretId, isOfServer: true };
   await expect(stranger.send({ name: 'Node.Register', kind: 'unary' }, request)).rejects.toThrow('Permission denied');
   await stranger.stop();

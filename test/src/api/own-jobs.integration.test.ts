@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-const outputOf = async (id: string): Promise<string> =>
+const fetchOutput = async (id: string): Promise<string> =>
   (await agent.request(`/v1/client/fs/logs/${id}?task=main&type=stdout&plain=true`)).text;
 
 /** Prints its arguments and environment, then keeps running. */
@@ -56,6 +56,6 @@ test('a job with signals, services, checks, identities and every setting of raw_
     Services: [{ Name: 'web', Provider: 'nomad', PortLabel: 'http', Checks: checks }],
   });
   const user = isRoot ? 65_534 : process.getuid?.();
-  await eventually(async () => expect(await outputOf(alloc.ID)).toBe(`-p 8080 true 1.5\n${user}\n/\nkept\n`));
+  await eventually(async () => expect(await fetchOutput(alloc.ID)).toBe(`-p 8080 true 1.5\n${user}\n/\nkept\n`));
   expect(alloc.TaskStates['main']?.Events.filter(({ Type }) => Type === 'Driver')).toHaveLength(2);
 });

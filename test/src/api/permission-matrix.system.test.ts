@@ -99,7 +99,7 @@ const PARAMETERS: Readonly<Record<string, string>> = {
 };
 
 /** Returns only the status. Some responses never end, so only those with a known length are read. */
-async function statusOf(agent: TestAgent, route: AnyHttpRoute, token: string, search: string): Promise<number> {
+async function fetchStatus(agent: TestAgent, route: AnyHttpRoute, token: string, search: string): Promise<number> {
   const leave = new AbortController();
   const method = route.methods === 'any' ? 'GET' : (route.methods[0] ?? 'GET');
   const secret = token === 'not-a-uuid' ? token : secretOf(token);
@@ -149,7 +149,7 @@ describe.each(KINDS)('requests to a %s', (kind, search) => {
           route.ignoresRegion === true ||
           ['this-agent', 'server'].includes(route.answeredBy?.kind ?? 'this-agent');
         if (token === 'of-south' && kind === 'another region’s server' && staysHere) continue;
-        const status = await statusOf(agent, route, token, search);
+        const status = await fetchStatus(agent, route, token, search);
         if ((status !== 403) !== isAllowed) wrong.push(`${route.path} as "${token}": ${status}`);
       }
     }
@@ -160,7 +160,7 @@ describe.each(KINDS)('requests to a %s', (kind, search) => {
 test('routes without a required permission are listed and do not reject invalid credentials', async () => {
   const agent = agents.get('both roles') as TestAgent;
   const open = agent.agent.routes.filter(({ acl, path }) => acl === undefined && !path.startsWith('/v1/acl/'));
-  for (const route of open) expect(await statusOf(agent, route, 'not-a-uuid', '')).not.toBe(403);
+  for (const route of open) expect(await fetchStatus(agent, route, 'not-a-uuid', '')).not.toBe(403);
   expect(open.map(({ path }) => path).toSorted()).toEqual([
     '/.well-known/jwks.json',
     '/.well-known/openid-configuration',

@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 afterAll(() => agent.stop());
 
-const profileOf = async (path: string) => {
+const fetchProfile = async (path: string) => {
   const response = await fetch(agent.url + path);
   expect(response.status).toBe(200);
   return { headers: response.headers, profile: decodePprof(new Uint8Array(await response.arrayBuffer())) };
@@ -66,7 +66,7 @@ describe('/debug/pprof', () => {
   });
 
   test('returns the changes if a number of seconds is given', async () => {
-    const { profile } = await profileOf('/debug/pprof/goroutine?seconds=1');
+    const { profile } = await fetchProfile('/debug/pprof/goroutine?seconds=1');
     expect(profile.durationMs).toBe(1_000);
     expect(profile.comments[0]).toMatch(/^difference to a profile of 20/);
   });
@@ -78,7 +78,7 @@ describe('/debug/pprof', () => {
       await agent.request('/v1/agent/pprof/cmdline'),
     ];
     expect(ours.text).toBe(theirs.text);
-    const { headers, profile } = await profileOf('/debug/pprof/profile?seconds=1');
+    const { headers, profile } = await fetchProfile('/debug/pprof/profile?seconds=1');
     expect(headers.get('content-disposition')).toBe('attachment; filename="profile"');
     expect(profile.durationMs).toBeGreaterThanOrEqual(1_000);
   });
@@ -111,7 +111,7 @@ test('file names in frames are relative to the installation path', async () => {
   const kept: object[] = [];
   await eventually(async () => {
     kept.push(Array.from({ length: 100_000 }, (_, n) => ({ n })));
-    const { profile } = await profileOf('/v1/agent/pprof/heap');
+    const { profile } = await fetchProfile('/v1/agent/pprof/heap');
     const files = profile.samples.flatMap(({ stack }) => stack).map(({ file }) => file);
     expect(files.filter((file) => file.startsWith(root))).toEqual([]);
     expect(files).toContain('test/src/api/pprof.system.test.ts');
@@ -156,7 +156,7 @@ describe('profile formats', () => {
   });
 
   test('a past profile is returned immediately', async () => {
-    const { profile } = await profileOf('/v1/agent/pprof/profile?since=5m');
+    const { profile } = await fetchProfile('/v1/agent/pprof/profile?since=5m');
     expect(profile.period).toBe(10_000_000);
     expect(profile.comments[0]).toBe('sampled continuously, one sample per 10 ms and thread');
   });

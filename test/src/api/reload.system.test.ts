@@ -20,7 +20,7 @@ const tls = (name: string): Layer => ({
 });
 
 /** The status of an HTTPS request that requires a certificate for `server.global.nomad`. */
-const statusOf = (port: number): Promise<number> =>
+const fetchStatus = (port: number): Promise<number> =>
   new Promise((resolve, reject) => {
     const options = {
       host: '127.0.0.1',
@@ -84,10 +84,10 @@ describe('PUT /v1/agent/reload', () => {
     });
     agent = started;
     const port = started.agent.httpAddresses[0]?.port ?? 0;
-    await expect(statusOf(port)).rejects.toThrow(/altnames/);
+    await expect(fetchStatus(port)).rejects.toThrow(/altnames/);
     settings = tls('server-global');
     await started.agent.reload();
-    expect(await statusOf(port)).toBe(200);
+    expect(await fetchStatus(port)).toBe(200);
   });
 
   test('unreadable certificates fail the reload, and the old ones stay in use', async () => {
@@ -99,7 +99,7 @@ describe('PUT /v1/agent/reload', () => {
     agent = started;
     settings = { tls: { certFile: '/nowhere.pem' } };
     await expect(started.agent.reload()).rejects.toThrow('tls.cert_file: cannot read /nowhere.pem');
-    expect(await statusOf(started.agent.httpAddresses[0]?.port ?? 0)).toBe(200);
+    expect(await fetchStatus(started.agent.httpAddresses[0]?.port ?? 0)).toBe(200);
   });
 
   test('scheduler workers follow the configuration; invalid values are logged and ignored', async () => {

@@ -21,7 +21,7 @@ interface NodeWire extends Wire {
   readonly ID: string;
   readonly Address: string;
 }
-const nodeOf = async (): Promise<NodeWire> => (await get<readonly NodeWire[]>('/v1/nodes'))[0] as NodeWire;
+const fetchNode = async (): Promise<NodeWire> => (await get<readonly NodeWire[]>('/v1/nodes'))[0] as NodeWire;
 
 test('an evaluation says what it has changed', async () => {
   const [evaluation] = await get<readonly Wire[]>('/v1/job/web/evaluations');
@@ -76,7 +76,7 @@ test('an allocation has all fields of resources, task states and task events', a
 });
 
 test('a node shows its volumes, processors and networks, and the address where it can be reached', async () => {
-  const { ID, Address, HostVolumes } = await nodeOf();
+  const { ID, Address, HostVolumes } = await fetchNode();
   expect(HostVolumes).toEqual({ data: { ID: '', Name: 'data', Path: '/srv/data', ReadOnly: true } });
   const node = await get<{ readonly HTTPAddr: string } & Wire>(`/v1/node/${ID}`);
   expect(node.HTTPAddr.startsWith(`${Address}:`)).toBe(true);
@@ -97,7 +97,7 @@ test('a node shows its volumes, processors and networks, and the address where i
 });
 
 test('changes to a node return the index', async () => {
-  const { ID } = await nodeOf();
+  const { ID } = await fetchNode();
   for (const [operation, body] of [
     ['eligibility', { Eligibility: 'ineligible' }],
     ['drain', { DrainSpec: null, MarkEligible: true }],

@@ -107,7 +107,7 @@ describe('an agent without the server role', () => {
   test('reports the health of a client only', async () => {
     const server = await started(startServerAgent());
     const worker = await started(startWorkerAgent({ settings: { client: { servers: [await rpcAddress(server)] } } }));
-    await nodeOf(server);
+    await waitForNode(server);
     expect((await worker.request('/v1/agent/health')).text).toBe('{"client":{"message":"ok","ok":true}}');
     expect(await worker.request('/v1/agent/health?type=server')).toMatchObject({
       status: 500,
@@ -150,7 +150,7 @@ describe('an agent without the server role', () => {
     const [first, second] = [await started(startServerAgent()), await started(startServerAgent())];
     const [own, other] = [await rpcAddress(first), await rpcAddress(second)];
     const worker = await started(startWorkerAgent({ settings: { client: { servers: [own] } } }));
-    await nodeOf(first);
+    await waitForNode(first);
     const servers = async () => (await worker.request('/v1/agent/servers')).json() as readonly string[];
     const set = (...addresses: readonly string[]) =>
       worker.request(`/v1/agent/servers?${addresses.map((each) => `address=${each}`).join('&')}`, { method: 'PUT' });
@@ -172,7 +172,7 @@ describe('an agent without the server role', () => {
     for (const path of ['/v1/agent/members', '/v1/status/leader', '/v1/status/peers', '/v1/regions']) {
       expect((await worker.request(path)).text).toBe((await server.request(path)).text);
     }
-    const node = await nodeOf(server);
+    const node = await waitForNode(server);
     expect((await worker.request('/v1/nodes')).json()).toMatchObject([{ ID: node }]);
     expect((await worker.request(`/v1/node/${node}`)).json()).toMatchObject({ ID: node });
     expect((await worker.request('/v1/agent/self')).json()).toMatchObject({
@@ -185,7 +185,7 @@ describe('an agent without the server role', () => {
   test('the server lists a stopped worker as known but unreachable', async () => {
     const server = await started(startServerAgent({ settings: { enableDebug: true } }));
     const worker = await started(startWorkerAgent({ settings: { client: { servers: [await rpcAddress(server)] } } }));
-    const node = await nodeOf(server);
+    const node = await waitForNode(server);
     await worker.stop();
     await eventually(async () => {
       expect(await server.request(`/v1/agent/host?node_id=${node}`)).toMatchObject({
@@ -258,7 +258,7 @@ async function rpcAddress(server: TestAgent): Promise<string> {
 }
 
 /** Waits with a blocking query for a node to register and returns its id. */
-async function nodeOf(server: TestAgent): Promise<string> {
+async function waitForNode(server: TestAgent): Promise<string> {
   let index = 1;
   for (;;) {
     const reply = await server.request(`/v1/nodes?index=${index}&wait=10s`);

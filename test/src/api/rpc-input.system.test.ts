@@ -9,7 +9,7 @@ import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startServerAgent } from '../kit/test-agent.js';
-import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
+import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 // These tests run over the method table of a server, so they cover each new method.
 
@@ -55,7 +55,7 @@ beforeAll(async () => {
   });
   const settings = { server: { heartbeatGraceMs: 3_600_000 } };
   server = await startServerAgent({ modules: [spy], settings, tokens: { reader: 'node { policy = "read" }' } });
-  const address = await rpcAddressOf(server);
+  const address = await fetchRpcAddress(server);
   [node, victim] = [new UntrustedNode(address), new UntrustedNode(address)];
   drained = new UntrustedNode(address);
   await Promise.all([node.register(), victim.register(), drained.register()]);

@@ -16,7 +16,7 @@ function filesOf(archive: Buffer): ReadonlyMap<string, Buffer> {
 }
 
 /** The records of a snapshot, one per line. */
-export function recordsOf(snapshot: Buffer): readonly string[] {
+export function readRecords(snapshot: Buffer): readonly string[] {
   const state = filesOf(gunzipSync(snapshot)).get('state.bin') ?? Buffer.alloc(0);
   const records: string[] = [];
   // After the first byte, each record has a type, a marker, its length and its text.

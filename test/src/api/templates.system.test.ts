@@ -38,7 +38,7 @@ const state = async ({ ID }: RunningAlloc): Promise<RunningAlloc> =>
   (await agent.request(`/v1/allocation/${ID}`, { token: 'root' })).json();
 
 /** Registers a job whose tasks may not start, and waits until an event of a task contains the text. */
-async function eventOf(id: string, tasks: readonly object[], text: string): Promise<string> {
+async function registerAndAwaitEvent(id: string, tasks: readonly object[], text: string): Promise<string> {
   const Job = sampleJob(id, { TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: tasks }] });
   await agent.request('/v1/jobs', { method: 'PUT', token: 'root', body: JSON.stringify({ Job }) });
   let found = '';
@@ -120,7 +120,7 @@ test('files follow the services of the region', async () => {
 
 test('a task waits for its data, and says which is missing', async () => {
   const Templates = [template('{{ with nomadVar "nomad/jobs/later" }}{{ .x }}{{ end }}', 'local/x')];
-  const found = await eventOf('later', [shellTask('main', WAITING, { Templates })], 'Missing');
+  const found = await registerAndAwaitEvent('later', [shellTask('main', WAITING, { Templates })], 'Missing');
   expect(found).toBe('Missing: nomad.var.block(nomad/jobs/later@default.global)');
   await write('nomad/jobs/later', { x: 'here' });
   const alloc = await runJob(agent, 'later', [shellTask('main', WAITING, { Templates })]);
@@ -135,7 +135,11 @@ test.each([
   ['a function is disabled', '{{ "x" | plugin "id" }}', 'function is disabled'],
 ])('a task does not start if %s', async (title, text, problem) => {
   const Templates = [template(text, 'local/x')];
-  const found = await eventOf(title.replaceAll(' ', '-'), [shellTask('main', WAITING, { Templates })], problem);
+  const found = await registerAndAwaitEvent(
+    title.replaceAll(' ', '-'),
+    [shellTask('main', WAITING, { Templates })],
+    problem,
+  );
   expect(found).toMatch(/^Template failed: /);
 });
 
@@ -152,7 +156,7 @@ test('a task reaches the API through a socket in its directory, with its token',
 
 test('a template that reads too much data fails its task, and names the limit', async () => {
   const many = '{{ range $n := loop 20000 }}{{ nomadVarExists (print $n) }}{{ end }}';
-  const failure = eventOf(
+  const failure = registerAndAwaitEvent(
     'greedy',
     [{ ...shellTask('t', WAITING), Templates: [template(many, 'a')] }],
     'Template failed',

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { madeUpNode } from '../e2e/made-up-node.js';
 import type { TestAgent } from '../kit/test-agent.js';
 
-export async function rpcAddressOf(server: TestAgent): Promise<string> {
+export async function fetchRpcAddress(server: TestAgent): Promise<string> {
   const { Members } = (await server.request('/v1/agent/members', { token: 'root' })).json() as {
     Members: { Tags: { port: string } }[];
   };

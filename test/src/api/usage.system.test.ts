@@ -3,7 +3,7 @@ import { eventually } from '@steppe/testing';
 import { startWorkerAgent } from '../kit/test-agent.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
-import { rpcAddressOf, UntrustedNode } from './untrusted-node.js';
+import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 interface Row {
   readonly ID: string;
@@ -19,12 +19,12 @@ const tokens = {
 let agent: SchedulingAgent;
 let node: UntrustedNode;
 const ids = async (path: string, token = 'root') => (await agent.get<readonly Row[]>(path, token)).map(({ ID }) => ID);
-const statusOf = async (path: string, token = 'root') => (await agent.request(path, { token })).status;
+const fetchStatus = async (path: string, token = 'root') => (await agent.request(path, { token })).status;
 
 beforeAll(async () => {
   const server = { enabled: true, bootstrapExpect: 1, numSchedulers: 0, heartbeatGraceMs: 3_600_000 };
   agent = await startSchedulingAgent({ tokens, settings: { server } });
-  node = new UntrustedNode(await rpcAddressOf(agent));
+  node = new UntrustedNode(await fetchRpcAddress(agent));
   await node.register();
   await agent.put('/v1/namespace/other', { Name: 'other' }, 'root');
   for (const Job of [sampleJob('api'), sampleJob('web'), sampleJob('hidden', { Namespace: 'other' })]) {
@@ -67,22 +67,22 @@ test('lists only the jobs that the token may read', async () => {
   expect(await ids('/v1/jobs/usage?namespace=*')).toEqual(['api', 'web', 'hidden']);
   expect(await ids('/v1/jobs/usage?namespace=*', 'reader')).toEqual(['api', 'web']);
   expect(await ids('/v1/jobs/usage?namespace=*&id=hidden&id=web&id=none', 'reader')).toEqual(['web']);
-  expect(await statusOf('/v1/jobs/usage', 'lister')).toBe(403);
-  expect(await statusOf('/v1/job/hidden/usage/history?namespace=other', 'reader')).toBe(403);
-  expect(await statusOf('/v1/job/hidden/usage/history?namespace=*', 'reader')).toBe(404);
+  expect(await fetchStatus('/v1/jobs/usage', 'lister')).toBe(403);
+  expect(await fetchStatus('/v1/job/hidden/usage/history?namespace=other', 'reader')).toBe(403);
+  expect(await fetchStatus('/v1/job/hidden/usage/history?namespace=*', 'reader')).toBe(404);
 });
 
 test('lists have pages, and take at most 100 IDs', async () => {
   const first = await agent.request('/v1/jobs/usage?per_page=1', { token: 'root' });
   expect(await ids(`/v1/jobs/usage?next_token=${first.headers.get('x-nomad-nexttoken')}`)).toEqual(['web']);
-  expect(await statusOf(`/v1/nodes/usage?${'id=a&'.repeat(100)}`)).toBe(200);
-  expect(await statusOf(`/v1/nodes/usage?${'id=a&'.repeat(101)}`)).toBe(400);
+  expect(await fetchStatus(`/v1/nodes/usage?${'id=a&'.repeat(100)}`)).toBe(200);
+  expect(await fetchStatus(`/v1/nodes/usage?${'id=a&'.repeat(101)}`)).toBe(400);
 });
 
 test('a client agent samples its host, and reports it', async () => {
   const worker = await startWorkerAgent({
     tokens,
-    settings: { client: { enabled: true, servers: [await rpcAddressOf(agent)] } },
+    settings: { client: { enabled: true, servers: [await fetchRpcAddress(agent)] } },
   });
   try {
     await eventually(async () => {

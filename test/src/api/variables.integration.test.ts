@@ -6,7 +6,7 @@ import { secretOf } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { startSchedulingAgent } from './scheduling-agent.js';
-import { recordsOf } from './snapshot-text.js';
+import { readRecords } from './snapshot-text.js';
 
 const TOKENS = {
   writer: 'namespace "default" { variables { path "w/*" { capabilities = ["write"] } } }',
@@ -52,7 +52,7 @@ const write = async (path: string, Items: object): Promise<Variable> => {
   expect([status, text]).toEqual([200, text]);
   return JSON.parse(text) as Variable;
 };
-const pathsOf = async (query: string, token = 'root'): Promise<readonly string[]> =>
+const fetchPaths = async (query: string, token = 'root'): Promise<readonly string[]> =>
   (await agent.get<readonly Variable[]>(`/v1/vars?${query}`, token)).map(({ Path }) => Path);
 
 test('a variable is written, read, listed without its items, and deleted', async () => {
@@ -80,7 +80,7 @@ test('a variable is written, read, listed without its items, and deleted', async
     Namespace: 'team',
     Items: { k: '' },
   });
-  expect(await pathsOf('namespace=*&filter=Namespace=="team"')).toEqual(['a/b']);
+  expect(await fetchPaths('namespace=*&filter=Namespace=="team"')).toEqual(['a/b']);
   const used = await send('DELETE', '/v1/namespace/team');
   expect(used).toMatchObject({ status: 400, text: expect.stringContaining('has variables associated with it') });
   for (const query of ['', '?namespace=team']) {
@@ -114,12 +114,12 @@ describe('lists', () => {
   });
 
   test('select by prefix and filter, in pages', async () => {
-    expect(await pathsOf('prefix=page')).toEqual(PATHS);
-    expect(await pathsOf('prefix=page/a/b')).toEqual(['page/a/b', 'page/a/bc']);
-    expect(await pathsOf('prefix=page&namespace=team')).toEqual([]);
+    expect(await fetchPaths('prefix=page')).toEqual(PATHS);
+    expect(await fetchPaths('prefix=page/a/b')).toEqual(['page/a/b', 'page/a/bc']);
+    expect(await fetchPaths('prefix=page&namespace=team')).toEqual([]);
     for (const field of ['Path', 'VariableMetadata.Path']) {
       const filter = encodeURIComponent(`${field} matches "^page/.$"`);
-      expect(await pathsOf(`filter=${filter}`)).toEqual(['page/a', 'page/b']);
+      expect(await fetchPaths(`filter=${filter}`)).toEqual(['page/a', 'page/b']);
     }
     expect(await send('GET', '/v1/vars?filter=Items==1')).toMatchObject({ status: 400 });
     const found: string[] = [];
@@ -191,9 +191,9 @@ describe('with ACLs', () => {
   test('callers see and change only the paths that their policies name', async () => {
     const reads = await Promise.all(['l/a', 'r/a', 'r/none', 'x/a', 'other'].map((path) => get(path, 'user')));
     expect(reads.map(({ status }) => status)).toEqual([403, 200, 404, 200, 403]);
-    expect(await pathsOf('', 'user')).toEqual(['l/a', 'r/a', 'x/a']);
-    expect(await pathsOf('namespace=*', 'user')).toEqual(['l/a', 'r/a', 'x/a']);
-    expect(await pathsOf('', 'nobody')).toEqual([]);
+    expect(await fetchPaths('', 'user')).toEqual(['l/a', 'r/a', 'x/a']);
+    expect(await fetchPaths('namespace=*', 'user')).toEqual(['l/a', 'r/a', 'x/a']);
+    expect(await fetchPaths('', 'nobody')).toEqual([]);
     const writes = await Promise.all(['r/a', 'x/a'].map((path) => put(path, { Items: { k: 'w' } }, 'user')));
     expect(writes.map(({ status }) => status)).toEqual([403, 200]);
     // The namespace of the body is that of the variable.
@@ -278,7 +278,7 @@ test('values are not in events, logs, audit records or snapshots', async () => {
   expect((await put('r/secret', `{"Items":{"k":"${secret}`)).status).toBe(400);
   expect((await put('r/secret?cas=0', { Items: { k: secret } })).status).toBe(409);
   const snapshot = await fetch(`${agent.url}/v1/operator/snapshot`, { headers: { 'X-Nomad-Token': secretOf('root') } });
-  const records = recordsOf(Buffer.from(await snapshot.arrayBuffer())).join('\n');
+  const records = readRecords(Buffer.from(await snapshot.arrayBuffer())).join('\n');
   expect(records).toContain('hidden/secret');
   await send('DELETE', '/v1/var/r/secret');
   const events = await stream.readUntil('"Deleted":true');

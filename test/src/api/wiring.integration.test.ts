@@ -18,10 +18,10 @@ type Load = (options: ContainerModuleLoadOptions) => unknown;
 
 const settings = { logLevel: 'off', ports: { http: 0, rpc: 0, serf: 0 }, client: { enabled: false } };
 const workerConfig = devAgentConfig(settings, { server: { enabled: false }, client: { enabled: true } });
-const moduleOf = (load: Load): ContainerModule => new ContainerModule(load as () => void);
-const loaded = (load: Load) => ({ name: 'acme', module: '', config: {}, modules: [moduleOf(load)] });
+const createModule = (load: Load): ContainerModule => new ContainerModule(load as () => void);
+const loaded = (load: Load) => ({ name: 'acme', module: '', config: {}, modules: [createModule(load)] });
 const serverWith = (load: Load) => createServerAgent({ dev: true, settings, extensions: [loaded(load)] });
-const workerWith = (load: Load) => createWorkerAgent({ config: workerConfig, modules: [moduleOf(load)] });
+const workerWith = (load: Load) => createWorkerAgent({ config: workerConfig, modules: [createModule(load)] });
 
 const Own = token<unknown>('@acme/Own');
 const Copy = {
@@ -123,7 +123,7 @@ describe('wiring', () => {
 describe('options', () => {
   test.each<[object, string]>([
     [{ dev: true, module: [] }, 'createServerAgent has no option module; did you mean modules?'],
-    [{ dev: true, modules: moduleOf(fail) }, 'the option modules of createServerAgent must be a list'],
+    [{ dev: true, modules: createModule(fail) }, 'the option modules of createServerAgent must be a list'],
     [{ dev: true, modules: [{}] }, 'modules[0]: expected a ContainerModule'],
     [{ dev: true, config: workerConfig }, 'the options dev and config exclude each other'],
     [{ config: workerConfig, settings }, 'the option settings needs dev: true'],
@@ -176,7 +176,7 @@ describe('deactivation', () => {
 
   test('follows the stop, once, in reverse order of creation, and logs errors', async () => {
     const { calls, load } = recording();
-    const agent = await startTestAgent({ modules: [moduleOf(load)], settings: { client: { enabled: false } } });
+    const agent = await startTestAgent({ modules: [createModule(load)], settings: { client: { enabled: false } } });
     await Promise.all([agent.stop(), agent.stop()]);
     expect(calls).toEqual(ALL);
     expect(agent.log.join('')).toMatch(/failed to deactivate service.*modules\[0\].*@acme\/Own.*no disk/);

@@ -55,9 +55,9 @@ async function killed(region: ChaosRegion, member: Member): Promise<Fault> {
 }
 
 /** Its tasks have to go on without it. */
-function supervisorKilled({ name, dataFolder }: Member): Fault {
+function supervisorKilled({ name, dataDirectory }: Member): Fault {
   const supervisors = listProcesses().filter(({ args: [title = ''] }) =>
-    title.startsWith(`steppe-task-supervisor ${dataFolder}`),
+    title.startsWith(`steppe-task-supervisor ${dataDirectory}`),
   );
   signalAll(
     supervisors.map(({ pid }) => pid),
@@ -74,9 +74,9 @@ function paused(member: Member): Fault {
 
 /** Shrinks the disk to what is stored on it. */
 function filled(member: Member): Fault {
-  const { name, dataFolder, diskSize } = member;
-  const { blocks, bfree, bsize } = statfsSync(dataFolder);
-  const resize = (size: string): void => void spawnSync('mount', ['-o', `remount,size=${size}`, dataFolder]);
+  const { name, dataDirectory, diskSize } = member;
+  const { blocks, bfree, bsize } = statfsSync(dataDirectory);
+  const resize = (size: string): void => void spawnSync('mount', ['-o', `remount,size=${size}`, dataDirectory]);
   resize(`${(blocks - bfree) * bsize}`);
   return { name: `disk of ${name} full`, hit: [member], heal: async () => resize(diskSize) };
 }

@@ -69,7 +69,7 @@ export class LeaderWatch {
   async #run(server: Member): Promise<void> {
     while (!this.#over.signal.aborted) {
       const askedAt = performance.now();
-      const term = await termOf(server);
+      const term = await fetchTerm(server);
       if (term !== undefined) this.#note(server.name, term, askedAt);
       await pause(PAUSE_MS);
     }
@@ -83,7 +83,7 @@ export class LeaderWatch {
 }
 
 /** Returns the term in which a server leads, or `undefined` if it does not. */
-async function termOf({ agent }: Member): Promise<string | undefined> {
+async function fetchTerm({ agent }: Member): Promise<string | undefined> {
   if (agent === undefined) return undefined;
   try {
     const { text } = await request(`${agent.url}/v1/agent/self`, { withinMs: TIMEOUT_MS });

@@ -1,4 +1,4 @@
-// `npm run chaos [-- [--external-etcd] [--logs FOLDER] MINUTES [SEED]]`: injects faults into a region of three servers and three
+// `npm run chaos [-- [--external-etcd] [--logs DIRECTORY] MINUTES [SEED]]`: injects faults into a region of three servers and three
 // workers, drains its nodes, updates a job with a migrating disk, and restores snapshots. The servers run their own etcd members,
 // or share an external etcd. The logs of the agents are kept in the directory, or after a problem in a temporary one. Exits with 1 if
 // a write, task or disk was lost, a task duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if

@@ -34,8 +34,8 @@ export class Operations {
     this.#region = region;
     this.#random = random;
     this.#api = new RegionApi(region);
-    this.counter = new DiskCounter(region.folder);
-    this.service = new ProbedService(region.folder);
+    this.counter = new DiskCounter(region.directory);
+    this.service = new ProbedService(region.directory);
   }
 
   async start(): Promise<void> {

@@ -65,7 +65,7 @@ export class OwnMembers implements RegionStorage {
 
   async expectWhole(region: ChaosRegion): Promise<void> {
     const names = region.servers.map(({ name }) => `${name}.one`);
-    for (const { name, agent, dataFolder } of region.servers) {
+    for (const { name, agent, dataDirectory } of region.servers) {
       const { Servers } = await getJson<{ readonly Servers: readonly Peer[] }>(
         `${agent?.url}/v1/operator/raft/configuration`,
       );
@@ -74,7 +74,7 @@ export class OwnMembers implements RegionStorage {
         throw new Error(`${name} knows only the members ${[...voters].join(', ')}`);
       }
       for (const part of ['keeper', 'etcd'] as const) {
-        const count = pidsOf(dataFolder, part).length;
+        const count = pidsOf(dataDirectory, part).length;
         if (count !== 1) throw new Error(`${name} has ${count} processes of its ${part}`);
       }
     }
@@ -152,25 +152,28 @@ function pidsOf(dataDir: string, part: Part): readonly number[] {
     .map(({ pid }) => pid);
 }
 
-function deleteData({ dataFolder }: Member): void {
-  for (const name of readdirSync(dataFolder)) rmSync(join(dataFolder, name), { recursive: true, force: true });
+function deleteData({ dataDirectory }: Member): void {
+  for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true, force: true });
 }
 
 function killed(server: Member, part: Part): Fault {
-  signalAll(pidsOf(server.dataFolder, part), 'SIGKILL');
+  signalAll(pidsOf(server.dataDirectory, part), 'SIGKILL');
   return { name: `${part} of ${server.name} killed`, hit: [server], heal: async () => undefined };
 }
 
 /** A paused keeper also holds all connections between its member and the others. */
 function paused(server: Member, part: Part): Fault {
-  const pids = pidsOf(server.dataFolder, part);
+  const pids = pidsOf(server.dataDirectory, part);
   signalAll(pids, 'SIGSTOP');
   return { name: `${part} of ${server.name} paused`, hit: [server], heal: async () => signalAll(pids, 'SIGCONT') };
 }
 
 /** Kills servers together with their members, all at once. */
 async function withoutPower(region: ChaosRegion, servers: readonly Member[]): Promise<Fault> {
-  const pids = servers.flatMap(({ dataFolder }) => [...pidsOf(dataFolder, 'keeper'), ...pidsOf(dataFolder, 'etcd')]);
+  const pids = servers.flatMap(({ dataDirectory }) => [
+    ...pidsOf(dataDirectory, 'keeper'),
+    ...pidsOf(dataDirectory, 'etcd'),
+  ]);
   const ended = servers.map((server) => region.kill(server));
   signalAll(pids, 'SIGKILL');
   await Promise.all(ended);

@@ -28,7 +28,7 @@ export interface Member {
   readonly name: string;
   readonly kind: 'server' | 'worker';
   readonly host: string;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   /** As `mount` takes it. */
   readonly diskSize: string;
   /** `undefined` while the agent is stopped. */
@@ -57,7 +57,7 @@ export class ChaosRegion {
   }
 
   /** The directory with the data of all agents. */
-  get folder(): string {
+  get directory(): string {
     return this.#cluster.directory;
   }
 
@@ -89,11 +89,11 @@ export class ChaosRegion {
       const diskSize = kind === 'server' ? this.storage.diskSize : WORKER_DISK;
       const members = hosts.map((host, i): Member => {
         const name = `${kind}-${i}`;
-        const dataFolder = join(this.folder, name);
-        mkdirSync(dataFolder);
+        const dataDirectory = join(this.directory, name);
+        mkdirSync(dataDirectory);
         this.hasOwnDisks &&=
-          spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${diskSize}`, 'tmpfs', dataFolder]).status === 0;
-        return { name, kind, host, dataFolder, diskSize, agent: undefined };
+          spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${diskSize}`, 'tmpfs', dataDirectory]).status === 0;
+        return { name, kind, host, dataDirectory, diskSize, agent: undefined };
       });
       this.members.push(...members);
       await Promise.all(members.map((member) => this.launch(member)));
@@ -122,7 +122,7 @@ export class ChaosRegion {
     for (const member of this.members) member.agent = undefined;
     await this.#cluster.stop();
     await this.storage.stop();
-    removeDirectory(this.folder);
+    removeDirectory(this.directory);
   }
 
   async #launch(member: Member): Promise<void> {

@@ -118,7 +118,7 @@ class ChaosRun {
     this.#operations = operations;
     this.#tell = tell;
     const urls = (): readonly string[] => region.urls;
-    const short = new ShortTasks(region.folder, urls);
+    const short = new ShortTasks(region.directory, urls);
     const writer = new JobWriter(urls, settings.only === 'operations' ? { pauseMs: LIGHT_PAUSE_MS } : {});
     this.#observers = { watch: new LeaderWatch(region.servers), writer, short };
   }
@@ -154,7 +154,7 @@ class ChaosRun {
     const lastsMs = 500 + random.next() ** 3 * 20_000;
     for (let leftMs = lastsMs; leftMs > 0; leftMs -= SCAN_MS) {
       await pause(Math.min(leftMs, SCAN_MS));
-      for (const each of duplicates(runningTasks(region.folder).filter((task) => !isShort(task))))
+      for (const each of duplicates(runningTasks(region.directory).filter((task) => !isShort(task))))
         this.#twice.add(each);
     }
     await Promise.all(all.map((each) => each.heal()));
@@ -263,14 +263,14 @@ async function requireLeader(urls: readonly string[]): Promise<void> {
 
 /** Checks that no short task is left running. */
 function expectNoneLeft(region: ChaosRegion): void {
-  const left = runningTasks(region.folder).filter(isShort);
+  const left = runningTasks(region.directory).filter(isShort);
   if (left.length > 0) throw new Error(left.map(({ allocId, jobId }) => `${jobId} ${allocId} still runs`).join('; '));
 }
 
 /** Checks that each service has exactly the requested number of tasks. */
 function expectServices(region: ChaosRegion): void {
   const counts = new Map<string, number>();
-  for (const { jobId } of runningTasks(region.folder)) counts.set(jobId, (counts.get(jobId) ?? 0) + 1);
+  for (const { jobId } of runningTasks(region.directory)) counts.set(jobId, (counts.get(jobId) ?? 0) + 1);
   const wrong = serviceJobs()
     .map((job) => (job as { readonly ID: string }).ID)
     .filter((id) => counts.get(id) !== 2)

@@ -60,7 +60,7 @@ async function compareCalls(): Promise<void> {
     // Calls that create what others need are made in any case.
     const isNeeded = typeof call === 'string' && /^(acl bootstrap token.txt|job run -detach web.hcl)/.test(call);
     if (typeof call !== 'string') await inBoth((program) => program.waitFor(call.path, call.fields));
-    else if (isNeeded || call.startsWith(only)) report(call, await differencesOf(call));
+    else if (isNeeded || call.startsWith(only)) report(call, await findDifferences(call));
     // The other calls need the token, and most of them a node.
     if (call === 'acl bootstrap token.txt') {
       await inBoth((program) => program.waitFor('/v1/nodes', { Status: 'ready' }));
@@ -87,12 +87,12 @@ async function compareMistakes(): Promise<void> {
       { ...command, numbers: own.numbers.filter((flag) => command.flags.has(flag)) },
       nowhere,
     );
-    const differences = await Promise.all(calls.map(differencesOf));
+    const differences = await Promise.all(calls.map(findDifferences));
     for (const [index, call] of calls.entries()) report(call, differences[index] ?? []);
   }
 }
 
-async function differencesOf(call: string): Promise<readonly string[]> {
+async function findDifferences(call: string): Promise<readonly string[]> {
   const [theirs, ours] = await inBoth((program) => program.answer(call));
   const codes = theirs.code === ours.code ? [] : [`- exit code ${theirs.code}`, `+ exit code ${ours.code}`];
   // Steppe’s errors have their own words. Scripts see that there is one, and the exit code.

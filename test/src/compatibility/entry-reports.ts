@@ -3,7 +3,7 @@ import { ApiReport, keyOf } from './api-report.js';
 import type { PublicName } from './api-report.js';
 import { DeclarationGraph } from './declaration-graph.js';
 import type { Origin } from './declaration-graph.js';
-import { entriesOf, exportsOf } from './surface.js';
+import { readEntries, exportsOf } from './surface.js';
 
 /** Entries that the compatibility promise does not cover. */
 export const isPrivate = (entry: string): boolean =>
@@ -11,7 +11,7 @@ export const isPrivate = (entry: string): boolean =>
 
 /** The declarations of each public entry of a built checkout, by the name of their report. */
 export function entryReports(root: string): ReadonlyMap<string, string> {
-  const entries = entriesOf(root);
+  const entries = readEntries(root);
   const graph = new DeclarationGraph(entries);
   const exports = Object.entries(exportsOf(root))
     .filter(([entry]) => !isPrivate(entry))

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryReports, isPrivate } from './entry-reports.js';
 import type { Surface } from './surface.js';
-import { surfaceOf } from './surface.js';
+import { collectSurface } from './surface.js';
 
 const output = fileURLToPath(new URL('../../compatibility', import.meta.url));
 
@@ -49,5 +49,5 @@ function recordNames(added: Surface): void {
 const [release, checkout] = process.argv.slice(2);
 if (release === undefined || checkout === undefined) throw new Error('usage: record-release.js RELEASE CHECKOUT');
 recordTypes(release, resolve(checkout));
-recordNames(await surfaceOf(resolve(checkout)));
+recordNames(await collectSurface(resolve(checkout)));
 process.exit();

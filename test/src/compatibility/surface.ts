@@ -24,7 +24,7 @@ interface Command {
 }
 
 /** @param root - directory of a built checkout */
-export async function surfaceOf(root: string): Promise<Surface> {
+export async function collectSurface(root: string): Promise<Surface> {
   const built = async <T>(path: string): Promise<T> => (await import(pathToFileURL(join(root, path)).href)) as T;
   const { AGENT_SCHEMA } = await built<{ AGENT_SCHEMA: Readonly<Record<string, SettingField>> }>(
     'packages/config/dist/schema/agent-schema.js',
@@ -33,7 +33,7 @@ export async function surfaceOf(root: string): Promise<Surface> {
   const commands = await Promise.all(COMMANDS.map(async ({ name, load }) => ({ name, flags: (await load()).flags })));
   return {
     exports: exportsOf(root),
-    routes: await routesOf(built),
+    routes: await listRoutes(built),
     flags: commands.flatMap(({ name, flags }) => [name, ...Object.keys(flags).map((flag) => `${name} -${flag}`)]),
     settings: settingsIn(AGENT_SCHEMA, ''),
   };
@@ -56,7 +56,7 @@ interface ConfigModule {
   readonly resolveAddresses: (config: object, interfaces: () => readonly object[]) => object;
 }
 
-async function routesOf(built: <T>(path: string) => Promise<T>): Promise<readonly string[]> {
+async function listRoutes(built: <T>(path: string) => Promise<T>): Promise<readonly string[]> {
   const { createServerAgent } = await built<ServerModule>('apps/server/dist/index.js');
   const { defaultAgentConfig, resolveAddresses, withSettings } = await built<ConfigModule>(
     'packages/config/dist/index.js',
@@ -75,7 +75,7 @@ interface PackageJson {
 }
 
 /** The path of the declarations of each package entry. */
-export function entriesOf(root: string): ReadonlyMap<string, string> {
+export function readEntries(root: string): ReadonlyMap<string, string> {
   const directories = ['packages', 'apps'].flatMap((group) =>
     readdirSync(join(root, group))
       .toSorted()
@@ -91,12 +91,12 @@ export function entriesOf(root: string): ReadonlyMap<string, string> {
 
 /** Reads the exports from the declarations written by the compiler. */
 export const exportsOf = (root: string): Surface['exports'] =>
-  Object.fromEntries(Array.from(entriesOf(root), ([entry, path]) => [entry, namesOf(path).toSorted()]));
+  Object.fromEntries(Array.from(readEntries(root), ([entry, path]) => [entry, readNames(path).toSorted()]));
 
-function namesOf(path: string): readonly string[] {
+function readNames(path: string): readonly string[] {
   const text = readFileSync(path, 'utf8');
   const included = Array.from(text.matchAll(/^export \* from '(\.[^']*)\.js'/gm), ([, file]) =>
-    namesOf(join(dirname(path), `${file}.d.ts`)),
+    readNames(join(dirname(path), `${file}.d.ts`)),
   );
   return [...exportedNames(text), ...included.flat()];
 }

@@ -14,7 +14,7 @@ import { ConsoleBrowser } from './console-page.js';
 import { heading } from './page-actions.js';
 import { PrefixProxy } from './prefix-proxy.js';
 
-const consoleFolder = join(root, 'apps/server/dist/bundle/console');
+const consoleDirectory = join(root, 'apps/server/dist/bundle/console');
 /** As many as a browser has connections. */
 const TABS = 6;
 /** Of the browser's six connections. */
@@ -70,11 +70,11 @@ function heldBy(context: BrowserContext): ReadonlySet<Request> {
 }
 
 /** The scripts that the console needs to draw a chart, although a region without usage draws none. */
-const chartBytes = (folder: string): ReadonlyMap<string, number> =>
+const chartBytes = (directory: string): ReadonlyMap<string, number> =>
   new Map(
-    readdirSync(folder)
+    readdirSync(directory)
       .filter((name) => name.endsWith('.js'))
-      .map((name) => [name, readFileSync(join(folder, name))] as const)
+      .map((name) => [name, readFileSync(join(directory, name))] as const)
       .filter(([, content]) => content.includes('"uplot"'))
       .map(([name, content]) => [name, gzipSync(content).length]),
   );
@@ -88,7 +88,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
   let agent: SchedulingAgent;
   let browser: ConsoleBrowser;
   beforeAll(async () => {
-    [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
+    [agent, browser] = await Promise.all([
+      startSchedulingAgent({ consoleFolder: consoleDirectory }),
+      ConsoleBrowser.start(),
+    ]);
     await agent.put('/v1/jobs', { Job: sampleJob('job-0000', { Type: 'batch' }) });
     await copyJob(agent.state, 'job-0000');
   });
@@ -103,7 +106,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
       await page.goto(`${agent.url}/ui/`);
       await loaded(page);
       await eventually(() => expect([...bytes.keys()].join()).toContain('.woff2'));
-      const charts = [...chartBytes(consoleFolder)].filter(([name]) => !bytes.has(`${agent.url}/ui/${name}`));
+      const charts = [...chartBytes(consoleDirectory)].filter(([name]) => !bytes.has(`${agent.url}/ui/${name}`));
       expect([...bytes, ...charts].reduce((sum, [, size]) => sum + size, 0)).toBeLessThan(MAX_FIRST_PAGE_BYTES);
     }));
 
@@ -182,7 +185,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
   let agent: SchedulingAgent;
   let browser: ConsoleBrowser;
   beforeAll(async () => {
-    [agent, browser] = await Promise.all([startSchedulingAgent({ consoleFolder }), ConsoleBrowser.start()]);
+    [agent, browser] = await Promise.all([
+      startSchedulingAgent({ consoleFolder: consoleDirectory }),
+      ConsoleBrowser.start(),
+    ]);
     await agent.put('/v1/jobs', { Job: sampleJob('first', { Type: 'batch' }) });
   });
   afterAll(async () => {

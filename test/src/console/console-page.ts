@@ -45,7 +45,7 @@ export class ConsoleBrowser {
     const context = await this.#browser.newContext(rest);
     const page = await context.newPage();
     context.setDefaultTimeout(STEP_MS);
-    const faults = faultsOf(page, [new URL(address).host, otherHost], expected);
+    const faults = collectFaults(page, [new URL(address).host, otherHost], expected);
     try {
       await page.goto(address);
       await use(page);
@@ -63,7 +63,7 @@ export class ConsoleBrowser {
 }
 
 /** Collects what a page does wrong from now on. @param hosts - the only ones that it may send requests to */
-function faultsOf(page: Page, hosts: readonly (string | undefined)[], expected: RegExp | undefined): string[] {
+function collectFaults(page: Page, hosts: readonly (string | undefined)[], expected: RegExp | undefined): string[] {
   const faults: string[] = [];
   page.on('pageerror', (error) => void faults.push(String(error.stack ?? error)));
   page.on('console', (message) => {

@@ -39,9 +39,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('contributed pages of the co
   let browser: ConsoleBrowser;
   let proxy: PrefixProxy;
   beforeAll(async () => {
-    const consoleFolder = join(root, 'apps/server/dist/bundle/console');
+    const consoleDirectory = join(root, 'apps/server/dist/bundle/console');
     const settings = { ui: { enabled: true, consul: { uiUrl: 'https://consul.example/ui' } } };
-    agent = await startServerAgent({ consoleFolder, settings, modules: [entries] });
+    agent = await startServerAgent({ consoleFolder: consoleDirectory, settings, modules: [entries] });
     [browser, proxy] = await Promise.all([ConsoleBrowser.start(), PrefixProxy.start('/cluster', agent.url)]);
   });
   afterAll(async () => {

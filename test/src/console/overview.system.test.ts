@@ -39,7 +39,7 @@ const row = (page: Page, name: string, hasText: RegExp): Locator =>
   card(page, name).getByRole('listitem').filter({ hasText });
 const jobLink = (page: Page, name: string): Locator => page.getByRole('link', { name, exact: true });
 
-async function bottomOf(part: Locator): Promise<number> {
+async function measureBottom(part: Locator): Promise<number> {
   const { y = Infinity, height = 0 } = (await part.boundingBox()) ?? {};
   return y + height;
 }
@@ -59,7 +59,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
         await page.getByRole('heading', { name: '5 problems need attention' }).waitFor();
         const texts = await card(page, 'Problems').getByRole('listitem').allTextContents();
         expect(texts).toEqual(PROBLEMS.map((problem) => expect.stringMatching(problem)));
-        expect(await bottomOf(card(page, 'Problems'))).toBeLessThan(LAPTOP.height / 2);
+        expect(await measureBottom(card(page, 'Problems'))).toBeLessThan(LAPTOP.height / 2);
         const clipped = `[...document.querySelectorAll('.problem-rows .cause')].filter((e) => e.scrollHeight > e.clientHeight + 1).length`;
         expect(await page.evaluate(clipped)).toBe(0);
         expect(await page.getByText(ALL_IS_WELL).count()).toBe(0);

@@ -28,7 +28,7 @@ let values: Readonly<Record<string, string>>;
 beforeAll(async () => {
   const server = await startServer('server-1', 'global');
   const south = await startServer('server-2', 'south');
-  const rpcAddress = `127.0.0.1:${(await memberOf(server)).Tags.port}`;
+  const rpcAddress = `127.0.0.1:${(await fetchMember(server)).Tags.port}`;
   const client = await startWorkerAgent({
     tokens: {},
     environment: { DB_PASSWORD: 'secret', LANG: 'C.UTF-8' },
@@ -48,7 +48,7 @@ beforeAll(async () => {
     $NODE_ID: nodeId,
     $AUTH: `X-Nomad-Token: ${secretOf('root')}`,
     '10.0.0.11:4647': rpcAddress,
-    '10.0.1.11:4648': `127.0.0.1:${(await memberOf(south)).Port}`,
+    '10.0.1.11:4648': `127.0.0.1:${(await fetchMember(south)).Port}`,
   };
 });
 
@@ -113,7 +113,7 @@ async function startRenewingServer(): Promise<TestAgent> {
   return agent;
 }
 
-async function memberOf(server: TestAgent): Promise<{ Port: number; Tags: { port: string } }> {
+async function fetchMember(server: TestAgent): Promise<{ Port: number; Tags: { port: string } }> {
   const { member } = (await server.request('/v1/agent/self', { token: 'root' })).json();
   return member;
 }

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { ADDRESSES, PageReader } from './page-reader.js';
 import type { Step } from './page-steps.js';
-import { stepsOf } from './page-steps.js';
+import { readSteps } from './page-steps.js';
 import { TestHosts, whyNoHosts } from './test-hosts.js';
 
 const reason = whyNoHosts();
@@ -14,7 +14,7 @@ skipUnless(
 )('on five hosts and a workstation', () => {
   const hosts = new TestHosts();
   const reader = new PageReader(hosts);
-  const guide = stepsOf('docs/operating/certificates.md');
+  const guide = readSteps('docs/operating/certificates.md');
   const section = (title: string): readonly Step[] => guide.filter(({ heading }) => heading === title);
 
   beforeAll(async () => {
@@ -24,7 +24,7 @@ skipUnless(
   afterAll(() => hosts.remove());
 
   test('the files that the manual shows make a cluster', () =>
-    reader.follow(stepsOf('docs/operating/manual-setup.md')));
+    reader.follow(readSteps('docs/operating/manual-setup.md')));
 
   test('the guide to certificates replaces that cluster’s CA, certificates and cluster key', async () => {
     const deploy = section('Deploying certificates');

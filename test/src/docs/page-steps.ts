@@ -16,7 +16,7 @@ export interface Step {
 }
 
 /** The code blocks of a page, in order. A file to save becomes a command that writes it. */
-export function stepsOf(page: string): readonly Step[] {
+export function readSteps(page: string): readonly Step[] {
   const text = readFileSync(join(root, page), 'utf8');
   const blocks = text.matchAll(/^#{2,} (.+)$|^((?:.+\n)+)\n```(\w+)\n([^]*?)^```$/gm);
   const steps: Step[] = [];

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
 import { ADDRESSES, PageReader } from './page-reader.js';
-import { stepsOf } from './page-steps.js';
+import { readSteps } from './page-steps.js';
 import { TestHosts, whyNoHosts } from './test-hosts.js';
 
 const hosts = new TestHosts();
 const reader = new PageReader(hosts);
 
 /** The tutorial, with certificates that are renewed every half minute. */
-const tutorial = stepsOf('docs/start/secure-cluster.md').map((step) => ({
+const tutorial = readSteps('docs/start/secure-cluster.md').map((step) => ({
   ...step,
   commands: step.commands.map(({ line, output }) => ({
     line: line.replace(/^steppe init/, '$& -certificate-ttl=1m'),

@@ -27,7 +27,7 @@ const filesIn = (directory: string): readonly string[] =>
   });
 
 /** The lines of comments or Markdown, without code. */
-function proseOf(path: string): readonly string[] {
+function readProse(path: string): readonly string[] {
   const source = readFileSync(path, 'utf8');
   const lines = path.endsWith('.md')
     ? source.replace(/^ *```[^]*?^ *```/gm, '').split('\n')
@@ -37,7 +37,7 @@ function proseOf(path: string): readonly string[] {
 
 test('comments and documents use the terms of the glossary', () => {
   const findings = filesIn(root).flatMap((path) =>
-    proseOf(path).flatMap((line) =>
+    readProse(path).flatMap((line) =>
       BANNED.filter(([, paraphrase]) => paraphrase.test(line)).map(
         ([term]) => `${relative(root, path)}: write "${term}" in: ${line.trim()}`,
       ),

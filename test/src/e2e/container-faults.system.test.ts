@@ -21,7 +21,7 @@ interface Alloc {
 function suite(engine: ContainerEngine): void {
   const [serverHost, wayHost, nodeHost] = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
   const way = new TcpProxy({ host: serverHost, port: 4_647 });
-  const marks = join(engine.folder, 'marks');
+  const marks = join(engine.directory, 'marks');
   let server: BuiltAgent;
   let node: BuiltAgent;
 

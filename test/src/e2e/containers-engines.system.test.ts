@@ -99,7 +99,7 @@ function logs(engine: ContainerEngine, kind: EngineKind): void {
 
 function containers(engine: ContainerEngine): void {
   test('take their anonymous volumes with them, but not named ones', async () => {
-    await engine.run('import', '--change', 'VOLUME /data', join(engine.folder, 'image.tar'), 'local/volume:1');
+    await engine.run('import', '--change', 'VOLUME /data', join(engine.directory, 'image.tar'), 'local/volume:1');
     const mount = [{ type: 'volume', source: 'kept', target: '/kept' }];
     const subject = new ScriptTask(engine, 'await go', { image: 'local/volume:1', mount });
     const running = await subject.start({ volumes: { enabled: true } });
@@ -164,7 +164,7 @@ function encryption(engine: ContainerEngine): void {
 
   test.each(['localhost', '127.0.0.1'])('connects to %s with the settings and with the variables', async (host) => {
     const endpoint = `tcp://${host}:${way.port}`;
-    const directory = createTempDirectory(engine.folder);
+    const directory = createTempDirectory(engine.directory);
     for (const [name, path] of Object.entries(files)) copyFileSync(path, join(directory, `${name}.pem`));
     const variables = { DOCKER_HOST: endpoint, DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: directory };
     const subject = new ScriptTask(engine, '');

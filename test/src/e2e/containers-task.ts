@@ -19,12 +19,18 @@ export class ScriptTask {
   readonly #endpoint: string;
 
   /** @param script - may call `await NAME` to wait for {@link ScriptTask.allow} */
-  constructor({ endpoint, folder, image }: ContainerEngine, script: string, config: object = {}, cpu = 100) {
+  constructor({ endpoint, directory, image }: ContainerEngine, script: string, config: object = {}, cpu = 100) {
     const allocId = randomUUID();
-    const allocation = join(folder, 'allocs', allocId);
-    const [shared, taskFolder] = [join(allocation, 'alloc'), join(allocation, 'main')];
-    const folders = { allocation, shared, local: join(taskFolder, 'local'), secrets: join(taskFolder, 'secrets') };
-    for (const path of [join(shared, 'logs'), folders.local, folders.secrets]) mkdirSync(path, { recursive: true });
+    const allocation = join(directory, 'allocs', allocId);
+    const [shared, taskDirectory] = [join(allocation, 'alloc'), join(allocation, 'main')];
+    const directories = {
+      allocation,
+      shared,
+      local: join(taskDirectory, 'local'),
+      secrets: join(taskDirectory, 'secrets'),
+    };
+    for (const path of [join(shared, 'logs'), directories.local, directories.secrets])
+      mkdirSync(path, { recursive: true });
     const waiting = 'await() { until [ -e /local/$1 ]; do sleep 0.1; done; }';
     const job = { namespace: 'default', jobId: 'j', jobName: 'j', parentJobId: '', group: 'g' };
     this.#endpoint = endpoint;
@@ -35,11 +41,11 @@ export class ScriptTask {
       env: {},
       user: '',
       resources: { ...TASK_RESOURCES_WIRE.empty, cpu, memoryMb: 32 },
-      taskFolder,
+      taskFolder: taskDirectory,
       logFolder: join(shared, 'logs'),
       logs: { maxFiles: 2, maxFileSizeMb: 10, disabled: false },
       surroundings: {
-        folders,
+        folders: directories,
         origin: { ...job, nodeId: 'n', nodeName: 'n' },
         ports: [],
         mounts: [],

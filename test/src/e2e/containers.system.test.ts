@@ -301,13 +301,13 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
 }
 
 /** Runs the conformance suite of drivers with a real engine. */
-function conformance({ endpoint, folder, image }: ContainerEngine): void {
+function conformance({ endpoint, directory, image }: ContainerEngine): void {
   const settings = { config: { endpoint, gc: { image: false } }, environment: {} };
   const shell = (script: string) => ({ image, command: 'sh', args: ['-c', script] });
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({
       create: () => dockerDriver(settings, { clock: new SystemClock(), logger: silentLogger }),
-      folder: createTempDirectory(folder),
+      folder: createTempDirectory(directory),
       tasks: {
         waiting: shell('trap exit TERM; while true; do sleep 0.1; done'),
         ending: shell('true'),

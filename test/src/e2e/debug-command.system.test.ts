@@ -35,7 +35,7 @@ const debug = (url: string, ...args: readonly string[]) =>
 const captured = (): string =>
   join(directory, readdirSync(directory).find((name) => name.startsWith('steppe-debug-')) ?? '');
 
-const filesOf = (root: string): readonly string[] =>
+const listFiles = (root: string): readonly string[] =>
   readdirSync(root, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
@@ -71,7 +71,7 @@ describe('steppe operator debug', () => {
     expect(text).toMatch(/ Servers: \(1\/1\) \[alder\.global\]\n +Clients: \(1\/1\) \[[0-9a-f-]{36}\]\n/);
     expect(text).toContain('Capture interval 0000\n');
     expect(json('interval/0000/license.json')).toBeNull();
-    const files = filesOf(captured());
+    const files = listFiles(captured());
     const [node = ''] = readdirSync(join(captured(), 'client'));
     for (const target of [`client/${node}`, 'server/alder.global']) {
       for (const name of [...PROFILES, 'agent-host.json', 'monitor.log']) expect(files).toContain(`${target}/${name}`);
@@ -138,7 +138,7 @@ test('captures everything else if debugging is not allowed', async () => {
     expect(text).toMatch(/Failed to retrieve pprof profile_0000\.prof of \S+: .*Permission denied/);
     expect(text).toContain('Profiles require a token with agent:write, or enable_debug = true if ACLs are disabled\n');
     expect([code, text]).toEqual([0, expect.stringContaining('Created debug directory: ')]);
-    const files = filesOf(captured());
+    const files = listFiles(captured());
     expect(files.filter((path) => path.endsWith('.prof'))).toEqual([]);
     expect(files).toContain('interval/0000/nodes.json');
   } finally {
@@ -220,7 +220,7 @@ describe('steppe operator debug with faulty agents', () => {
     expect(text).toContain('Cannot parse the version of ../../up: "new"\n');
     expect(text).toContain('Failed to query the host of b.r: unavailable on this agent\n');
     expect(text).toContain('Error capturing event stream: Unexpected response code: 500');
-    const files = filesOf(captured());
+    const files = listFiles(captured());
     const [node = ''] = readdirSync(join(captured(), 'client'));
     expect(node).toMatch(/^[\w-]+$|^_[\w.-]+$/);
     expect(readdirSync(directory)).toHaveLength(1);

@@ -45,7 +45,7 @@ async function start(name: 'server' | 'worker'): Promise<Program> {
   return (await cluster.add({ name, app: name, host: hosts[name], config }).start()).program;
 }
 
-const nodeOf = (name: string): Promise<Stub> =>
+const waitForNode = (name: string): Promise<Stub> =>
   eventually(async () => {
     const node = (await call<Stub[]>('nodes')).find(({ Name }) => Name === name);
     expect(node?.Status).toBe('ready');
@@ -53,7 +53,7 @@ const nodeOf = (name: string): Promise<Stub> =>
   });
 
 async function setEligibility(name: string, Eligibility: string): Promise<void> {
-  await call(`node/${(await nodeOf(name)).ID}/eligibility`, { Eligibility });
+  await call(`node/${(await waitForNode(name)).ID}/eligibility`, { Eligibility });
 }
 
 /** Each allocation that has not ended, as `<node> <desired status> <health or status>`. */
@@ -119,7 +119,7 @@ test('a second signal ends the wait, and the drain goes on after a restart', asy
   worker.kill('SIGTERM');
   expect(await worker.exit).toBe(1);
   worker = await start('worker');
-  expect(await nodeOf('worker')).toMatchObject({ Drain: true, LastDrain: { Meta: { message: 'shutting down' } } });
+  expect(await waitForNode('worker')).toMatchObject({ Drain: true, LastDrain: { Meta: { message: 'shutting down' } } });
   expect(await instances()).toEqual(['server run running', 'worker run healthy']);
 });
 
@@ -128,7 +128,7 @@ test('the agent ends when its node is empty, and the node stays ineligible', asy
   rmSync(WARMING_UP);
   expect(await worker.exit).toBe(0);
   expect((await instances()).filter((each) => each.startsWith('worker'))).toEqual([]);
-  expect(await nodeOf('worker')).toMatchObject({ Drain: false, SchedulingEligibility: 'ineligible' });
+  expect(await waitForNode('worker')).toMatchObject({ Drain: false, SchedulingEligibility: 'ineligible' });
   await expectInstances('server run healthy', 'server run healthy');
 });
 

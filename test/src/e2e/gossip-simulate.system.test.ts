@@ -4,7 +4,7 @@ import { finished, steppe } from '../kit/programs.js';
 const simulate = (...args: readonly string[]) => finished(steppe('gossip', 'simulate', ...args));
 
 /** Returns only the standard output; the elapsed real time is printed elsewhere. */
-async function outputOf(...args: readonly string[]): Promise<string> {
+async function captureOutput(...args: readonly string[]): Promise<string> {
   const program = steppe('gossip', 'simulate', ...args);
   expect(await program.exit).toBe(0);
   expect(program.stderr).toMatch(/^real time \d+\.\d\ds\n$/);
@@ -15,7 +15,7 @@ describe('steppe gossip simulate', () => {
   test('reports on a pool of fifty members, with identical output for the same seed', async () => {
     const flags = ['-nodes=50', '-seed=7', '--loss', '5%', '-partition=30%:70%@2s+5s', '-kill=2@12s', '-events=3'];
     const runs = [[], [], ['-seed=8'], ['-json'], ['-json']].map((more) =>
-      outputOf(...flags, '-duration=50s', ...more),
+      captureOutput(...flags, '-duration=50s', ...more),
     );
     const [first = '', second, other, json = '', sameJson] = await Promise.all(runs);
     expect(first).toMatch(
@@ -32,20 +32,20 @@ describe('steppe gossip simulate', () => {
   });
 
   test('reports failures not detected yet, with the default timing of agents', async () => {
-    const text = await outputOf('-nodes=10', '-kill=1@10s', '-duration=12s');
+    const text = await captureOutput('-nodes=10', '-kill=1@10s', '-duration=12s');
     expect(text).toMatch(/\nKilled +1: detected by all members 0, by some 0, not yet detected 1\n/);
     expect(text).toMatch(/\nDetection, first +not yet detected, 2\.00s after the members were killed\n/);
-    expect(await outputOf('-nodes=10', '-kill=1@10s', '-duration=12s', '-profile=server')).toBe(text);
+    expect(await captureOutput('-nodes=10', '-kill=1@10s', '-duration=12s', '-profile=server')).toBe(text);
   });
 
   test('-join-storm starts with members that all join at the same time', async () => {
-    const text = await outputOf('-nodes=10', '-join-storm', '-duration=5s');
+    const text = await captureOutput('-nodes=10', '-join-storm', '-duration=5s');
     expect(text).toMatch(/\nStart +join storm\nAll members know each other +after \d/);
     expect(text).toMatch(/\nPer member and second, joining +\d/);
   });
 
   test('-json describes a pool that was split in two and merged again', async () => {
-    const report = JSON.parse(await outputOf('-nodes=6', '-partition=2:4@5s+20s', '-duration=2m', '--json'));
+    const report = JSON.parse(await captureOutput('-nodes=6', '-partition=2:4@5s+20s', '-duration=2m', '--json'));
     expect(report).toMatchObject({ nodes: 6, seed: 1, killed: 0, falseDeaths: 0, healedMs: [expect.any(Number)] });
     expect(report.cutOffReports).toBeGreaterThan(0);
   });

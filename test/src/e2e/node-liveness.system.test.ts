@@ -20,7 +20,7 @@ const statusesAt = async ({ url }: BuiltAgent): Promise<readonly string[]> =>
   (await getJson<{ Status: string }[]>(`${url}/v1/nodes`)).map(({ Status }) => Status);
 
 /** The servers of a client agent, in calling order. */
-async function serversOf({ url }: BuiltAgent): Promise<readonly string[]> {
+async function fetchServers({ url }: BuiltAgent): Promise<readonly string[]> {
   const { stats } = await getJson<{ stats: { client: { known_servers: string } } }>(`${url}/v1/agent/self`);
   return stats.client.known_servers.split(',');
 }
@@ -70,7 +70,7 @@ testWithEtcd('nodes learn of added servers, and each is served by the one that i
 
     const servers = [first, ...(await Promise.all(['s1', 's2'].map((name) => start(name, ownLoopbackHost()))))];
     await eventually(180_000, async () => {
-      const lists = await Promise.all(workers.map(serversOf));
+      const lists = await Promise.all(workers.map(fetchServers));
       expect(lists.map(({ length }) => length)).toEqual([3, 3, 3]);
       const preferring = servers.map(({ host }) => lists.filter(([current]) => current === `${host}:4647`).length);
       expect(await Promise.all(servers.map(nodesServedBy))).toEqual(preferring);

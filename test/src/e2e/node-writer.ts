@@ -81,7 +81,7 @@ export class NodeWriter {
         const name = `n${(this.#names += 1)}`;
         return this.history.write(id, name, () => this.#register(host, id, name));
       });
-      this.#repeat((id) => this.history.read(id, () => this.#nameOf(host, id)));
+      this.#repeat((id) => this.history.read(id, () => this.#fetchName(host, id)));
     }
   }
 
@@ -108,7 +108,7 @@ export class NodeWriter {
   }
 
   /** Reads without `stale`: the server forwards the request to the leader. */
-  async #nameOf(host: string, id: string): Promise<string> {
+  async #fetchName(host: string, id: string): Promise<string> {
     const { status, text } = await get(`http://${host}:4646/v1/node/${id}`);
     if (status === 404) return '';
     if (status !== 200) throw new Error(text);

@@ -45,7 +45,7 @@ class Region {
   }
 
   /** Resolves when exactly these servers store the state, and each of them knows that. */
-  async consistsOf(...names: readonly string[]): Promise<void> {
+  async waitForMembers(...names: readonly string[]): Promise<void> {
     await eventually(async () => {
       for (const url of this.urls) {
         const { Servers } = await getJson<{ Servers: Peer[] }>(`${url}/v1/operator/raft/configuration`);
@@ -71,10 +71,10 @@ describeWithEtcd('servers that run their own etcd members', () => {
 
     const host = await region.end('a', 'SIGINT');
     await region.start('a', 3, host);
-    await region.consistsOf('a');
+    await region.waitForMembers('a');
     await region.start('b');
     await region.start('c');
-    await region.consistsOf('a', 'b', 'c');
+    await region.waitForMembers('a', 'b', 'c');
     await written();
 
     for (const [old, next, signal] of [
@@ -85,16 +85,16 @@ describeWithEtcd('servers that run their own etcd members', () => {
     ] as const) {
       await region.end(old, signal);
       await region.start(next);
-      await region.consistsOf(...region.servers.keys());
+      await region.waitForMembers(...region.servers.keys());
       await written();
     }
 
     await region.end('d', 'SIGINT');
-    await region.consistsOf('e', 'f');
+    await region.waitForMembers('e', 'f');
     await region.end('e', 'SIGINT');
-    await region.consistsOf('f');
+    await region.waitForMembers('f');
     await region.start('f', 1, await region.end('f', 'SIGINT'));
-    await region.consistsOf('f');
+    await region.waitForMembers('f');
     await written();
     await writer.stop();
     expect(await writer.lost(region.urls[0] ?? '')).toEqual([]);

@@ -40,7 +40,7 @@ export class Podman {
   importBase(): void {
     const files = join(this.#directory, 'files');
     const programs = [process.execPath, BUSYBOX];
-    for (const path of [...programs, ...librariesOf(process.execPath)]) {
+    for (const path of [...programs, ...findLibraries(process.execPath)]) {
       mkdirSync(join(files, dirname(path)), { recursive: true });
       cpSync(path, join(files, path), { dereference: true });
     }
@@ -77,5 +77,5 @@ export function startPodman(): Podman | string {
 }
 
 /** Shared libraries of a program, and the loader that starts it. */
-const librariesOf = (program: string): readonly string[] =>
+const findLibraries = (program: string): readonly string[] =>
   Array.from(execFileSync('ldd', [program], { encoding: 'utf8' }).matchAll(/(\/\S+) \(0x/g), ([, path = '']) => path);

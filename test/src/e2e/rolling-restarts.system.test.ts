@@ -27,7 +27,7 @@ const startWorker = (name: string, servers: readonly BuiltAgent[], client = '', 
 /** Runs the service on two client agents. */
 async function startService(name: string, servers: readonly BuiltAgent[], client = '') {
   const workers = await Promise.all(['a', 'b'].map((each) => startWorker(`${name}-${each}`, servers, client)));
-  const service = await SecretService.start(servers[0] as BuiltAgent, { folder: cluster.directory, name, nodes: 2 });
+  const service = await SecretService.start(servers[0] as BuiltAgent, { directory: cluster.directory, name, nodes: 2 });
   return { service, workers };
 }
 

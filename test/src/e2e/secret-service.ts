@@ -13,11 +13,11 @@ const COUNT = 3;
  */
 const PROGRAM = `
   const fs = require('node:fs');
-  const { FOLDER, SECRET, NOMAD_ALLOC_ID, NOMAD_IP_http, NOMAD_PORT_http } = process.env;
-  const log = (what) => fs.appendFileSync(FOLDER + '/log', [what, NOMAD_ALLOC_ID, SECRET].join(' ') + '\\n');
+  const { DIRECTORY, SECRET, NOMAD_ALLOC_ID, NOMAD_IP_http, NOMAD_PORT_http } = process.env;
+  const log = (what) => fs.appendFileSync(DIRECTORY + '/log', [what, NOMAD_ALLOC_ID, SECRET].join(' ') + '\\n');
   process.on('SIGINT', () => (log('down'), process.exit()));
   const server = require('node:http').createServer((request, response) => {
-    if (request.url === '/health' && !fs.existsSync(FOLDER + '/' + SECRET)) response.statusCode = 500;
+    if (request.url === '/health' && !fs.existsSync(DIRECTORY + '/' + SECRET)) response.statusCode = 500;
     setTimeout(() => response.end(SECRET), 50);
   });
   setTimeout(() => server.listen(NOMAD_PORT_http, NOMAD_IP_http, () => log('up')), 300);`;
@@ -28,7 +28,7 @@ interface Alloc {
   readonly TaskStates: Record<string, { readonly Events: readonly { readonly DisplayMessage: string }[] }> | null;
 }
 
-const webJob = (folder: string): object =>
+const webJob = (directory: string): object =>
   jobSpec('web', {
     group: {
       Name: 'web',
@@ -48,7 +48,7 @@ const webJob = (folder: string): object =>
     },
     task: {
       Config: { command: process.execPath, args: ['-e', PROGRAM] },
-      Env: { FOLDER: folder },
+      Env: { DIRECTORY: directory },
       Resources: { CPU: 20, MemoryMB: 128 },
       Templates: [
         {
@@ -66,21 +66,21 @@ const webJob = (folder: string): object =>
 export class SecretService {
   api: BuiltAgent;
   readonly token: string;
-  readonly #folder: string;
+  readonly #directory: string;
 
-  private constructor(api: BuiltAgent, token: string, folder: string) {
+  private constructor(api: BuiltAgent, token: string, directory: string) {
     this.api = api;
     this.token = token;
-    this.#folder = folder;
+    this.#directory = directory;
   }
 
   /** Bootstraps the ACLs, and resolves when all instances are healthy with the secret `first`. */
   static async start(
     api: BuiltAgent,
-    { folder, name, nodes }: { readonly folder: string; readonly name: string; readonly nodes: number },
+    { directory, name, nodes }: { readonly directory: string; readonly name: string; readonly nodes: number },
   ): Promise<SecretService> {
     const token = await new ApiClient(api.url).bootstrapAcl();
-    const own = join(folder, `${name}-service`);
+    const own = join(directory, `${name}-service`);
     mkdirSync(own);
     const service = new SecretService(api, token, own);
     service.accept('first');
@@ -99,7 +99,7 @@ export class SecretService {
 
   /** Makes the instances with this secret healthy. */
   accept(secret: string): void {
-    writeFileSync(join(this.#folder, secret), '');
+    writeFileSync(join(this.#directory, secret), '');
   }
 
   async setSecret(secret: string): Promise<void> {
@@ -139,7 +139,7 @@ export class SecretService {
   }
 
   #log(): readonly (readonly string[])[] {
-    const lines = readFileSync(join(this.#folder, 'log'), 'utf8').trim().split('\n');
+    const lines = readFileSync(join(this.#directory, 'log'), 'utf8').trim().split('\n');
     return lines.map((line) => line.split(' '));
   }
 }

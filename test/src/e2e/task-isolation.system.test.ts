@@ -81,7 +81,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     const output = async () =>
       (await request(`${url}/v1/client/fs/logs/${alloc.ID}?task=t&type=stdout&plain=true`)).text;
     const events = alloc.TaskStates['t']?.Events.map(({ DisplayMessage }) => DisplayMessage);
-    return { id: alloc.ID, output, events, folder: join(cluster.directory, 'one/alloc', alloc.ID) };
+    return { id: alloc.ID, output, events, directory: join(cluster.directory, 'one/alloc', alloc.ID) };
   }
 
   test.each([
@@ -112,10 +112,10 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     };
     const script = `set -e; cat /secrets/key /alloc/new/key /secrets/app/file; touch /local/app/file /local/app/new /alloc/logs/own
       df --output=fstype,size /secrets | tail -1 | tr -s ' '`;
-    const { output, folder } = await run('files', script, { task });
+    const { output, directory } = await run('files', script, { task });
     expect(await output()).toBe('key\nkey\ndownloaded\ntmpfs 2048\n');
-    expect(readdirSync(join(folder, 't')).toSorted()).toEqual(['local', 'secrets', 'tmp']);
-    await eventually(() => expect(readdirSync(join(folder, 't/secrets'))).toEqual([]));
+    expect(readdirSync(join(directory, 't')).toSorted()).toEqual(['local', 'secrets', 'tmp']);
+    await eventually(() => expect(readdirSync(join(directory, 't/secrets'))).toEqual([]));
   });
 
   test('links of a task mislead neither a restarted agent nor the next allocation', async () => {
@@ -125,7 +125,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
       touch /local/done; exec sleep 600`;
     const group = { EphemeralDisk: { SizeMB: 101, Sticky: true } };
     const first = await run('links', script, { status: 'running', group });
-    await eventually(() => statSync(join(first.folder, 't/local/done')));
+    await eventually(() => statSync(join(first.directory, 't/local/done')));
     await agent.stop('SIGTERM');
     await startAgent();
     await eventually(async () => {
@@ -136,12 +136,12 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
     expect(await second.output()).toBe('done\n');
     await request(`${url}/v1/client/allocation/${first.id}/gc`, { method: 'PUT' });
     expect([statSync(outside).mode & 0o7777, readdirSync(outside)]).toEqual([0o700, []]);
-    expect(statSync(first.folder, { throwIfNoEntry: false })).toBeUndefined();
+    expect(statSync(first.directory, { throwIfNoEntry: false })).toBeUndefined();
   });
 
   test('the socket of a task accepts 100 connections', async () => {
-    const { folder } = await run('socket', 'exec sleep 600', { status: 'running' });
-    const sockets = Array.from({ length: 105 }, () => connect(join(folder, 't/secrets/api.sock')).resume());
+    const { directory } = await run('socket', 'exec sleep 600', { status: 'running' });
+    const sockets = Array.from({ length: 105 }, () => connect(join(directory, 't/secrets/api.sock')).resume());
     for (const socket of sockets) socket.on('error', () => undefined);
     await eventually(() => expect(sockets.filter(({ closed }) => closed)).toHaveLength(5));
     for (const socket of sockets) socket.destroy();

@@ -18,7 +18,7 @@ const route = (path: string, ...requires: AclRule['requires']) =>
     handle: async (request) => json(await request.allows(invoice.check('acme-1', 'approve'))),
   });
 
-const moduleOf = (resources: readonly AclResource[], ...routes: ReturnType<typeof route>[]): ContainerModule =>
+const createModule = (resources: readonly AclResource[], ...routes: ReturnType<typeof route>[]): ContainerModule =>
   new ContainerModule(({ bind }) => {
     for (const resource of resources) bind(AclResource).toConstantValue(resource);
     bind(HttpRouteContribution).toConstantValue({ routes });
@@ -32,7 +32,7 @@ describe('a route', () => {
       route('/v1/fixed', invoice.check('acme-1', 'approve')),
     ];
     agent = await startServerAgent({
-      modules: [moduleOf([invoice], ...routes)],
+      modules: [createModule([invoice], ...routes)],
       tokens: { reader: 'invoice "*" { capabilities = ["view"] }\ninvoice "secret" { policy = "deny" }' },
     });
   });
@@ -63,16 +63,16 @@ describe.each([
   ['worker', startWorkerAgent],
 ])('a %s does not start', (_, start) => {
   test.each([
-    ['a built-in block of policies has this name', moduleOf([{ name: 'quota', capabilities: ['x'] }])],
-    ['invalid ACL resource undefined', moduleOf([null as never])],
-    ['share the key "invoice"', moduleOf([invoice, invoice])],
+    ['a built-in block of policies has this name', createModule([{ name: 'quota', capabilities: ['x'] }])],
+    ['invalid ACL resource undefined', createModule([null as never])],
+    ['share the key "invoice"', createModule([invoice, invoice])],
     [
       'the route /v1/a requires the ACL resource "invoice", which is not bound',
-      moduleOf([], route('/v1/a', invoice.check('a', 'view'))),
+      createModule([], route('/v1/a', invoice.check('a', 'view'))),
     ],
     [
       'the path parameter "idd", which it does not have',
-      moduleOf([invoice], route('/v1/a/:id', invoice.requires('view', { path: 'idd' }))),
+      createModule([invoice], route('/v1/a/:id', invoice.requires('view', { path: 'idd' }))),
     ],
   ])('with: %s', async (message, module) => {
     await expect(start({ modules: [module] })).rejects.toThrow(message);

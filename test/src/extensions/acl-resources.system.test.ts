@@ -20,7 +20,7 @@ let clerk: Token;
 const put = <T>(path: string, body: object): Promise<T> => server.json<T>(path, { method: 'PUT', body });
 const newToken = (links: object): Promise<Token> => put('/v1/acl/token', { Type: 'client', ...links });
 
-function fileOf(rules: string): string {
+function writeFile(rules: string): string {
   const file = join(cluster.directory, 'policy.hcl');
   writeFileSync(file, rules);
   return file;
@@ -40,7 +40,7 @@ const OF_CLERKS = [200, 403, 403, 200, 403, 403];
 
 beforeAll(async () => {
   await cluster.start();
-  expect(await server.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
+  expect(await server.command('acl policy apply', 'clerk', writeFile(CLERK))).toMatchObject({ code: 0 });
   await put('/v1/acl/policy/agents', { Name: 'agents', Rules: 'agent { policy = "read" }' });
   clerk = await newToken({ Policies: ['clerk', 'agents'] });
 });
@@ -86,7 +86,7 @@ test('a policy with an unknown capability is refused', async () => {
   const { code, text } = await server.command(
     'acl policy apply',
     'bad',
-    fileOf('invoice "*" { capabilities = ["aprove"] }'),
+    writeFile('invoice "*" { capabilities = ["aprove"] }'),
   );
   expect([code, text]).toEqual([1, expect.stringContaining('unknown capability "aprove"; did you mean "approve"?')]);
 });
@@ -103,7 +103,7 @@ test('acl explain names the rule that decides, for a route or a check', async ()
   );
   const ofFile = await server.command(
     'acl explain',
-    `-policy=${fileOf(CLERK)}`,
+    `-policy=${writeFile(CLERK)}`,
     'ResourceOp',
     'invoice',
     'other',

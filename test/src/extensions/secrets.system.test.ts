@@ -56,15 +56,16 @@ async function run(id: string, text: string, { job = '', group = '', task = '' }
 const secretBlock = (name: string, provider: string, path: string, rest = ''): string =>
   `secret "${name}" {\nprovider = "${provider}"\npath = "${path}"\n${rest}\n}\n`;
 
-const allocationOf = async (job: string): Promise<Allocation | undefined> =>
+const fetchAllocation = async (job: string): Promise<Allocation | undefined> =>
   (await server.json<readonly Allocation[]>(`/v1/job/${job}/allocations`))[0];
 
-const eventsOf = async (job: string): Promise<string> =>
-  (await allocationOf(job))?.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
+const fetchEvents = async (job: string): Promise<string> =>
+  (await fetchAllocation(job))?.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ??
+  '';
 
 const prints = (job: string, text: string): Promise<void> =>
   eventually(async () => {
-    const path = `/v1/client/fs/logs/${(await allocationOf(job))?.ID}?task=main&type=stdout&plain=true`;
+    const path = `/v1/client/fs/logs/${(await fetchAllocation(job))?.ID}?task=main&type=stdout&plain=true`;
     expect((await server.request(path)).text).toContain(text);
   });
 
@@ -93,7 +94,7 @@ test('secret blocks fill the environment and the driver settings', async () => {
   });
   expect(output).not.toMatch(/warning/i);
   await prints('blocks', 'from-a-file from-a-variable from-a-file');
-  const id = (await allocationOf('blocks'))?.ID ?? '';
+  const id = (await fetchAllocation('blocks'))?.ID ?? '';
   expect((await server.request(`/v1/allocation/${id}`)).text).not.toContain('from-a-');
 
   rmSync(join(store, 'default/db.json'));
@@ -109,8 +110,8 @@ test('a task waits for its secret, and cannot read the variables of another job'
   await run('nosy', 'started', { task: secretBlock('other', 'nomad', 'nomad/jobs/blocks') });
   // If the first read times out, the next event comes a minute later.
   await eventually(async () => {
-    expect(await eventsOf('late')).toContain('Waiting for secret "db": provider "files", path "late": ENOENT');
-    expect(await eventsOf('nosy')).toContain('provider "nomad", path "nomad/jobs/blocks": Permission denied');
+    expect(await fetchEvents('late')).toContain('Waiting for secret "db": provider "files", path "late": ENOENT');
+    expect(await fetchEvents('nosy')).toContain('provider "nomad", path "nomad/jobs/blocks": Permission denied');
   });
   setSecret('late', { password: 'at-last' });
   await prints('late', 'at-last');
@@ -121,8 +122,8 @@ test('the error of a template does not quote a secret from the environment', asy
   const rest =
     'env {\nP = "${secret.db.password}"\n}\ntemplate {\ndata = "{{ env \\"P\\" | parseInt }}"\ndestination = "local/n"\n}';
   await run('quoting', 'started', { task: `${secretBlock('db', 'files', 'quoted')}\n${rest}` });
-  await eventually(async () => expect(await eventsOf('quoting')).toContain('parseInt'));
-  expect(await eventsOf('quoting')).not.toContain('not-a-number');
+  await eventually(async () => expect(await fetchEvents('quoting')).toContain('parseInt'));
+  expect(await fetchEvents('quoting')).not.toContain('not-a-number');
 });
 
 test('a job is not placed on a node without its provider', async () => {
@@ -131,7 +132,7 @@ test('a job is not placed on a node without its provider', async () => {
     const { text } = await server.request('/v1/job/elsewhere/evaluations');
     expect(text).toContain('${attr.plugins.secrets.other.version} is_set');
   });
-  expect(await allocationOf('elsewhere')).toBeUndefined();
+  expect(await fetchAllocation('elsewhere')).toBeUndefined();
 });
 
 test('templates call functions of extensions, and follow secrets that change', async () => {
@@ -157,5 +158,5 @@ test('templates call functions of extensions, and follow secrets that change', a
   await prints('rendered', `first-password ${key}`);
   setSecret('rotating', { password: 'second-password' });
   await prints('rendered', `second-password ${key}`);
-  expect((await eventsOf('rendered')) + cluster.agent('worker').program.output).not.toContain('-password');
+  expect((await fetchEvents('rendered')) + cluster.agent('worker').program.output).not.toContain('-password');
 });

@@ -63,10 +63,10 @@ export class IsolatedNomad {
   readonly socketPath: string;
   readonly #program: Program;
 
-  constructor(folder: string) {
-    this.dataDir = join(folder, 'nomad');
-    this.socketPath = join(folder, 'nomad.sock');
-    const config = join(folder, 'nomad.hcl');
+  constructor(directory: string) {
+    this.dataDir = join(directory, 'nomad');
+    this.socketPath = join(directory, 'nomad.sock');
+    const config = join(directory, 'nomad.hcl');
     mkdirSync(this.dataDir);
     writeFileSync(config, configuration(this.dataDir));
     const relay = [process.execPath, '-e', RELAY, this.socketPath, NOMAD ?? '', config];

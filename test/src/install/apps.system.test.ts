@@ -44,7 +44,7 @@ const storedNamespaces = (data: string): string => `
 describe('the tarballs of the apps, installed with npm', () => {
   const project = new Project();
   const host = ownLoopbackHost();
-  const data = join(project.folder, 'data');
+  const data = join(project.directory, 'data');
   const server = configuration(data, host, 'server { enabled = true bootstrap_expect = 1 }');
   beforeAll(
     () => project.run('npm', 'install', '--no-audit', '--no-fund', ...tarballs('server', 'worker')),
@@ -53,7 +53,7 @@ describe('the tarballs of the apps, installed with npm', () => {
   afterAll(() => project.delete());
 
   test('add no packages but the binary of LMDB', () => {
-    expect(installed(join(project.folder, 'node_modules'))).toEqual([
+    expect(installed(join(project.directory, 'node_modules'))).toEqual([
       `@lmdb/lmdb-${process.platform}-${process.arch}`,
       '@steppe/server',
       '@steppe/worker',
@@ -73,7 +73,7 @@ describe('the tarballs of the apps, installed with npm', () => {
       await eventually(async () => {
         expect(await project.run('npx', 'steppe', 'node', 'status', address)).toMatch(/eligible +ready/);
       });
-      expect(readdirSync(join(project.folder, 'data/server/state'))).toContain('state.mdb');
+      expect(readdirSync(join(project.directory, 'data/server/state'))).toContain('state.mdb');
     } finally {
       worker.kill('SIGINT');
       agent.kill('SIGINT');
@@ -82,7 +82,7 @@ describe('the tarballs of the apps, installed with npm', () => {
   });
 
   test('without the binary, only the lmdb engine fails, and says so', async () => {
-    const binaries = join(project.folder, 'node_modules/@lmdb');
+    const binaries = join(project.directory, 'node_modules/@lmdb');
     renameSync(binaries, `${binaries}-away`);
     try {
       project.write('server.hcl', server);
@@ -103,7 +103,7 @@ describe('the tarballs of the apps, installed with npm', () => {
     ['CommonJS', 'index.cjs', "const { createServerAgent } = require('@steppe/server');"],
   ])('%s can run an agent in its process, which finds its stored state again', async (_kind, file, first) => {
     const library = first.replace('createServerAgent', 'defaultAgentConfig, resolveAddresses, withSettings');
-    project.write(file, `${first}\n${library}\n${storedNamespaces(join(project.folder, `${file}-data`))}`);
+    project.write(file, `${first}\n${library}\n${storedNamespaces(join(project.directory, `${file}-data`))}`);
     expect(await project.run(process.execPath, file)).toBe('default\n');
     expect(await project.run(process.execPath, file)).toBe('default kept\n');
   });

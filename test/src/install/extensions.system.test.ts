@@ -10,17 +10,17 @@ import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 const SOURCES = join(root, 'docs/extending/src');
 const MAX_LINES = 30;
 
-const sourceOf = (name: string): string => readFileSync(join(SOURCES, `${name}.ts`), 'utf8');
+const readSource = (name: string): string => readFileSync(join(SOURCES, `${name}.ts`), 'utf8');
 const examples = readdirSync(SOURCES)
   .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
   .map((file) => basename(file, '.ts'))
-  .filter((name) => /^export default /m.test(sourceOf(name)));
+  .filter((name) => /^export default /m.test(readSource(name)));
 
 const project = new Project();
 const cluster = createExtendedCluster({
   examples: Object.fromEntries(examples.map((name) => [name, EXAMPLE_SETTINGS[name] ?? ''])),
   withAcls: true,
-  installedIn: project.folder,
+  installedIn: project.directory,
 });
 const server = cluster.agent('server');
 
@@ -36,7 +36,7 @@ afterAll(async () => {
 
 test('all settings belong to an example, and no example is long', () => {
   expect(examples).toEqual(expect.arrayContaining(Object.keys(EXAMPLE_SETTINGS)));
-  expect(examples.filter((name) => sourceOf(name).trimEnd().split('\n').length > MAX_LINES)).toEqual([]);
+  expect(examples.filter((name) => readSource(name).trimEnd().split('\n').length > MAX_LINES)).toEqual([]);
 });
 
 test.each(['server', 'worker'] as const)('the %s from its tarball runs every example of an extension', async (via) => {

@@ -38,7 +38,7 @@ describe('the tarballs of all packages, installed with npm', () => {
   /** The modules that all packages export, such as `@steppe/state/di`. */
   const entries = (): readonly string[] =>
     names.flatMap((name) => {
-      const manifest = readFileSync(join(project.folder, 'node_modules/@steppe', name, 'package.json'), 'utf8');
+      const manifest = readFileSync(join(project.directory, 'node_modules/@steppe', name, 'package.json'), 'utf8');
       const { exports } = JSON.parse(manifest) as { readonly exports: object };
       return Object.keys(exports)
         .filter((entry) => !entry.startsWith('./programs/') && entry !== './package.json')
@@ -50,7 +50,7 @@ describe('the tarballs of all packages, installed with npm', () => {
 
   test('READMEs name the files of the repository instead of linking to them', () => {
     const readme = (name: string): string =>
-      readFileSync(join(project.folder, 'node_modules/@steppe', name, 'README.md'), 'utf8');
+      readFileSync(join(project.directory, 'node_modules/@steppe', name, 'README.md'), 'utf8');
     expect(names.filter((name) => readme(name).includes('](../'))).toEqual([]);
     expect(readme('acl')).toContain('the tarballs (`docs/alone/README.md#install` in the repository)');
   });
@@ -76,7 +76,7 @@ describe('the tarballs of all packages, installed with npm', () => {
   test(
     'all types and the examples of docs/extending compile in strict mode, and run, with the oldest and the newest inversify',
     async () => {
-      cpSync(join(root, 'docs/extending/src'), join(project.folder, 'src'), {
+      cpSync(join(root, 'docs/extending/src'), join(project.directory, 'src'), {
         recursive: true,
         filter: (file) => !file.endsWith('.test.ts'),
       });

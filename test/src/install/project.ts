@@ -21,15 +21,15 @@ export function tarballs(...names: readonly string[]): readonly string[] {
 /** A directory outside the repository with a project of a user. */
 export class Project {
   readonly #programs: Program[] = [];
-  readonly folder = createTempDirectory();
+  readonly directory = createTempDirectory();
 
   constructor(manifest: object = {}) {
     this.write('package.json', JSON.stringify(manifest));
   }
 
   write(file: string, text: string): void {
-    mkdirSync(dirname(join(this.folder, file)), { recursive: true });
-    writeFileSync(join(this.folder, file), text);
+    mkdirSync(dirname(join(this.directory, file)), { recursive: true });
+    writeFileSync(join(this.directory, file), text);
   }
 
   /** Starts a program in the directory, without the settings that npm passes to the scripts of the repository. */
@@ -40,7 +40,7 @@ export class Project {
     );
     const program = new Program(command, args, {
       runner: [],
-      cwd: this.folder,
+      cwd: this.directory,
       environment: { ...environment, CI: '1' },
     });
     this.#programs.push(program);
@@ -59,6 +59,6 @@ export class Project {
   async delete(): Promise<void> {
     for (const program of this.#programs) program.kill('SIGKILL');
     await Promise.all(this.#programs.map(({ exit }) => exit));
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -21,7 +21,7 @@ afterAll(async () => {
 function release(...names: readonly string[]): Promise<string> {
   const packed = JSON.parse(readFileSync(join(TARBALLS, 'packages.json'), 'utf8')) as { readonly name: string }[];
   project.write('some/packages.json', JSON.stringify(packed.filter(({ name }) => names.includes(name))));
-  for (const file of tarballs()) copyFileSync(file, join(project.folder, 'some', basename(file)));
+  for (const file of tarballs()) copyFileSync(file, join(project.directory, 'some', basename(file)));
   const program = join(root, 'scripts/packaging/main.mjs');
   return project.run(process.execPath, program, 'release', 'some', `--registry=${url}`);
 }

@@ -10,12 +10,12 @@ interface Manifest {
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
-const manifestOf = (tarball: string): Manifest =>
+const readManifest = (tarball: string): Manifest =>
   JSON.parse(execFileSync('tar', ['-xzOf', tarball, 'package/package.json'], { encoding: 'utf8' })) as Manifest;
 
 test('every packed manifest has the version, and requires exactly that of the other packages', () => {
   const versions = tarballs()
-    .map(manifestOf)
+    .map(readManifest)
     .flatMap((manifest) =>
       Object.entries({ [manifest.name]: manifest.version, ...manifest.dependencies, ...manifest.peerDependencies }),
     )

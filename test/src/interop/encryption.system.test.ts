@@ -13,12 +13,12 @@ const directory = createTempDirectory();
 afterEach(() => started.endAll());
 
 const key = (byte: number, size = 32): string => Buffer.alloc(size, byte).toString('base64');
-const ringOf = (...keys: readonly string[]) => new LocalKeyring(keys.map((text) => Buffer.from(text, 'base64')));
+const createRing = (...keys: readonly string[]) => new LocalKeyring(keys.map((text) => Buffer.from(text, 'base64')));
 
 async function encryptedPair(secret: string, keyringFile?: string) {
   const args = keyringFile === undefined ? [`-encrypt=${secret}`] : [`-keyring-file=${keyringFile}`];
   const a = started.add(await SerfAgent.start('r1', args));
-  const ring = ringOf(secret);
+  const ring = createRing(secret);
   const s = started.add(await SteppeMember.start('s', { keyring: ring }));
   return { a, s, ring };
 }
@@ -28,7 +28,7 @@ describeWithSerf('encryption with real serf agents', () => {
     const { a, s } = await encryptedPair(key(1, size));
     await s.join(a.host);
     await allSee([a, s], alive('r1', 's'));
-    const late = started.add(await SteppeMember.start('late', { keyring: ringOf(key(1, size)) }));
+    const late = started.add(await SteppeMember.start('late', { keyring: createRing(key(1, size)) }));
     await a.run('join', `${late.address.host}:${late.address.port}`);
     await allSee([a, s, late], alive('late', 'r1', 's'));
     expect(s.serf.stats()['encrypted']).toBe('true');
@@ -38,7 +38,7 @@ describeWithSerf('encryption with real serf agents', () => {
     const { a, s } = await encryptedPair(key(1));
     const [plain, stranger] = [
       started.add(await SteppeMember.start('plain')),
-      started.add(await SteppeMember.start('stranger', { keyring: ringOf(key(2)) })),
+      started.add(await SteppeMember.start('stranger', { keyring: createRing(key(2)) })),
     ];
     for (const other of [plain, stranger]) {
       await expect(other.join(a.host)).rejects.toThrow();

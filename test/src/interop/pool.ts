@@ -12,7 +12,7 @@ const SPREAD_MS = 120_000;
 /** A member of either kind. */
 export type AnyMember = SerfAgent | SteppeMember;
 
-const statusesOf = async (member: AnyMember) => member.statuses();
+const readStatuses = async (member: AnyMember) => member.statuses();
 
 /** Waits until every given member sees exactly these statuses. */
 export async function allSee(
@@ -21,7 +21,7 @@ export async function allSee(
   withinMs = SPREAD_MS,
 ): Promise<void> {
   await Promise.all(
-    members.map((member) => eventually(withinMs, async () => expect(await statusesOf(member)).toEqual(statuses))),
+    members.map((member) => eventually(withinMs, async () => expect(await readStatuses(member)).toEqual(statuses))),
   );
 }
 
@@ -35,7 +35,7 @@ export async function allSeeOne(
   await Promise.all(
     members.map((member) =>
       eventually(withinMs, async () =>
-        expect([member.name, (await statusesOf(member))[name]]).toEqual([member.name, status]),
+        expect([member.name, (await readStatuses(member))[name]]).toEqual([member.name, status]),
       ),
     ),
   );

@@ -19,17 +19,17 @@ const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   scheduler: [...BASE, ...DOMAIN, '@steppe/domain'],
 };
 
-function dependenciesOf(directory: string): readonly string[] {
+function readDependencies(directory: string): readonly string[] {
   const manifest = readFileSync(join(directory, 'package.json'), 'utf8');
   const { dependencies = {} } = JSON.parse(manifest) as { readonly dependencies?: object };
   // pnpm puts the dependencies of a library beside it.
   const modules = /^.*\/node_modules(?=\/)/.exec(directory.slice(root.length))?.[0];
   const base = modules === undefined ? join(directory, 'node_modules') : join(root, modules);
-  return Object.keys(dependencies).flatMap((name) => [name, ...dependenciesOf(realpathSync(join(base, name)))]);
+  return Object.keys(dependencies).flatMap((name) => [name, ...readDependencies(realpathSync(join(base, name)))]);
 }
 
 test.each(Object.entries(INSTALLED))('%s installs only the expected packages', (name, expected) => {
-  expect(new Set(dependenciesOf(join(root, 'packages', name)))).toEqual(new Set(expected));
+  expect(new Set(readDependencies(join(root, 'packages', name)))).toEqual(new Set(expected));
 });
 
 test.each(Object.entries(INSTALLED))(

@@ -9,7 +9,7 @@ const SERVER_PROGRAMS = ['etcd-keeper.mjs', 'parser-thread.mjs', 'scheduler-thre
 const bundleOf = (app: string): string => join(root, 'apps', app, 'dist/bundle');
 
 /** The source files of a bundle, from its source maps. */
-function sourcesOf(app: string): readonly string[] {
+function readSources(app: string): readonly string[] {
   const bundle = bundleOf(app);
   return readdirSync(bundle)
     .filter((name) => name.endsWith('.mjs.map'))
@@ -17,8 +17,8 @@ function sourcesOf(app: string): readonly string[] {
     .map((source) => relative(root, resolve(bundle, source)).replaceAll('\\', '/'));
 }
 
-function serverPartsOf(app: string) {
-  const sources = sourcesOf(app);
+function findServerParts(app: string) {
+  const sources = readSources(app);
   return {
     packages: SERVER_PACKAGES.filter((name) => sources.some((source) => source.startsWith(`packages/${name}/`))),
     programs: SERVER_PROGRAMS.filter((name) => readdirSync(bundleOf(app)).includes(name)),
@@ -27,9 +27,13 @@ function serverPartsOf(app: string) {
 }
 
 test("the worker's bundle has no package, program or handler of the server role", () => {
-  expect(serverPartsOf('worker')).toEqual({ packages: [], programs: [], hasHandlers: false });
+  expect(findServerParts('worker')).toEqual({ packages: [], programs: [], hasHandlers: false });
 });
 
 test("the same check finds them all in the server's bundle", () => {
-  expect(serverPartsOf('server')).toEqual({ packages: SERVER_PACKAGES, programs: SERVER_PROGRAMS, hasHandlers: true });
+  expect(findServerParts('server')).toEqual({
+    packages: SERVER_PACKAGES,
+    programs: SERVER_PROGRAMS,
+    hasHandlers: true,
+  });
 });

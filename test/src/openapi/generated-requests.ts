@@ -141,7 +141,7 @@ export function requestsOf(document: RequestDocument): Arbitrary<GeneratedReques
         case 'number':
           return fc.double({ noNaN: true, noDefaultInfinity: true });
         case 'string':
-          return textOf(schema);
+          return arbitraryString(schema);
         case 'array':
           return depth > MAX_DEPTH ? fc.constant([]) : fc.array(valueOf(items ?? {}, depth + 1), { maxLength: 2 });
         case 'object':
@@ -170,7 +170,7 @@ export function requestsOf(document: RequestDocument): Arbitrary<GeneratedReques
   }
 }
 
-function textOf({ format, pattern, contentEncoding, minLength = 0 }: Schema): Arbitrary<string> {
+function arbitraryString({ format, pattern, contentEncoding, minLength = 0 }: Schema): Arbitrary<string> {
   if (format === 'date-time') return fc.date({ noInvalidDate: true }).map((date) => date.toISOString());
   if (contentEncoding === 'base64') return fc.base64String();
   if (pattern !== undefined) return fc.stringMatching(new RegExp(pattern));

@@ -25,19 +25,21 @@ beforeEach(() => {
 });
 afterEach(() => region.cluster.stop());
 
-const leaksOf = (activities: Activities, processes = region.processes()): Promise<readonly string[]> =>
+const findActivityLeaks = (activities: Activities, processes = region.processes()): Promise<readonly string[]> =>
   findLeaks(processes, REPETITIONS, (times) => repeatAll(activities, times));
 
 test('checks, heartbeats, renders and renewals retain nothing', async () => {
   await region.start();
   expect(
-    await leaksOf({ ...(await startRenewals(region, COPIES)), ...(await startChecks(region, COPIES / 2)) }),
+    await findActivityLeaks({ ...(await startRenewals(region, COPIES)), ...(await startChecks(region, COPIES / 2)) }),
   ).toEqual([]);
 });
 
 test('queries, abandoned streams, task restarts and collected jobs retain nothing', async () => {
   await region.start();
-  expect(await leaksOf({ ...(await startRequests(region)), ...(await startJobs(region, COPIES)) })).toEqual([]);
+  expect(await findActivityLeaks({ ...(await startRequests(region)), ...(await startJobs(region, COPIES)) })).toEqual(
+    [],
+  );
 });
 
 test('reconnects and reports to Consul retain nothing', async () => {
@@ -46,9 +48,9 @@ test('reconnects and reports to Consul retain nothing', async () => {
   await region.start(
     `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
   );
-  expect(await leaksOf({ ...(await startConsulChecks(region, COPIES / 2, consul)), ...reconnects(region) })).toEqual(
-    [],
-  );
+  expect(
+    await findActivityLeaks({ ...(await startConsulChecks(region, COPIES / 2, consul)), ...reconnects(region) }),
+  ).toEqual([]);
 });
 
 skipUnless(
@@ -65,7 +67,7 @@ skipUnless(
   );
   const renewals = await startVaultRenewals(region, COPIES, { vault, proxy, address });
   // Only the client connects to Vault.
-  expect(await leaksOf(renewals, region.agents.slice(1))).toEqual([]);
+  expect(await findActivityLeaks(renewals, region.agents.slice(1))).toEqual([]);
 });
 
 skipUnless(
@@ -79,5 +81,5 @@ skipUnless(
   // The lease must outlast a heap snapshot.
   const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2m" } }`;
   await region.start('', state);
-  expect(await leaksOf(await startRequests(region), region.agents.slice(0, 1))).toEqual([]);
+  expect(await findActivityLeaks(await startRequests(region), region.agents.slice(0, 1))).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { findLeaks } from './find-leaks.js';
 import { installProbe } from './probed-program.js';
 
 /** Examines a program that runs `work` for each signal. */
-async function leaksOf(setup: string, work: string): Promise<readonly string[]> {
+async function findProgramLeaks(setup: string, work: string): Promise<readonly string[]> {
   const directory = createTempDirectory();
   const file = join(directory, 'main.cjs');
   writeFileSync(
@@ -41,7 +41,7 @@ skipUnless(
   'needs Linux',
 )('the leak detector', () => {
   test('names leaked objects with their retainer, and leaked listeners, timers and descriptors', async () => {
-    const leaks = await leaksOf(
+    const leaks = await findProgramLeaks(
       `class Reply {}
       const registry = new (class Registry { replies = [] })();
       const { signal } = new AbortController();
@@ -61,7 +61,7 @@ skipUnless(
   });
 
   test('accepts garbage, a cache that fills for some rounds, and a listed buffer', async () => {
-    const leaks = await leaksOf(
+    const leaks = await findProgramLeaks(
       `const cache = [];
       const notes = new WeakMap();
       const tail = new (class LogTail { commits = [] })();`,

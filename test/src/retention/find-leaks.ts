@@ -1,5 +1,5 @@
 import type { ProbedProcess } from './probed-program.js';
-import { descriptorsOf, takeCensus } from './probed-program.js';
+import { countDescriptors, takeCensus } from './probed-program.js';
 
 /** A leak retains at least one object per repetition. Half of that leaves room for noise. */
 const MIN_GROWTH = 0.5;
@@ -47,7 +47,7 @@ class GrowthWatch {
   }
 
   async measure(): Promise<void> {
-    const descriptors = descriptorsOf(this.#program);
+    const descriptors = countDescriptors(this.#program);
     const census = await takeCensus(this.#program);
     const [warmId = 0] = this.#newestIds;
     const previousId = this.#newestIds.at(-1);

@@ -41,7 +41,7 @@ export async function takeCensus({ probe, pid }: ProbedProcess): Promise<HeapCen
 }
 
 /** Needs Linux. */
-export const descriptorsOf = ({ pid }: ProbedProcess): number => readdirSync(`/proc/${pid}/fd`).length;
+export const countDescriptors = ({ pid }: ProbedProcess): number => readdirSync(`/proc/${pid}/fd`).length;
 
 /** Writes the probe to a `.cjs` file. @returns the command that runs a program with it */
 export function installProbe(probe: string): readonly string[] {

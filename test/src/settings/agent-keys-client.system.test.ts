@@ -19,7 +19,7 @@ interface NodeShape {
   readonly Drivers: object;
 }
 
-const nodeOf = ({ json }: ConfiguredAgent): Promise<NodeShape> =>
+const waitForNode = ({ json }: ConfiguredAgent): Promise<NodeShape> =>
   eventually(async () => json<NodeShape>(`/v1/node/${(await json<{ ID: string }[]>('/v1/nodes'))[0]?.ID ?? 'none'}`));
 
 /** Registers a job with one task that is never restarted. @returns its allocation, in the status that is waited for */
@@ -66,7 +66,7 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
   const address = (Alias: string, rest = {}) => ({
     Addresses: expect.arrayContaining([expect.objectContaining({ Alias, Address: '127.0.0.1', ...rest })]),
   });
-  const node = await nodeOf(server);
+  const node = await waitForNode(server);
   expect(Object.keys(node.Attributes)).not.toContain('nomad.service_discovery');
   expect(node).toMatchObject({
     NodeClass: 'big',
@@ -95,9 +95,9 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
 });
 
 test('reservable_cores and reserved.cores limit the cores of a node', async () => {
-  const node = await nodeOf(await embedSingleNode(cluster, 'client { reserved { cores = "0" } }'));
+  const node = await waitForNode(await embedSingleNode(cluster, 'client { reserved { cores = "0" } }'));
   expect(node).toMatchObject({ ReservedResources: { Cpu: { ReservedCpuCores: [0] } } });
-  const { Attributes } = await nodeOf(await embedSingleNode(cluster, 'client { reservable_cores = "999" }'));
+  const { Attributes } = await waitForNode(await embedSingleNode(cluster, 'client { reservable_cores = "999" }'));
   expect(Number(Attributes['cpu.usablecompute'])).toBeLessThan(4_000);
 });
 
@@ -108,14 +108,16 @@ test.each([
   const options = `"driver.${allow}" = "raw_exec,node" "driver.${deny}" = "node"
     "fingerprint.${allow}" = "arch,cpu,memory,storage,kernel" "fingerprint.${deny}" = "kernel"`;
   const server = await embedServer(cluster, `client { enabled = true options { ${options} } }`);
-  const { Attributes, Drivers } = await nodeOf(server);
+  const { Attributes, Drivers } = await waitForNode(server);
   expect(Object.keys(Drivers)).toEqual(['raw_exec']);
   expect(['cpu.arch', 'kernel.name', 'os.name'].filter((name) => name in Attributes)).toEqual(['cpu.arch']);
 });
 
 test("fingerprint.denylist takes Nomad's names", async () => {
   const options = '"driver.allowlist" = "raw_exec" "fingerprint.denylist" = "host,signal,cgroup,host_volume_plugins"';
-  const { Attributes } = await nodeOf(await embedServer(cluster, `client { enabled = true options { ${options} } }`));
+  const { Attributes } = await waitForNode(
+    await embedServer(cluster, `client { enabled = true options { ${options} } }`),
+  );
   const watched = /^(kernel\.|os\.|plugins\.host_volume\.|unique\.hostname|cpu\.arch)/;
   expect(Object.keys(Attributes).filter((name) => watched.test(name))).toEqual(['cpu.arch']);
 });
@@ -208,7 +210,7 @@ test('drain_on_shutdown drains with its deadline and its choice about system job
   const { ID } = await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done'));
   const drained = worker.agent.drain();
   await eventually(async () => {
-    expect(await nodeOf(server)).toMatchObject({
+    expect(await waitForNode(server)).toMatchObject({
       DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
     });
   });
@@ -299,12 +301,12 @@ test.each([
 ])('with consul { %s }, a Consul with the wrong name is found: %s', async (text, isFound) => {
   const { block } = await fakeConsul('server-wrong-region');
   const node = await embedSingleNode(cluster, `${block} consul { ${text} }`);
-  await eventually(async () => expect('consul.version' in (await nodeOf(node)).Attributes).toBe(isFound));
+  await eventually(async () => expect('consul.version' in (await waitForNode(node)).Attributes).toBe(isFound));
 });
 
 test('only the consul block with the name default is used', async () => {
   const { block, requests } = await fakeConsul();
-  await nodeOf(await embedSingleNode(cluster, block.replace('{', '{ name = "other"')));
+  await waitForNode(await embedSingleNode(cluster, block.replace('{', '{ name = "other"')));
   expect(requests).toEqual([]);
 });
 

@@ -129,10 +129,12 @@ test.each([false, true])('disable_dispatched_job_summary_metrics = %s decides ab
 });
 
 test.each([true, false])('ui { enabled = %s } decides whether the console is served', async (isOn) => {
-  const consoleFolder = join(cluster.directory, 'console');
-  mkdirSync(consoleFolder, { recursive: true });
-  writeFileSync(join(consoleFolder, 'index.html'), '<head></head>the console');
-  const { ask } = await embedServer(cluster, `ui { enabled = ${isOn} }`, { machine: { consoleFolder } });
+  const consoleDirectory = join(cluster.directory, 'console');
+  mkdirSync(consoleDirectory, { recursive: true });
+  writeFileSync(join(consoleDirectory, 'index.html'), '<head></head>the console');
+  const { ask } = await embedServer(cluster, `ui { enabled = ${isOn} }`, {
+    machine: { consoleFolder: consoleDirectory },
+  });
   expect((await ask('/ui/')).text.includes('the console')).toBe(isOn);
 });
 

@@ -285,14 +285,14 @@ test('only the enabled_schedulers work', async () => {
 
 const statusOfNode = async ({ json }: ConfiguredAgent) => (await json<{ Status: string }[]>('/v1/nodes'))[0]?.Status;
 
-async function heartbeatTtlOf({ json }: ConfiguredAgent): Promise<string> {
+async function fetchHeartbeatTtl({ json }: ConfiguredAgent): Promise<string> {
   return (await json<{ stats: { client: { heartbeat_ttl: string } } }>('/v1/agent/self')).stats.client.heartbeat_ttl;
 }
 
 test('a node is down after min_heartbeat_ttl and heartbeat_grace', async () => {
   const server = await embedServer(cluster, 'server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
   const worker = await embedWorker(cluster, `client { servers = ["${server.host}"] }`);
-  await eventually(async () => expect(await heartbeatTtlOf(worker)).toMatch(/^1h/));
+  await eventually(async () => expect(await fetchHeartbeatTtl(worker)).toMatch(/^1h/));
   await worker.agent.stop();
   await server.clock.fireHours(101);
   await eventually(async () => expect(await statusOfNode(server)).toBe('down'));
@@ -300,7 +300,7 @@ test('a node is down after min_heartbeat_ttl and heartbeat_grace', async () => {
 
 test('max_heartbeats_per_second lengthens the time between heartbeats', async () => {
   const server = await embedSingleNode(cluster, 'server { min_heartbeat_ttl = "10ms" max_heartbeats_per_second = 1 }');
-  await eventually(async () => expect(await heartbeatTtlOf(server)).toMatch(/^[12](\.\d+)?s$/));
+  await eventually(async () => expect(await fetchHeartbeatTtl(server)).toMatch(/^[12](\.\d+)?s$/));
 });
 
 test('a new leader gives nodes failover_heartbeat_ttl, and finds its state in server.data_dir', async () => {

@@ -70,13 +70,13 @@ export class Server {
 
   constructor(image: StateImage, { time, random, logger, commitMs }: ServerDeps) {
     const container = this.#container;
-    const clock = time.clockOf(this, time.clock);
+    const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
     for (const [token, value] of SURROUNDINGS) container.bind(token).toConstantValue(value);
     container.bind(Random).toConstantValue(random);
     container.bind(Logger).toConstantValue(logger);
     container.bind(Clock).toConstantValue(clock).whenNoParent(holdsLeases);
-    container.bind(Clock).toConstantValue(time.clockOf(this, time.polling)).whenParent(holdsLeases);
+    container.bind(Clock).toConstantValue(time.createClock(this, time.polling)).whenParent(holdsLeases);
     container.rebind(StateOptions).toConstantValue({
       engine: 'other',
       create: (server) => ({

@@ -31,7 +31,7 @@ export class RegionTime {
   }
 
   /** A view of `base` for one process, whose timers end with it. */
-  clockOf(process: { readonly isAlive: boolean }, base: Clock): Clock {
+  createClock(process: { readonly isAlive: boolean }, base: Clock): Clock {
     return {
       now: () => base.now(),
       monotonic: () => base.monotonic(),

@@ -24,7 +24,7 @@ import {
 import type { RegionFixture } from '@steppe/region/testing';
 import { DEPLOYMENTS, jobKey } from '@steppe/state';
 import type { JobReads } from './visible-state.js';
-import { textOf } from './write-kinds.js';
+import { stringOrEmpty } from './write-kinds.js';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -128,7 +128,7 @@ export class RegionApi {
       ({ parts: [id, name = ''], body }) =>
         this.#jobs.tagVersion(keyOf(id), {
           name,
-          description: textOf(body['Description']),
+          description: stringOrEmpty(body['Description']),
           version: Number(body['Version']),
         }),
     ],
@@ -175,9 +175,9 @@ export class RegionApi {
 
   #dispatch({ parts: [id], query, body }: Request): Promise<unknown> {
     const request = {
-      payload: textOf(body['Payload']),
+      payload: stringOrEmpty(body['Payload']),
       meta: (body['Meta'] ?? {}) as Readonly<Record<string, string>>,
-      idPrefix: textOf(body['IdPrefixTemplate']),
+      idPrefix: stringOrEmpty(body['IdPrefixTemplate']),
       priority: Number(body['Priority'] ?? 0),
       idempotencyToken: query.get('idempotency_token') ?? '',
     };
@@ -192,7 +192,7 @@ export class RegionApi {
     return this.#jobs.scale(key, {
       group: String((body['Target'] as Row | undefined)?.['Group']),
       count: body['Count'] as number | undefined,
-      told: { error: body['Error'] === true, message: textOf(body['Message']), meta: {} },
+      told: { error: body['Error'] === true, message: stringOrEmpty(body['Message']), meta: {} },
       enforceIndex: undefined,
       isManagement: true,
     });

@@ -148,7 +148,7 @@ export class WriteLog {
     const isNew = (key: string): boolean => before[key] !== after[key];
     if (isNew('DesiredStatus'))
       return [
-        `${String(after['DesiredStatus'])} ${name}: ${textOf(after['DesiredDescription']).replace(/ ID .*/, '')}`,
+        `${String(after['DesiredStatus'])} ${name}: ${stringOrEmpty(after['DesiredDescription']).replace(/ ID .*/, '')}`,
       ];
     const lines = [];
     if (isNew('deployment') && after['deployment'] !== undefined) lines.push(`update ${name}`);
@@ -204,4 +204,4 @@ const withoutEvaluations = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => !/^(new )?evaluation /.test(line));
 
 /** A text of the API; empty if it is missing. */
-export const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');

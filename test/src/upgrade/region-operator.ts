@@ -1,7 +1,7 @@
 import { eventually } from '@steppe/testing';
 import { ApiClient } from '../kit/api-client.js';
 import { Cluster } from '../kit/cluster.js';
-import { programOf } from './releases.js';
+import { startProgram } from './releases.js';
 
 export const MANAGEMENT_TOKEN = '0a0a0a0a-0000-4000-8000-000000000001';
 
@@ -17,7 +17,7 @@ export class RegionOperator extends ApiClient {
 
   /** Runs a command of a build. @throws an `Error` unless it exits with one of the codes */
   async cli(checkout: string, args: readonly string[], codes: readonly number[] = [0]): Promise<string> {
-    const program = programOf(checkout, 'server', args, { NOMAD_ADDR: this.url, NOMAD_TOKEN: MANAGEMENT_TOKEN });
+    const program = startProgram(checkout, 'server', args, { NOMAD_ADDR: this.url, NOMAD_TOKEN: MANAGEMENT_TOKEN });
     const code = await program.exit;
     if (code === undefined || !codes.includes(code)) throw new Error(`${args.join(' ')}: ${code}\n${program.output}`);
     return program.output;

@@ -42,7 +42,7 @@ export function buildRelease(release: Release): string {
 }
 
 /** Runs `steppe` or `steppe-worker` of a built checkout. */
-export const programOf = (
+export const startProgram = (
   checkout: string,
   app: App,
   args: readonly string[],

@@ -19,7 +19,7 @@ const ETCD = process.env['STEPPE_TEST_UPGRADE'] === '1' ? programOnPath('etcd') 
 const LASTING = new Set(['web', 'everywhere', 'rich']);
 
 /** Each lasting allocation with the pids that its task has printed, read from its node. */
-async function tasksOf(region: RegionOperator): Promise<readonly unknown[]> {
+async function fetchTasks(region: RegionOperator): Promise<readonly unknown[]> {
   return eventually(120_000, async () => {
     const all = await region.json<readonly AllocationStub[]>('/v1/allocations');
     return Promise.all(
@@ -60,7 +60,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
     region = own;
     await Promise.all([...servers, ...nodes].map((agent) => startRelease(own.cluster, old, agent)));
     await populate(own, LAST_RELEASE, old, nodes.length);
-    const tasks = await tasksOf(own);
+    const tasks = await fetchTasks(own);
     expect(tasks).toMatchObject(
       Array.from({ length: 5 }, () => ({ ClientStatus: 'running', restarts: 0, isRunning: true })),
     );
@@ -80,7 +80,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
           expect(reply.status).toBe(200);
         });
       }
-      expect([agent.name, await tasksOf(own)]).toEqual([agent.name, tasks]);
+      expect([agent.name, await fetchTasks(own)]).toEqual([agent.name, tasks]);
     }
 
     const Version = expect.stringContaining(`+steppe.${version}`);
@@ -93,7 +93,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
     }
     await probe(own, 'at-last', nodes.length);
     await own.settle();
-    expect(await tasksOf(own)).toEqual(tasks);
+    expect(await fetchTasks(own)).toEqual(tasks);
     expect(await own.json('/v1/operator/state/unreadable')).toEqual([]);
   }, 1_800_000);
 });

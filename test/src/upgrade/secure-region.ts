@@ -4,7 +4,7 @@ import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from './releases.js';
-import { programOf } from './releases.js';
+import { startProgram } from './releases.js';
 import { storedHost } from './stored-regions.js';
 
 /** The date on the programs' clocks when a recording begins. It is in the past, so that the certificates are valid everywhere. */
@@ -58,7 +58,7 @@ export class SecureRegion {
   /** Runs a command with the saved connection of a machine. @returns its standard output */
   async run(machine: string, args: readonly string[], app: Machine = 'server'): Promise<string> {
     const environment = { XDG_CONFIG_HOME: this.path(`${machine}/home`), NODE_OPTIONS: this.#nodeOptions };
-    const program = programOf(this.#checkout, app, args, environment);
+    const program = startProgram(this.#checkout, app, args, environment);
     if ((await program.exit) !== 0) throw new Error(`${args.join(' ')}:\n${program.output}`);
     return program.stdout;
   }

@@ -31,7 +31,7 @@ const submit = (ID: string) => {
   return region.put('/v1/jobs', { Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'g', Tasks: [task] }] } });
 };
 const idOf = (job: string): string => tasks.get(job)?.id ?? '';
-const outputOf = (id: string): string =>
+const readOutput = (id: string): string =>
   readFileSync(join(region.cluster.directory, 'a/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
 const statusWith = async (token: string): Promise<number> => (await region.request('/v1/jobs', { token })).status;
 const logged = (): string => region.cluster.agent('a').program.output;
@@ -46,7 +46,7 @@ function fileNamed(end: string): string {
 
 function expectUntouched(...jobs: readonly string[]): void {
   for (const job of jobs) {
-    const output = outputOf(idOf(job));
+    const output = readOutput(idOf(job));
     expect([job, output, isAlive(Number(output))]).toEqual([job, tasks.get(job)?.output, true]);
   }
 }
@@ -95,8 +95,8 @@ beforeAll(async () => {
   await Promise.all(JOBS.map(submit));
   for (const job of JOBS) {
     const [{ ID: id, NodeID } = { ID: '', NodeID: '' }] = await region.allocations(job, 'running', 1);
-    await eventually(60_000, () => expect(outputOf(id)).toMatch(/\n$/));
-    tasks.set(job, { id, output: outputOf(id) });
+    await eventually(60_000, () => expect(readOutput(id)).toMatch(/\n$/));
+    tasks.set(job, { id, output: readOutput(id) });
     nodeId = NodeID;
   }
   await region.cluster.agent('a').stop('SIGTERM');

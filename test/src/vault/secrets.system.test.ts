@@ -100,25 +100,25 @@ async function run(ID: string, templates: readonly string[], rest: object = {}, 
 
 const block = (Name: string, Path: string, Config?: object): object => ({ Name, Provider: 'vault', Path, Config });
 
-const allocOf = (job: string): Promise<Alloc> =>
+const waitForAlloc = (job: string): Promise<Alloc> =>
   eventually(async () => {
     const [alloc] = await getJson<Alloc[]>(`${url}/v1/job/${job}/allocations`);
     if (alloc === undefined) throw new Error(`${job} has no allocation`);
     return alloc;
   });
-const eventsOf = async (job: string): Promise<string> =>
-  (await allocOf(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
+const fetchEvents = async (job: string): Promise<string> =>
+  (await waitForAlloc(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
 const hasEvent = (job: string, text: string): Promise<void> =>
-  eventually(async () => expect(await eventsOf(job)).toContain(text));
+  eventually(async () => expect(await fetchEvents(job)).toContain(text));
 
 const isRunning = (job: string, Restarts: number): Promise<void> =>
   eventually(async () =>
-    expect((await allocOf(job)).TaskStates?.['main']).toMatchObject({ State: 'running', Restarts }),
+    expect((await waitForAlloc(job)).TaskStates?.['main']).toMatchObject({ State: 'running', Restarts }),
   );
 
 /** Waits until a file of the task has a content other than an earlier one. */
-async function fileOf(job: string, name: string | number, earlier = ''): Promise<string> {
-  const path = join(cluster.directory, 'worker/alloc', (await allocOf(job)).ID, 'main/local', `${name}`);
+async function waitForFile(job: string, name: string | number, earlier = ''): Promise<string> {
+  const path = join(cluster.directory, 'worker/alloc', (await waitForAlloc(job)).ID, 'main/local', `${name}`);
   return eventually(async () => {
     const text = readFileSync(path, 'utf8');
     expect(['', earlier]).not.toContain(text);
@@ -127,7 +127,7 @@ async function fileOf(job: string, name: string | number, earlier = ''): Promise
 }
 
 async function restart(job: string): Promise<void> {
-  const { ID } = await allocOf(job);
+  const { ID } = await waitForAlloc(job);
   await eventually(async () => {
     const { status } = await request(`${url}/v1/client/allocation/${ID}/restart`, { method: 'PUT', body: {} });
     expect(status).toBe(200);
@@ -193,7 +193,7 @@ skipUnless(
       const job = `redacted-${name}`;
       await run(job, [], { ...failing, ...task });
       await hasEvent(job, text);
-      expect(JSON.stringify((await allocOf(job)).TaskStates)).not.toMatch(new RegExp(`${PASSWORD}|hvs\\.`));
+      expect(JSON.stringify((await waitForAlloc(job)).TaskStates)).not.toMatch(new RegExp(`${PASSWORD}|hvs\\.`));
       await stop(job);
     });
 
@@ -209,7 +209,7 @@ skipUnless(
         {},
         'noop',
       );
-      expect(await fileOf('kv', 0)).toBe('5432 2\nfirst one\n[inner] [app] []\nfalse');
+      expect(await waitForFile('kv', 0)).toBe('5432 2\nfirst one\n[inner] [app] []\nfalse');
       expect(await vault.request('GET', 'secret/data/written')).toMatchObject({ data: { data: { a: 'b' } } });
       await stop('kv');
     });
@@ -219,13 +219,13 @@ skipUnless(
       await run('changing', ['{{ (secret "secret/changing").Data.data.value }}']);
       await isRunning('changing', 0);
       await write('secret/data/changing', { data: { value: 'new' } });
-      expect(await fileOf('changing', 0, 'old')).toBe('new');
+      expect(await waitForFile('changing', 0, 'old')).toBe('new');
       await hasEvent('changing', 'Template with change_mode restart re-rendered');
 
       await vault.request('DELETE', 'secret/data/changing');
       await hasEvent('changing', 'keeping the rendered files: vault.read(secret/changing): no secret exists');
       await write('secret/data/changing', { data: { value: 'back' } });
-      expect(await fileOf('changing', 0, 'new')).toBe('back');
+      expect(await waitForFile('changing', 0, 'new')).toBe('back');
       await stop('changing');
     });
 
@@ -236,7 +236,7 @@ skipUnless(
         '{{ (pkiCert "pki/issue/web" "common_name=short.test" "ttl=4s").Cert }}',
       ];
       await run('short', templates, {}, 'noop');
-      await Promise.all(templates.map(async (_, n) => fileOf('short', n, await fileOf('short', n))));
+      await Promise.all(templates.map(async (_, n) => waitForFile('short', n, await waitForFile('short', n))));
       await eventually(async () => {
         expect(proxy.count(renewalOf('short/creds/template'))).toBeGreaterThan(1);
         expect(proxy.count('/v1/auth/token/renew-self {"increment":0}')).toBeGreaterThan(1);
@@ -248,16 +248,16 @@ skipUnless(
       const Secrets = [block('a', 'secret/app'), block('b', 'kv/app'), block('c', 'secret/app', { engine: 'kv_v1' })];
       const keys = ['a.api-key', 'a.lines', 'a.port', 'a.nested', 'b.password', 'c.port'];
       await run('blocks', [], { Secrets, Env: { VALUE: keys.map((key) => `\${secret.${key}}`).join('|') } });
-      expect(await fileOf('blocks', 'starts')).toBe('k|a\nb|5432|map[a:1 b:[true]]|one|${secret.c.port}\n');
+      expect(await waitForFile('blocks', 'starts')).toBe('k|a\nb|5432|map[a:1 b:[true]]|one|${secret.c.port}\n');
     });
 
     test.concurrent('the secret of a block is replaced only by a restart after its lease has ended', async () => {
       await run('ending', [], { Secrets: [block('s', 'short/creds/block')], Env: { VALUE: '${secret.s.username}' } });
-      const first = await fileOf('ending', 'starts');
+      const first = await waitForFile('ending', 'starts');
       await hasEvent('ending', 'Secret "s" is expiring and cannot be renewed');
       expect(proxy.count('GET /v1/short/creds/block')).toBe(1);
       await restart('ending');
-      expect(await fileOf('ending', 'starts', first)).not.toBe(first + first);
+      expect(await waitForFile('ending', 'starts', first)).not.toBe(first + first);
       await stop('ending');
     });
 
@@ -266,9 +266,9 @@ skipUnless(
       const role = await vault.request<{ data: object }>('GET', 'auth/jwt-nomad/role/nomad-workloads');
       await write('auth/jwt-nomad/role/brief', { ...role.data, token_period: '6s' });
       await run('login', ['{{ (secret "long/creds/login").LeaseID }}'], { Vault });
-      const [lease, token] = [await fileOf('login', 0), await fileOf('login', '../secrets/vault_token')];
+      const [lease, token] = [await waitForFile('login', 0), await waitForFile('login', '../secrets/vault_token')];
       await write('auth/token/revoke', { token });
-      await fileOf('login', 0, lease);
+      await waitForFile('login', 0, lease);
       await stop('login');
     });
 
@@ -281,15 +281,15 @@ skipUnless(
       const EmbeddedTmpl = 'VALUE={{ (secret "long/creds/login").LeaseID }}';
       const Wait = { Min: 600e9, Max: 600e9 };
       await run(id, [], { Templates: [{ EmbeddedTmpl, DestPath: 'local/env', Envvars: true, Wait, ...template }] });
-      const first = await fileOf(id, 'starts');
-      await write('auth/token/revoke', { token: await fileOf(id, '../secrets/vault_token') });
+      const first = await waitForFile(id, 'starts');
+      await write('auth/token/revoke', { token: await waitForFile(id, '../secrets/vault_token') });
       await restart(id);
       // An overloaded Vault may confirm the revocation only after the restart, which then causes another.
       await eventually(async () => {
-        const lease_id = (await fileOf(id, 'starts', first)).trim().split('\n').at(-1);
+        const lease_id = (await waitForFile(id, 'starts', first)).trim().split('\n').at(-1);
         await write('sys/leases/lookup', { lease_id });
       });
-      expect(await eventsOf(id)).not.toContain('re-rendered');
+      expect(await fetchEvents(id)).not.toContain('re-rendered');
       await stop(id);
     });
 
@@ -297,9 +297,9 @@ skipUnless(
       const EmbeddedTmpl = 'VALUE={{ (secret "long/creds/login").LeaseID }}{{ (secret "secret/app").LeaseID }}';
       const Wait = { Min: 600e9, Max: 600e9 };
       await run('found', [], { Templates: [{ EmbeddedTmpl, DestPath: 'local/env', Envvars: true, Wait }] });
-      const first = await fileOf('found', 'starts');
-      await write('auth/token/revoke', { token: await fileOf('found', '../secrets/vault_token') });
-      await write('sys/leases/lookup', { lease_id: (await fileOf('found', 'starts', first)).split('\n')[1] });
+      const first = await waitForFile('found', 'starts');
+      await write('auth/token/revoke', { token: await waitForFile('found', '../secrets/vault_token') });
+      await write('sys/leases/lookup', { lease_id: (await waitForFile('found', 'starts', first)).split('\n')[1] });
       await isRunning('found', 1);
       await stop('found');
     });
@@ -312,9 +312,9 @@ skipUnless(
         Vault: { ChangeMode: 'signal', ChangeSignal: 'SIGWINCH' },
         Templates: [{ EmbeddedTmpl, DestPath: 'local/0', ChangeMode: 'noop', Wait: { Min: 600e9, Max: 600e9 } }],
       });
-      await fileOf('signal', 'ready');
-      await write('auth/token/revoke', { token: await fileOf('signal', '../secrets/vault_token') });
-      await write('sys/leases/lookup', { lease_id: await fileOf('signal', 'seen') });
+      await waitForFile('signal', 'ready');
+      await write('auth/token/revoke', { token: await waitForFile('signal', '../secrets/vault_token') });
+      await write('sys/leases/lookup', { lease_id: await waitForFile('signal', 'seen') });
       await stop('signal');
     });
 
@@ -334,8 +334,8 @@ skipUnless(
     ])('the starting task of the job %s fails after vault_retry', async (id, templates, rest, text) => {
       await run(id, templates, rest);
       await hasEvent(id, `Template failed: ${text}`);
-      await eventually(async () => expect((await allocOf(id)).ClientStatus).toBe('failed'));
-      expect(await eventsOf(id)).not.toContain(PASSWORD);
+      await eventually(async () => expect((await waitForAlloc(id)).ClientStatus).toBe('failed'));
+      expect(await fetchEvents(id)).not.toContain(PASSWORD);
       if (id === 'absent') expect(proxy.count('GET /v1/secret/data/absent')).toBeGreaterThanOrEqual(4);
     });
 
@@ -350,7 +350,7 @@ skipUnless(
       for (const response of held) response.end('<html>');
       await hasEvent('slow', 'Missing: vault.read(secret/slow) (the response of Vault has no valid "data")');
       proxy.faults.delete('/v1/secret/data/slow');
-      expect(await fileOf('slow', 0)).toBe('at last');
+      expect(await waitForFile('slow', 0)).toBe('at last');
       await stop('slow');
     });
   });
@@ -375,13 +375,13 @@ skipUnless(
       Env: { VALUE: '${secret.s.password}' },
       RestartPolicy: { RenderTemplates: true },
     });
-    const start = await fileOf('kept', 'starts');
-    const contents = (): Promise<string[]> => Promise.all(templates.map((_, n) => fileOf('kept', n)));
+    const start = await waitForFile('kept', 'starts');
+    const contents = (): Promise<string[]> => Promise.all(templates.map((_, n) => waitForFile('kept', n)));
     const files = await contents();
     const [, certificate = '', key = ''] = files;
     expect(new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key))).toBe(true);
     await restart('kept');
-    expect(await fileOf('kept', 'starts', start)).toBe(start.repeat(2));
+    expect(await waitForFile('kept', 'starts', start)).toBe(start.repeat(2));
     await isRunning('kept', 1);
 
     await worker.stop('SIGKILL');
@@ -397,11 +397,11 @@ skipUnless(
     await vault.unseal();
     proxy.faults.clear();
     await write('secret/data/kept', { data: { value: 'after' } });
-    expect(await fileOf('kept', 'kv', 'before')).toBe('after');
+    expect(await waitForFile('kept', 'kv', 'before')).toBe('after');
     await restart('kept');
-    expect(await fileOf('kept', 'starts', start.repeat(2))).toBe(start.repeat(3));
+    expect(await waitForFile('kept', 'starts', start.repeat(2))).toBe(start.repeat(3));
     expect(await contents()).toEqual(files);
-    expect(await eventsOf('kept')).not.toContain('re-rendered');
+    expect(await fetchEvents('kept')).not.toContain('re-rendered');
     const issues = ['GET /v1/long/creds/template', 'GET /v1/long/creds/block', 'kept.test'];
     expect(issues.map((line) => proxy.count(line))).toEqual([1, 1, 1]);
 
@@ -426,7 +426,10 @@ skipUnless(
     const text = 'Missing: vault.read(secret/late) (Vault responded with status 503: Vault is sealed)';
     await Promise.all(['late', 'late-block'].map((job) => hasEvent(job, text)));
     await vault.unseal();
-    expect([await fileOf('late', 0), await fileOf('late-block', 'starts')]).toEqual(['unsealed', 'unsealed\n']);
+    expect([await waitForFile('late', 0), await waitForFile('late-block', 'starts')]).toEqual([
+      'unsealed',
+      'unsealed\n',
+    ]);
   });
 
   test('a running task keeps its files when the agent restarts without Vault', async () => {
@@ -435,7 +438,7 @@ skipUnless(
     await startWorker({ enabled: false });
     await hasEvent('late', 'needs Vault, which this node has not configured');
     await isRunning('late', 0);
-    expect(await fileOf('late', 0)).toBe('unsealed');
+    expect(await waitForFile('late', 0)).toBe('unsealed');
   });
 
   test('no secret has reached a log', () => {

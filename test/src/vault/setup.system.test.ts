@@ -39,7 +39,7 @@ async function register(ID: string, Namespace: string, Vault: object = {}, rest:
 }
 const run = async (...job: Parameters<typeof register>) => (await register(...job))();
 
-const statusOf = async (token: string, path: string): Promise<number> =>
+const fetchStatus = async (token: string, path: string): Promise<number> =>
   (await fetch(`${vault.address}/v1/secret/data/${path}`, { headers: { 'X-Vault-Token': token } })).status;
 
 skipUnless(
@@ -95,7 +95,7 @@ skipUnless(
     for (const path of paths) await vault.request('PUT', `secret/data/${path}`, { data: { key: 'value' } });
     const { token } = await run('web', 'default');
     await run('web', 'other');
-    expect(await Promise.all(paths.map((path) => statusOf(token, path)))).toEqual([200, 200, 403, 403]);
+    expect(await Promise.all(paths.map((path) => fetchStatus(token, path)))).toEqual([200, 200, 403, 403]);
   });
 
   test('the identity has the role and the extra claims, and a child has the ID of its parent', async () => {
@@ -120,7 +120,7 @@ skipUnless(
     const { header, claims, token } = await run('api', 'default');
     expect(header).toMatchObject({ kid: Key.KeyID });
     expect(claims).not.toHaveProperty('vault_role');
-    expect(await statusOf(token, 'default/api')).toBe(200);
+    expect(await fetchStatus(token, 'default/api')).toBe(200);
   });
 
   test('replaces what was changed only with -overwrite', async () => {

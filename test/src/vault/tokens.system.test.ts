@@ -87,19 +87,19 @@ async function run(ID: string, ...Tasks: readonly object[]): Promise<void> {
   expect(await request(`${url}/v1/jobs`, { method: 'PUT', body })).toMatchObject({ status: 200 });
 }
 
-const allocOf = (job: string): Promise<Alloc> =>
+const waitForAlloc = (job: string): Promise<Alloc> =>
   eventually(async () => {
     const [alloc] = await getJson<Alloc[]>(`${url}/v1/job/${job}/allocations`);
     if (alloc === undefined) throw new Error(`${job} has no allocation`);
     return alloc;
   });
-const dirOf = async (job: string, task = 'main'): Promise<string> =>
-  join(cluster.directory, 'worker/alloc', (await allocOf(job)).ID, task);
+const findTaskDirectory = async (job: string, task = 'main'): Promise<string> =>
+  join(cluster.directory, 'worker/alloc', (await waitForAlloc(job)).ID, task);
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
-const eventsOf = async (job: string): Promise<string> =>
-  (await allocOf(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
+const fetchEvents = async (job: string): Promise<string> =>
+  (await waitForAlloc(job)).TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
 const hasEvent = (job: string, text: string): Promise<void> =>
-  eventually(async () => expect(await eventsOf(job)).toContain(text));
+  eventually(async () => expect(await fetchEvents(job)).toContain(text));
 const lookUp = async (token: string) =>
   (await vault.request<{ data: { meta: object } }>('PUT', 'auth/token/lookup', { token })).data;
 
@@ -107,7 +107,7 @@ const lookUp = async (token: string) =>
 const validToken = (job: string, earlier = '', path = 'local/tokens'): Promise<string> =>
   eventually(async () => {
     const token =
-      read(await dirOf(job), path)
+      read(await findTaskDirectory(job), path)
         .trim()
         .split('\n')
         .at(-1) ?? '';
@@ -149,7 +149,7 @@ skipUnless(
       const task = taskOf({}, { Env, Config: shell(`echo "$COPY" > local/copy\n${NOTES_VARIABLE}`) });
       await run('plain', task);
       const token = await validToken('plain');
-      const [dir, { ID }] = [await dirOf('plain'), await allocOf('plain')];
+      const [dir, { ID }] = [await findTaskDirectory('plain'), await waitForAlloc('plain')];
       expect((await lookUp(token)).meta).toMatchObject({ role: 'of-agent', nomad_job_id: 'plain' });
       const files = ['secrets', 'private'].map((name) => join(dir, name, 'vault_token'));
       expect(files.map((file) => [read(file), statSync(file).mode & 0o777])).toEqual([
@@ -160,7 +160,7 @@ skipUnless(
       expect((await request(`${url}/v1/client/fs/cat/${ID}?path=main/private/vault_token`)).status).toBe(403);
 
       await run('plain', { ...task, KillTimeout: 2e9 });
-      await eventually(async () => expect(await allocOf('plain')).toMatchObject({ ID, JobVersion: 1 }));
+      await eventually(async () => expect(await waitForAlloc('plain')).toMatchObject({ ID, JobVersion: 1 }));
       await request(`${url}/v1/client/allocation/${ID}/restart`, { method: 'PUT', body: {} });
       await eventually(async () => expect(read(dir, 'local/tokens')).toBe(`${token}\n${token}\n`));
     });
@@ -173,7 +173,7 @@ skipUnless(
       const id = `${Driver}-${DisableFile}`;
       const script = 'cd "$NOMAD_TASK_DIR"; echo "$VAULT_TOKEN$(cat ../*/vault_token)" > tokens; exec sleep 600';
       await run(id, taskOf({ Env: false, DisableFile }, { Driver, User: 'nobody', Config: shell(script) }));
-      const dir = await dirOf(id);
+      const dir = await findTaskDirectory(id);
       await eventually(async () => expect(read(dir, 'local/tokens')).toMatch(text));
       expect(read(dir, 'local/tokens').trim()).toBe(DisableFile ? '' : read(dir, 'private/vault_token'));
     });
@@ -185,7 +185,7 @@ skipUnless(
       await revoke(first);
       await validToken(mode, first);
       await hasEvent(mode, NEW_TOKEN);
-      expect(((await allocOf(mode)).TaskStates?.['main']?.Restarts ?? 0) > 0).toBe(mode === 'restart');
+      expect(((await waitForAlloc(mode)).TaskStates?.['main']?.Restarts ?? 0) > 0).toBe(mode === 'restart');
     });
 
     test.concurrent('a token is replaced at its maximum lifetime, after few requests', async () => {
@@ -210,7 +210,7 @@ skipUnless(
         'unknown',
         `Vault: failed to derive vault token: failed to derive Vault token for identity vault_default: failed to login with JWT: Error making API request.\n\nURL: PUT ${proxyAddress}/v1/auth/jwt-nomad/login\nCode: 400. Errors:\n\n* role "nobody" could not be found`,
       );
-      await eventually(async () => expect((await allocOf('unknown')).ClientStatus).toBe('failed'));
+      await eventually(async () => expect((await waitForAlloc('unknown')).ClientStatus).toBe('failed'));
       const { text } = await finished(steppe('job', 'status', `-address=${url}`, 'unknown'));
       expect(text).toContain('Create the role in Vault');
     });
@@ -251,8 +251,8 @@ skipUnless(
 
   test('tasks outlive a restart of Vault and of the agents, and new ones wait until Vault is unsealed', async () => {
     const [kept, expiring] = [await validToken('plain'), await validToken('signal')];
-    const dir = await dirOf('plain');
-    const rotated = await dirOf('rotated', 'cleanup');
+    const dir = await findTaskDirectory('plain');
+    const rotated = await findTaskDirectory('rotated', 'cleanup');
     await worker.stop('SIGKILL');
     await request(`${url}/v1/job/rotated`, { method: 'DELETE' });
     await Promise.all([vault.kill(), server.stop('SIGTERM')]);
@@ -277,7 +277,10 @@ skipUnless(
     await vault.unseal();
     await validToken('late');
     await validToken('signal', expiring);
-    expect(await allocOf('signal')).toMatchObject({ ClientStatus: 'running', TaskStates: { main: { Restarts: 0 } } });
+    expect(await waitForAlloc('signal')).toMatchObject({
+      ClientStatus: 'running',
+      TaskStates: { main: { Restarts: 0 } },
+    });
     expect(read(dir, 'local/tokens')).toBe(`${kept}\n${kept}\n`);
     expect(proxy.renewals).not.toContain('changed-by-the-task');
     // The poststop task logs in, although its job was stopped while the agent was down.

@@ -37,7 +37,7 @@ const file = (name: string, seconds: number, ...assertionResults: readonly objec
 });
 
 /** The entries of a package with these files, for which Jest has written these results. */
-function entriesOf(names: readonly string[], ...testResults: readonly object[]): Entries {
+function collectEntries(names: readonly string[], ...testResults: readonly object[]): Entries {
   writeFileSync(join(checkout, 'p/.cache/test-results.json'), JSON.stringify({ testResults }));
   return readResults(checkout, [
     { resultsFile: 'p/.cache/test-results.json', files: names.map((name) => `p/${name}`) },
@@ -45,7 +45,7 @@ function entriesOf(names: readonly string[], ...testResults: readonly object[]):
 }
 
 test('the summary has the slowest files, one line for each reason to skip, and the totals', () => {
-  const entries = entriesOf(
+  const entries = collectEntries(
     ['a.ts', 'b.ts'],
     file('a.ts', 1, outcome('passed'), outcome('pending'), outcome('pending', 'x (skipped: needs root (uid 0))')),
     file('b.ts', 12.5, outcome('pending', 'y', 'mounts (skipped: needs root (uid 0))')),
@@ -67,7 +67,7 @@ Skipped:
 });
 
 test('failed tests, files that do not load and files that did not run are failures', () => {
-  const entries = entriesOf(
+  const entries = collectEntries(
     ['a.ts', 'b.ts', 'c.ts'],
     { ...file('a.ts', 1, outcome('failed'), outcome('failed')), status: 'failed', message: 'expected 1' },
     { ...file('b.ts', 1), status: 'failed', message: 'syntax error' },
@@ -79,7 +79,7 @@ test('failed tests, files that do not load and files that did not run are failur
 });
 
 test('stored reports add up, and a tier without one has failed', () => {
-  const entries = entriesOf(['a.ts'], file('a.ts', 1, outcome('passed')));
+  const entries = collectEntries(['a.ts'], file('a.ts', 1, outcome('passed')));
   for (const tier of ['unit', 'integration']) saveReport(checkout, tier, entries);
   const { text } = summarize(['unit', 'integration', 'system'].flatMap((tier) => loadReport(checkout, tier)));
   expect(text).toContain('failed: system\ndid not run\n\n2 passed, 1 failed, 0 skipped\n');
@@ -87,7 +87,7 @@ test('stored reports add up, and a tier without one has failed', () => {
 
 test('a required peer fails the run if it is not on the path, or if a test did not find it', () => {
   for (const peer of ['etcd', 'zsh']) writeFileSync(join(checkout, peer), '');
-  const entries = entriesOf(['a.ts'], file('a.ts', 1, outcome('pending', 'x (skipped: etcd is not installed)')));
+  const entries = collectEntries(['a.ts'], file('a.ts', 1, outcome('pending', 'x (skipped: etcd is not installed)')));
   expect(missingPeers(entries, { PATH: checkout })).toEqual([]);
   expect(missingPeers(entries, { PATH: checkout, STEPPE_REQUIRED_PEERS: 'etcd serf zsh' })).toMatchObject([
     { name: 'peer etcd', failed: 1 },

@@ -50,7 +50,7 @@ function apiJobIn(source: string): JobInput | undefined {
 }
 
 /** Reads a job file, or a job as the API writes it in JSON. @throws for text that is neither */
-export async function jobIn(file: JobFile, options: { readonly signal?: AbortSignal } = {}): Promise<Parsed> {
+export async function parseJob(file: JobFile, options: { readonly signal?: AbortSignal } = {}): Promise<Parsed> {
   const { source, variables, namespace } = file;
   const placed = (job: JobInput) => ({ ...job, Namespace: job.Namespace || namespace });
   const given = apiJobIn(source);
@@ -70,7 +70,7 @@ interface JobKey {
 }
 
 /** The file that a version of a job was submitted as; `undefined` if the servers have none. */
-export const submissionOf = (key: JobKey, version: number): Promise<JobSubmission | undefined> =>
+export const fetchSubmission = (key: JobKey, version: number): Promise<JobSubmission | undefined> =>
   client.get('/v1/job/{id}/submission', { ...key, version }).catch((error: unknown) => {
     if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
     throw error;
@@ -86,10 +86,10 @@ export const variablesOf = ({ Variables, VariableFlags }: Pick<JobSubmission, 'V
     .join('\n');
 
 /** The file that the current version of a job was submitted as; without one, the job in JSON. */
-export async function jobFileOf(key: JobKey): Promise<JobFile> {
+export async function fetchJobFile(key: JobKey): Promise<JobFile> {
   const { namespace } = key;
   const job = await client.get('/v1/job/{id}', key);
-  const submission = await submissionOf(key, job.Version);
+  const submission = await fetchSubmission(key, job.Version);
   if (submission !== undefined && submission.Source !== '')
     return { source: submission.Source, variables: variablesOf(submission), namespace };
   return {

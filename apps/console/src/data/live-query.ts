@@ -7,7 +7,7 @@ import { failureOf } from './problem-of.js';
 import { NOT_RESPONDING, readWithTimeout } from './read-with-timeout.js';
 import { onSession } from './session.js';
 import { Store } from './store.js';
-import { whileVisible } from './while-visible.js';
+import { runWhileVisible } from './while-visible.js';
 
 /** A value that blocking queries keep up to date. A failed read keeps the last value. */
 export interface Live<T> {
@@ -50,7 +50,7 @@ const changes = new EventTarget();
 /** Refreshes all polled values, so that users see their own changes immediately. */
 export const refreshAll = (): void => void changes.dispatchEvent(new Event('wake'));
 /** Waits for the next poll, at most until the user changes something or leaves. */
-export const nextPoll = (signal: AbortSignal): Promise<void> => pause(PAUSE_MS, signal, changes);
+export const waitForNextPoll = (signal: AbortSignal): Promise<void> => pause(PAUSE_MS, signal, changes);
 
 const running = new Set<LiveQuery<unknown>>();
 /** The oldest value on the page that is out of date. */
@@ -90,7 +90,7 @@ export class LiveQuery<T> {
     this.#run.abort();
     this.#run = new AbortController();
     if (!keepsValue || this.live.value.value === undefined) this.#show(NOTHING_YET);
-    whileVisible((signal) => void this.#follow(signal), this.#run.signal);
+    runWhileVisible((signal) => void this.#follow(signal), this.#run.signal);
   }
 
   stop(): void {
@@ -105,7 +105,7 @@ export class LiveQuery<T> {
     void this.#markIfOld(signal);
     while (!signal.aborted) {
       connection.setWanted(index > 0);
-      if (index > 0 && connection.turn === undefined) await nextPoll(signal);
+      if (index > 0 && connection.turn === undefined) await waitForNextPoll(signal);
       const { turn } = connection;
       if (signal.aborted) return;
       try {
@@ -126,7 +126,7 @@ export class LiveQuery<T> {
         connection.setWanted(false);
         if (failure.status === NOT_IMPLEMENTED) return;
         index = 0;
-        await nextPoll(signal);
+        await waitForNextPoll(signal);
       }
     }
   }

@@ -25,7 +25,7 @@ onSession(() => {
 });
 
 /** Accessor ID of the user's token; empty without one. */
-export function ownAccessor(): Promise<string> {
+export function fetchOwnAccessor(): Promise<string> {
   if (token() === '') return Promise.resolve('');
   accessor ??= client.get('/v1/acl/token/self').then(
     ({ AccessorID }) => AccessorID,
@@ -43,7 +43,7 @@ async function isAllowed(need: Need): Promise<boolean> {
   const asked = ['NsOpAnyOf', 'Var'].includes(first)
     ? { Check: first, Args: others }
     : { Method: first, Path: others.join(' ') };
-  const whose = await ownAccessor();
+  const whose = await fetchOwnAccessor();
   const { Allowed } = await client.put('/v1/acl/explain', {}, { ...(whose === '' ? {} : { Token: whose }), ...asked });
   return Allowed;
 }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { nextPoll } from './live-query.js';
-import { whileVisible } from './while-visible.js';
+import { waitForNextPoll } from './live-query.js';
+import { runWhileVisible } from './while-visible.js';
 
 /**
  * Polls something that takes one request per object, while the page is visible. The requests are sequential.
@@ -20,10 +20,10 @@ export function useEach<T>(
           if (signal.aborted) return;
           if (value !== undefined) setValues((before) => new Map(before).set(id, value));
         }
-        await nextPoll(signal);
+        await waitForNextPoll(signal);
       }
     };
-    whileVisible((signal) => void follow(signal), leave.signal);
+    runWhileVisible((signal) => void follow(signal), leave.signal);
     return () => leave.abort();
   }, [ids.join()]);
   return values;

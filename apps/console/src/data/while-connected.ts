@@ -1,5 +1,5 @@
 import { budget } from './connections/shared-budget.js';
-import { whileVisible } from './while-visible.js';
+import { runWhileVisible } from './while-visible.js';
 
 /**
  * Runs a stream while the page is visible and has a connection for it. If all tabs together have more streams than
@@ -7,6 +7,6 @@ import { whileVisible } from './while-visible.js';
  * @param run - opens one stream; called again for each turn. Its signal aborts when the turn is over
  * @param end - ends it for good
  */
-export function whileConnected(run: (signal: AbortSignal) => void, end: AbortSignal): void {
-  whileVisible((visible) => budget.claim('stream', run, visible), end);
+export function runWhileConnected(run: (signal: AbortSignal) => void, end: AbortSignal): void {
+  runWhileVisible((visible) => budget.claim('stream', run, visible), end);
 }

@@ -3,7 +3,7 @@
  * @param run - starts it; called again whenever the page becomes visible. Its signal aborts when the page is hidden
  * @param end - ends it for good
  */
-export function whileVisible(run: (signal: AbortSignal) => void, end: AbortSignal): void {
+export function runWhileVisible(run: (signal: AbortSignal) => void, end: AbortSignal): void {
   let current: AbortController | undefined;
   const look = (): void => {
     if (end.aborted || document.hidden) {

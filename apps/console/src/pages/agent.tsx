@@ -22,17 +22,18 @@ const TABS = [
   { name: 'settings', title: 'Settings' },
 ];
 
-const textOf = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
+const nonEmptyString = (value: unknown): string | undefined =>
+  typeof value === 'string' && value !== '' ? value : undefined;
 
 function factsOf(config: Readonly<Record<string, unknown>>): readonly Fact[] {
   const part = (name: string) => (config[name] ?? {}) as Readonly<Record<string, unknown>>;
   const roles = ['Server', 'Client'].filter((name) => part(name)['Enabled'] === true);
   return [
-    ['Name', textOf(config['NodeName'])],
-    ['Role', textOf(roles.join(' and ').toLowerCase())],
-    ['Region', textOf(config['Region'])],
-    ['Datacenter', textOf(config['Datacenter'])],
-    ['Version', textOf(part('Version')['Version'])],
+    ['Name', nonEmptyString(config['NodeName'])],
+    ['Role', nonEmptyString(roles.join(' and ').toLowerCase())],
+    ['Region', nonEmptyString(config['Region'])],
+    ['Datacenter', nonEmptyString(config['Datacenter'])],
+    ['Version', nonEmptyString(part('Version')['Version'])],
   ];
 }
 

@@ -1,7 +1,7 @@
 import { FilePlus, FolderOpen, LayoutTemplate } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JobFile } from '../data/job-source.js';
-import { jobFileOf } from '../data/job-source.js';
+import { fetchJobFile } from '../data/job-source.js';
 import { capitalized } from '../data/message-text.js';
 import { counted } from '../data/units.js';
 import { problemOf } from '../data/use-live.js';
@@ -14,7 +14,7 @@ import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { isDraft, keepDraft, readDraft, replaceDraft } from './new-job/draft.js';
 import { EXAMPLE } from './new-job/example.js';
-import { textOf } from './new-job/file-text.js';
+import { readText } from './new-job/file-text.js';
 import { PlanPart } from './new-job/plan-part.js';
 import { ChooseTemplate, SaveTemplate } from './new-job/templates-part.js';
 import type { JobCheck } from './new-job/use-job-check.js';
@@ -72,7 +72,7 @@ export function NewJob() {
     if (edited === undefined) return;
     let isWanted = true;
     const open = async (): Promise<void> => {
-      const current = await jobFileOf({ id: edited, namespace });
+      const current = await fetchJobFile({ id: edited, namespace });
       if (!isWanted) return;
       setReplaced(replaceDraft(current));
       write(current);
@@ -91,7 +91,7 @@ export function NewJob() {
     onClick: () => setPanel(panel === name ? undefined : name),
   });
   const openFile = (chosen: File): Promise<void> =>
-    textOf(chosen).then(
+    readText(chosen).then(
       (source) => write({ source }),
       (error: unknown) => setUnopened({ what: 'file', why: problemOf(error) }),
     );

@@ -14,7 +14,7 @@ import { ACCESS_MODES, volumeOf } from './volumes/volume-request.js';
 const EMPTY: VolumeForm = {
   name: '',
   namespace: 'default',
-  folder: '',
+  directory: '',
   place: '',
   constraints: '',
   modes: [ACCESS_MODES[0]],
@@ -36,14 +36,14 @@ export function NewVolume() {
   const change = (parts: Partial<VolumeForm>): void => setForm((now) => ({ ...now, ...parts }));
   const hasNode = form.place.startsWith('node:');
   const create = async (): Promise<undefined> => {
-    const Volume = volumeOf({ ...form, folder: isExisting ? form.folder : '' });
+    const Volume = volumeOf({ ...form, directory: isExisting ? form.directory : '' });
     const { Volume: created } = isExisting
       ? await client.put('/v1/volume/host/register', {}, { Volume })
       : await client.put('/v1/volume/host/create', {}, { Volume });
     go(volumeLink(created));
     return undefined;
   };
-  const isComplete = form.name !== '' && form.modes.length > 0 && (!isExisting || (hasNode && form.folder !== ''));
+  const isComplete = form.name !== '' && form.modes.length > 0 && (!isExisting || (hasNode && form.directory !== ''));
   return (
     <Page title="New volume" parents={[['Volumes', '/storage']]}>
       <form class="stack entry-form" onSubmit={(event) => event.preventDefault()}>
@@ -95,8 +95,8 @@ export function NewVolume() {
                   autocomplete="off"
                   spellcheck={false}
                   placeholder="/srv/uploads"
-                  value={form.folder}
-                  onInput={({ currentTarget }) => change({ folder: currentTarget.value })}
+                  value={form.directory}
+                  onInput={({ currentTarget }) => change({ directory: currentTarget.value })}
                 />
               </label>
             ) : null}

@@ -127,7 +127,7 @@ function DeleteButton({ of: variable }: { readonly of: VariableObject }) {
     if (conflict === 'locked') throw new Error('The variable is locked. Only the lock holder can delete it.');
     if (conflict !== undefined && conflict !== 'deleted')
       throw new Error('The variable has just been modified. Review it first.');
-    go(directoryLink(directoriesAround(Path).at(-1)?.folder ?? ''));
+    go(directoryLink(directoriesAround(Path).at(-1)?.directory ?? ''));
     return `Deleted the variable "${Path}".`;
   };
   return (

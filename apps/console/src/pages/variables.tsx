@@ -13,7 +13,7 @@ import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
-import type { Folder } from './variables/read-directory.js';
+import type { Subdirectory } from './variables/read-directory.js';
 import { readDirectory } from './variables/read-directory.js';
 import { directoryAt, directoryLink, parentsOf, variableLink } from './variables/variable-address.js';
 
@@ -41,16 +41,16 @@ const entryOf = (variable: VariableMetadata, name: string) => (
 
 interface Place {
   /** Ends with a slash, unless it is empty. */
-  readonly folder: string;
+  readonly directory: string;
   readonly namespace: string;
 }
 
 /** All variables in and below a directory whose path contains a string. */
-function Found({ folder, namespace, text }: Place & { readonly text: string }) {
+function Found({ directory, namespace, text }: Place & { readonly text: string }) {
   const [{ from = '' }] = useQuery();
   const found = useLive('/v1/vars', {
     namespace,
-    prefix: folder,
+    prefix: directory,
     filter: all(contains('Path', text)),
     per_page: PAGE_SIZE,
     ...(from === '' ? {} : { next_token: from }),
@@ -64,7 +64,7 @@ function Found({ folder, namespace, text }: Place & { readonly text: string }) {
             rows={rows}
             keyOf={keyOf}
             icon={Braces}
-            nothing={`No path ${folder === '' ? '' : `below "${folder}" `}contains this text.`}
+            nothing={`No path ${directory === '' ? '' : `below "${directory}" `}contains this text.`}
             columns={[
               {
                 name: 'Variable',
@@ -81,16 +81,16 @@ function Found({ folder, namespace, text }: Place & { readonly text: string }) {
   );
 }
 
-type Entry = Folder | VariableMetadata;
+type Entry = Subdirectory | VariableMetadata;
 
-const counted = ({ count, hasMore }: Folder): string =>
+const counted = ({ count, hasMore }: Subdirectory): string =>
   count === 1 && !hasMore ? '1 variable' : `${hasMore ? 'more than ' : ''}${count.toLocaleString('en')} variables`;
 
 /** The directories and variables that are directly in a directory. */
-function Content({ folder, namespace }: Place) {
-  const content = useWatch(JSON.stringify([folder, namespace]), (change, signal) =>
-    readDirectory(folder, (from) => {
-      const asked = { namespace, prefix: folder, per_page: READ_AT_ONCE };
+function Content({ directory, namespace }: Place) {
+  const content = useWatch(JSON.stringify([directory, namespace]), (change, signal) =>
+    readDirectory(directory, (from) => {
+      const asked = { namespace, prefix: directory, per_page: READ_AT_ONCE };
       return client.page('/v1/vars', from === undefined ? { ...asked, ...change } : { ...asked, next_token: from }, {
         signal,
       });
@@ -98,13 +98,13 @@ function Content({ folder, namespace }: Place) {
   );
   return (
     <Shown live={content}>
-      {({ folders, variables }) =>
-        folders.length === 0 && variables.length === 0 && folder !== '' ? (
-          <WithPrefix text={folder.slice(0, -1)} namespace={namespace} />
+      {({ directories, variables }) =>
+        directories.length === 0 && variables.length === 0 && directory !== '' ? (
+          <WithPrefix text={directory.slice(0, -1)} namespace={namespace} />
         ) : (
           <DataTable<Entry>
             caption="Directories and variables"
-            rows={[...folders, ...variables]}
+            rows={[...directories, ...variables]}
             keyOf={(entry) => ('Path' in entry ? keyOf(entry) : `${entry.name}/`)}
             icon={Braces}
             nothing={<NothingVisible what="variables" />}
@@ -112,14 +112,14 @@ function Content({ folder, namespace }: Place) {
             columns={[
               {
                 name: 'Name',
-                by: (entry) => ('Path' in entry ? entry.Path.slice(folder.length) : entry.name),
+                by: (entry) => ('Path' in entry ? entry.Path.slice(directory.length) : entry.name),
                 show: (entry) =>
                   'Path' in entry ? (
-                    entryOf(entry, entry.Path.slice(folder.length))
+                    entryOf(entry, entry.Path.slice(directory.length))
                   ) : (
                     <span class="variable-entry">
                       <FolderIcon />
-                      <Link href={directoryLink(`${folder}${entry.name}/`, namespace)}>{entry.name}/</Link>{' '}
+                      <Link href={directoryLink(`${directory}${entry.name}/`, namespace)}>{entry.name}/</Link>{' '}
                       <span class="quiet">{counted(entry)}</span>
                     </span>
                   ),
@@ -168,19 +168,19 @@ function WithPrefix({ text, namespace }: { readonly text: string; readonly names
 /** Variables by directory. Directory, filters and page are in the address, so that a view can be shared. */
 export function Variables() {
   const { '*': address = '' } = useParams<{ '*'?: string }>();
-  const folder = directoryAt(address);
+  const directory = directoryAt(address);
   const [{ text = '', namespace = '*' }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
   const filterBy = (name: string) => (value: string) => change({ [name]: value, from: '' }, { replace: true });
-  const place = { folder, namespace };
+  const place = { directory, namespace };
   return (
     <Page
-      key={folder}
-      title={folder === '' ? 'Variables' : `Variables in ${folder}`}
-      {...(folder === '' ? {} : { parents: parentsOf(folder.slice(0, -1), namespace) })}
+      key={directory}
+      title={directory === '' ? 'Variables' : `Variables in ${directory}`}
+      {...(directory === '' ? {} : { parents: parentsOf(directory.slice(0, -1), namespace) })}
       actions={
         <Link
-          href={`/variables/new?${new URLSearchParams({ path: folder, namespace: namespace === '*' ? 'default' : namespace }).toString()}`}
+          href={`/variables/new?${new URLSearchParams({ path: directory, namespace: namespace === '*' ? 'default' : namespace }).toString()}`}
           class="button primary"
         >
           <Plus />

@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { Need } from '../data/use-allowed.js';
 import { useAllowed } from '../data/use-allowed.js';
 import { problemOf, refreshAll } from '../data/use-live.js';
-import { toast } from './toasts.js';
+import { showToast } from './toasts.js';
 
 interface ActionProps {
   readonly children: string;
@@ -33,7 +33,7 @@ export function Action({ children, consequence, run, kind, icon: Icon, isDisable
     try {
       const text = await run();
       refreshAll();
-      if (text !== undefined) toast(text);
+      if (text !== undefined) showToast(text);
     } catch (error) {
       setProblem(problemOf(error));
     } finally {

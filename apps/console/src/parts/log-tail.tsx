@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { pause } from '../data/pause.js';
 import { useAllowed } from '../data/use-allowed.js';
-import { whileVisible } from '../data/while-visible.js';
+import { runWhileVisible } from '../data/while-visible.js';
 import type { Line } from './logs/line-buffer.js';
 import { LineBuffer } from './logs/line-buffer.js';
 import { LineText } from './logs/line-text.js';
@@ -50,7 +50,7 @@ export function LogTail({ allocationId, namespace, task, lines: count = 8 }: Log
         await pause(REFRESH_MS, signal);
       }
     };
-    whileVisible((signal) => void refresh(signal), leave.signal);
+    runWhileVisible((signal) => void refresh(signal), leave.signal);
     return () => leave.abort();
   }, [allocationId, task, isAllowed]);
   const type = lines[0]?.origin;

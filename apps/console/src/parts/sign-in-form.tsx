@@ -23,7 +23,7 @@ async function checkToken(token: string, signal: AbortSignal): Promise<void> {
 }
 
 /** Why the user cannot sign in with a secret ID; `undefined` if nothing prevents it. */
-async function problemWith(secret: string): Promise<string | undefined> {
+async function findSignInProblem(secret: string): Promise<string | undefined> {
   if (secret === '') return 'Enter the secret ID of an ACL token.';
   if (/[^!-~]/.test(secret)) return 'A secret ID contains no spaces or special characters.';
   const signal = deadlineSignal(TIMEOUT_MS);
@@ -54,7 +54,7 @@ export function SignInForm({ methods, onFailure }: SignInFormProps) {
   useLayoutEffect(() => void (isPrimary && field.current?.focus()), []);
   const signIn = async (text: string): Promise<void> => {
     if (method !== '') return text === '' ? setProblem('Enter a JWT.') : onFailure(await logInWithJwt(method, text));
-    const found = await problemWith(text);
+    const found = await findSignInProblem(text);
     setProblem(found);
     if (found === undefined) setToken(text);
   };

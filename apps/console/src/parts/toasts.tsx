@@ -12,7 +12,7 @@ let lastId = 0;
 let show: ((added: Toast) => void) | undefined;
 
 /** Reports a success. The message outlives the button, which often disappears with the change that it made. */
-export function toast(text: string): void {
+export function showToast(text: string): void {
   lastId += 1;
   show?.({ id: lastId, text });
 }

@@ -33,18 +33,18 @@ export class CheckBatch {
   /** Never throws: the answer to an invalid line describes the problem. */
   answer(line: string): BatchAnswer {
     try {
-      const fields = fieldsOf(line);
+      const fields = parseCheckLine(line);
       const { check, args = [] } = fields;
       if (typeof check !== 'string') throw checkInvalid('check must be a string');
       if (!Array.isArray(args)) throw checkInvalid('args must be a list');
-      return { allowed: allows(this.#subject(fields), parseCheck(check, args)) };
+      return { allowed: allows(this.#resolveSubject(fields), parseCheck(check, args)) };
     } catch (error) {
       if (isSteppeError(error)) return { error: errorMessage(error) };
       throw error;
     }
   }
 
-  #subject({ acl, policies }: Fields): Acl {
+  #resolveSubject({ acl, policies }: Fields): Acl {
     if (acl !== undefined) {
       if (policies !== undefined) throw checkInvalid('either acl or policies, not both');
       return specialAcl(acl);
@@ -67,7 +67,7 @@ interface Fields {
   readonly args?: unknown;
 }
 
-function fieldsOf(line: string): Fields {
+function parseCheckLine(line: string): Fields {
   if (line.length > MAX_LINE_LENGTH) throw checkInvalid(`line is longer than ${MAX_LINE_LENGTH} characters`);
   let value: unknown;
   try {

@@ -102,7 +102,7 @@ export class CompiledAcl implements Acl {
   }
 
   allowResourceOperation(resource: AclResource, name: string, capability: string): boolean {
-    return this.#isOpen || (capability !== 'deny' && this.#tableOf(resource).allows(name, capability));
+    return this.#isOpen || (capability !== 'deny' && this.#ensureTable(resource).allows(name, capability));
   }
 
   allowVariableOperation(namespace: string, path: string, operation: string, claim?: WorkloadClaim): boolean {
@@ -197,7 +197,7 @@ export class CompiledAcl implements Acl {
     return client !== 'deny' && (pool === clientPool || pool === 'all');
   }
 
-  #tableOf(resource: AclResource): RuleTable {
+  #ensureTable(resource: AclResource): RuleTable {
     this.#resourceTables ??= new WeakMap();
     let table = this.#resourceTables.get(resource);
     if (table === undefined) {

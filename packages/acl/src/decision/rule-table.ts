@@ -78,14 +78,17 @@ export class TableBuilder {
 
   add(label: string, capabilities: readonly string[] = NOTHING): void {
     const known = this.#sets.get(label);
-    this.#sets.set(label, known === undefined ? this.#setOf(capabilities) : union(known, capabilities, this.#denyWins));
+    this.#sets.set(
+      label,
+      known === undefined ? this.#ensureSet(capabilities) : union(known, capabilities, this.#denyWins),
+    );
   }
 
   build(): RuleTable {
     return new RuleTable(Array.from(this.#sets, ([label, capabilities]) => ({ label, capabilities })));
   }
 
-  #setOf(capabilities: readonly string[]): ReadonlySet<string> {
+  #ensureSet(capabilities: readonly string[]): ReadonlySet<string> {
     let set = this.#shared.get(capabilities);
     if (set === undefined) this.#shared.set(capabilities, (set = union(new Set(), capabilities, this.#denyWins)));
     return set;

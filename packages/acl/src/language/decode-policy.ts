@@ -123,7 +123,7 @@ function policyOf(entries: readonly HclEntry[], place: string): string {
     if (!isNamed(entry, 'policy')) continue;
     if (entry.labels.length > 0)
       throw hclSyntaxError(entry.at, `${place}.Policy: unknown type for string *ast.ObjectList`);
-    word = textOf(entry.value, place, 'Policy');
+    word = scalarText(entry.value, place, 'Policy');
   }
   return word;
 }
@@ -135,13 +135,13 @@ function capabilitiesOf(entries: readonly HclEntry[], place: string): readonly s
     if (!isNamed(entry, 'capabilities') || value.kind === 'null') continue;
     if (value.kind !== 'list') throw hclSyntaxError(value.at, `unknown slice type: ${typeName(value)}`);
     words ??= [];
-    for (const item of value.items) words.push(textOf(item, place, 'Capabilities'));
+    for (const item of value.items) words.push(scalarText(item, place, 'Capabilities'));
   }
   return words;
 }
 
 /** Converts a scalar to the string that was written. */
-function textOf(value: HclValue, place: string, field: string): string {
+function scalarText(value: HclValue, place: string, field: string): string {
   switch (value.kind) {
     case 'string':
     case 'number':

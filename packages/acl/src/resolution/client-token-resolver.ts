@@ -114,10 +114,10 @@ export class ClientTokenResolver implements TokenResolver {
       maxAgeMs: options.maxAgeMs ?? Number.POSITIVE_INFINITY,
     };
     const mayBeWorkload = !isAnonymous && isSignedToken(secret.reveal()) && this.#tokens.get(digest) === undefined;
-    return mayBeWorkload ? this.#ofSigned(secret, request) : this.#ofToken(request);
+    return mayBeWorkload ? this.#resolveSigned(secret, request) : this.#resolveByToken(request);
   }
 
-  #ofToken(request: Request): ResolvedCaller | Promise<ResolvedCaller> {
+  #resolveByToken(request: Request): ResolvedCaller | Promise<ResolvedCaller> {
     const { digest } = request;
     const known = this.#fromCaches(request);
     if (known !== undefined) return known;
@@ -129,13 +129,13 @@ export class ClientTokenResolver implements TokenResolver {
   }
 
   /** Workloads are not cached: their tokens are valid while the allocation is alive, which only the servers know. */
-  async #ofSigned(token: Secret, request: Request): Promise<ResolvedCaller> {
+  async #resolveSigned(token: Secret, request: Request): Promise<ResolvedCaller> {
     try {
       const { workload, policies } = await this.#deps.remote.workload(token);
       return callerOfWorkload(workload, this.#compiler.compile(workload, policies));
     } catch (error) {
       // Servers deny a valid token that is not a workload's, such as the JWT of another issuer.
-      if (isSteppeError(error, 'ACL_PERMISSION_DENIED')) return this.#ofToken(request);
+      if (isSteppeError(error, 'ACL_PERMISSION_DENIED')) return this.#resolveByToken(request);
       throw error;
     }
   }
@@ -159,7 +159,7 @@ export class ClientTokenResolver implements TokenResolver {
 
   async #ask(request: Request): Promise<ResolvedCaller> {
     try {
-      const token = await this.#token(request);
+      const token = await this.#resolveToken(request);
       this.#refuseExpired(token, request.digest);
       if (token.type === 'management') return callerOfToken(token, MANAGEMENT_ACL);
       const roles = await this.#loadRoles(token, request);
@@ -176,7 +176,7 @@ export class ClientTokenResolver implements TokenResolver {
     }
   }
 
-  async #token(request: Request): Promise<AclToken> {
+  async #resolveToken(request: Request): Promise<AclToken> {
     const { secret, digest } = request;
     if (secret === undefined) return ANONYMOUS_TOKEN;
     const fresh = this.#fresh(this.#tokens, digest, this.#options.tokenTtlMs, request);

@@ -82,7 +82,7 @@ export class ServerTokenResolver implements TokenResolver {
 
   resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
     if (!this.#options.aclEnabled) return DISABLED_CALLER;
-    if (secret === undefined || secret.isEmpty) return this.#ofToken(ANONYMOUS_TOKEN);
+    if (secret === undefined || secret.isEmpty) return this.#resolveToken(ANONYMOUS_TOKEN);
     const foreign = this.#deps.foreignToken?.(secret);
     if (foreign === undefined) return this.#ofOwn(secret);
     if (!('then' in foreign)) return this.#ofUnexpired(foreign);
@@ -91,7 +91,7 @@ export class ServerTokenResolver implements TokenResolver {
 
   #ofOwn(secret: Secret): ResolvedCaller | Promise<ResolvedCaller> {
     const isReference = secret instanceof TokenReference;
-    if (!isReference && !isUuid(secret.reveal())) return this.#ofSigned(secret);
+    if (!isReference && !isUuid(secret.reveal())) return this.#resolveSigned(secret);
     const digest = isReference ? secret.digest : secretDigest(secret);
     const token = this.#deps.source.tokenBySecret(digest);
     if (token !== undefined && isSameDigest(this.#digestOf(token), digest)) return this.#ofUnexpired(token);
@@ -100,7 +100,7 @@ export class ServerTokenResolver implements TokenResolver {
     return this.#ofNode(digest);
   }
 
-  #ofSigned(secret: Secret): Promise<ResolvedCaller> {
+  #resolveSigned(secret: Secret): Promise<ResolvedCaller> {
     const { workloads } = this.#deps;
     if (workloads === undefined || !isSignedToken(secret.reveal())) throw notAToken();
     return workloads.verify(secret).then((workload) => {
@@ -111,10 +111,10 @@ export class ServerTokenResolver implements TokenResolver {
 
   #ofUnexpired(token: AclToken): ResolvedCaller {
     if (isExpired(token, msToNanoseconds(this.#deps.clock.now()))) throw tokenExpired();
-    return this.#ofToken(token);
+    return this.#resolveToken(token);
   }
 
-  #ofToken(token: AclToken): ResolvedCaller {
+  #resolveToken(token: AclToken): ResolvedCaller {
     const version = this.#deps.source.rightsVersion();
     const known = this.#callers.get(token);
     if (known?.version === version) return known.caller;

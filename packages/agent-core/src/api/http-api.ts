@@ -100,7 +100,7 @@ export class HttpApi implements Startable, Reloadable {
     deps.mounted.attach(table);
     const dispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
     const sockets = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
-    this.upgradeHandlerAt = (path) => sockets.handlerAt(path);
+    this.upgradeHandlerAt = (path) => sockets.createHandlerAt(path);
     const onStop = (): void => {
       dispatcher.stop();
       sockets.stop();

@@ -43,7 +43,7 @@ export class CertificateIssuer implements Startable, Reloadable {
   async reload(): Promise<void> {}
 
   /** The trusted CAs, without anything else that their file contains. @throws TLS_FILE_UNREADABLE */
-  bundle(): Promise<string> {
+  readBundle(): Promise<string> {
     return readBundle(this.#config());
   }
 
@@ -61,7 +61,7 @@ export class CertificateIssuer implements Startable, Reloadable {
   }
 
   /** The names that this server needs now, and those that its certificate has. @throws TLS_FILE_UNREADABLE */
-  async ownNames(): Promise<Names> {
+  async readOwnNames(): Promise<Names> {
     const config = this.#config();
     const needed = neededNames(config);
     const present = namesIn(await readPem('tls.cert_file', config.tls.certFile));

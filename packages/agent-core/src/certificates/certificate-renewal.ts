@@ -79,7 +79,7 @@ export class CertificateRenewal implements Startable, Reloadable {
     this.#stopping.abort(new Error('the agent is stopping'));
     this.#sleep.wake();
     await this.#loop;
-    await this.#renewals.drained();
+    await this.#renewals.waitUntilDrained();
   }
 
   /** The operator may have removed the cause of a failure, or installed another certificate. */

@@ -15,5 +15,5 @@ export const ownSource = (config: AgentConfig, issuer: CertificateIssuer): Certi
       addresses.some((address) => address !== '::1' && certificate.checkIP(address) === undefined)
     );
   },
-  obtain: async (request) => issuer.issue(request, await issuer.ownNames()),
+  obtain: async (request) => issuer.issue(request, await issuer.readOwnNames()),
 });

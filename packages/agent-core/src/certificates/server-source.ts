@@ -37,7 +37,7 @@ export class ServerSource implements CertificateSource {
     const { client } = this.#deps;
     const renewal = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal(), request };
     const problems: string[] = [];
-    for (const [address, ask] of isExpired ? await this.#byHttps(renewal, signal) : this.#byRpc(renewal, signal)) {
+    for (const [address, ask] of isExpired ? await this.#renewByHttps(renewal, signal) : this.#byRpc(renewal, signal)) {
       try {
         return await ask();
       } catch (error) {
@@ -57,7 +57,7 @@ export class ServerSource implements CertificateSource {
   }
 
   /** RPC refuses an expired certificate. A client knows only the RPC ports of its servers, so it tries the likely HTTP ports. */
-  async #byHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
+  async #renewByHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
     const { client, region, ports, tls } = this.#deps.config();
     const { renewByHttps } = await import('./https-renewal.js');
     const options = {

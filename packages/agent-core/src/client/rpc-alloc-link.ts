@@ -50,7 +50,7 @@ export class RpcAllocLink {
     const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
     const request = { ...proof(node), ...query };
     try {
-      const streamed = await this.#streamed(server, request, options);
+      const streamed = await this.#readFromStream(server, request, options);
       return streamed ?? (await this.#rpc.call(server, NodeGetClientAllocs, request, options));
     } catch (error) {
       if (query.withChanged !== true || !isSteppeError(error, 'RPC_MESSAGE_TOO_LARGE')) throw error;
@@ -69,7 +69,7 @@ export class RpcAllocLink {
       const request = { ...proof(node), ...query, ids };
       fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
     };
-    await inBatches(query.ids, fetch, async (id) => {
+    await callInBatches(query.ids, fetch, async (id) => {
       this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: id });
     });
     return fetched.flat();
@@ -93,14 +93,14 @@ export class RpcAllocLink {
   ): Promise<void> {
     const send = (part: readonly AllocReport[]): Promise<unknown> =>
       this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports: part, epoch }, { signal });
-    await inBatches(reports, send, ({ id, clientStatus, clientDescription, health }) => {
+    await callInBatches(reports, send, ({ id, clientStatus, clientDescription, health }) => {
       this.#logger.warn('reporting only the status of an allocation: the rest is too large', { alloc_id: id });
       return send([{ id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) }]);
     });
   }
 
   /** @returns `undefined` if the query needs a call of its own */
-  async #streamed(
+  async #readFromStream(
     server: string,
     request: AllocationsRequest,
     options: CallOptions & { readonly timeoutMs: number },
@@ -124,7 +124,7 @@ export class RpcAllocLink {
 }
 
 /** Splits a call until its parts fit into messages, so that one large job does not block all others on its node. */
-async function inBatches<Item>(
+async function callInBatches<Item>(
   items: readonly Item[],
   call: (part: readonly Item[]) => Promise<unknown>,
   onOversized: (item: Item) => Promise<unknown>,
@@ -139,8 +139,8 @@ async function inBatches<Item>(
       return;
     }
     const half = Math.ceil(items.length / 2);
-    await inBatches(items.slice(0, half), call, onOversized);
-    await inBatches(items.slice(half), call, onOversized);
+    await callInBatches(items.slice(0, half), call, onOversized);
+    await callInBatches(items.slice(half), call, onOversized);
   }
 }
 

@@ -4,7 +4,7 @@ import type { ConsoleEntry } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
 import { readFileSync } from 'node:fs';
 import { ConsoleEntries } from './console-entries.js';
-import { serviceLinks } from './service-links.js';
+import { buildServiceLinks } from './service-links.js';
 
 const entry = (fields: object): ConsoleEntry => ({ name: 'a', title: 'A', url: 'https://wiki.example/', ...fields });
 const page = (module: unknown): ConsoleEntry => entry({ url: undefined, page: module });
@@ -52,6 +52,6 @@ test('names are unique', () => {
 test('an invalid ui_url is logged and left out', () => {
   const warnings: string[] = [];
   const ui = { ...defaultAgentConfig().ui, consul: { uiUrl: 'consul:8500' }, vault: { uiUrl: 'https://vault/ui' } };
-  const links = serviceLinks(ui, { ...silentLogger, warn: (message) => void warnings.push(message) });
+  const links = buildServiceLinks(ui, { ...silentLogger, warn: (message) => void warnings.push(message) });
   expect([links.map(({ url }) => url), warnings]).toEqual([['https://vault/ui'], ['ignoring ui.consul.ui_url']]);
 });

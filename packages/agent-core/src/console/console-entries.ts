@@ -26,7 +26,7 @@ export class ConsoleEntries {
     const byName = collectByKey('ConsoleEntry', entries, ({ name }) => name);
     this.all = Array.from(byName.values(), (entry) => {
       const { name, title, group = 'Extensions', url = '', page, requires } = entry;
-      const module = page === undefined ? '' : this.#serve(name, sourceOf(name, page));
+      const module = page === undefined ? '' : this.#serve(name, readSource(name, page));
       return { name, title, group, url, module, ...(requires === undefined ? {} : { requires }) };
     });
   }
@@ -47,7 +47,7 @@ export class ConsoleEntries {
   }
 }
 
-function sourceOf(name: string, page: NonNullable<ConsoleEntry['page']>): Uint8Array {
+function readSource(name: string, page: NonNullable<ConsoleEntry['page']>): Uint8Array {
   if ('source' in page) return Buffer.from(page.source);
   try {
     const file = typeof page.file === 'string' && page.file.startsWith('file:') ? new URL(page.file) : page.file;

@@ -9,7 +9,7 @@ const TITLES = [
 ] as const;
 
 /** Links to the web interfaces of Consul and Vault. Nomad accepts any text as their URL, so a bad one is only logged. */
-export function serviceLinks(ui: AgentConfig['ui'], logger: Logger): readonly ConsoleEntry[] {
+export function buildServiceLinks(ui: AgentConfig['ui'], logger: Logger): readonly ConsoleEntry[] {
   return TITLES.flatMap(([name, title]): readonly ConsoleEntry[] => {
     const url = ui[name].uiUrl;
     if (url === '') return [];

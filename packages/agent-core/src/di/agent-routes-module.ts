@@ -6,7 +6,7 @@ import { Profiler } from '@steppe/profiling/di';
 import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { ConsoleEntries } from '../console/console-entries.js';
-import { serviceLinks } from '../console/service-links.js';
+import { buildServiceLinks } from '../console/service-links.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { readHostData } from '../host/host-data.js';
 import { LogOutput } from '../lifecycle/log-output.js';
@@ -70,7 +70,9 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
     bind(ConsoleEntries),
     { config: AgentConfig, host: AgentHost, entries: many(ConsoleEntry), logger: namedLogger('agent') },
     ({ config: { ui }, host: { consoleFolder }, entries, logger }) =>
-      new ConsoleEntries(ui.enabled && consoleFolder !== undefined ? [...entries, ...serviceLinks(ui, logger)] : []),
+      new ConsoleEntries(
+        ui.enabled && consoleFolder !== undefined ? [...entries, ...buildServiceLinks(ui, logger)] : [],
+      ),
   );
   provide(
     bind(ConsoleRoutes),

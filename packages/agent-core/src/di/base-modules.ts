@@ -9,7 +9,7 @@ import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { commonModule } from './common-module.js';
 import { hostModule, httpListenerModule } from './host-module.js';
-import { statsdModule } from './statsd-module.js';
+import { createStatsdModule } from './statsd-module.js';
 
 /** The modules that every agent loads first, whatever its roles. */
 export function baseModules(options: {
@@ -27,7 +27,7 @@ export function baseModules(options: {
     profilingModule,
     rpcClientModule,
     commonModule,
-    statsdModule(options.config),
+    createStatsdModule(options.config),
     httpListenerModule(options.httpListener),
   ];
 }

@@ -38,7 +38,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, host: AgentHost },
     ({ config, identity, addresses, host }) => {
       const { client, tls, devMode } = config;
-      const stateFolder = clientDir(config);
+      const stateDirectory = clientDir(config);
       return {
         node: {
           name: identity.nodeName,
@@ -60,7 +60,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
           gcVolumesOnNodeGc: client.gcVolumesOnNodeGc,
           prefersIpv6: prefersIpv6(config),
         },
-        ...(stateFolder === undefined ? {} : { stateFolder }),
+        ...(stateDirectory === undefined ? {} : { stateFolder: stateDirectory }),
         ...(config.dataDir === '' ? {} : { dataFolder: config.dataDir }),
         // An agent with both roles uses its own server first.
         seeds: () => [

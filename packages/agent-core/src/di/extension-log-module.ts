@@ -4,7 +4,7 @@ import { ContainerModule } from 'inversify';
 import type { ExtensionLog } from '../process/extension-log.js';
 
 /** Connects the logger of an extension to the agent's log when the agent starts, and logs where the extension is from. */
-export const extensionLogModule = (
+export const createExtensionLogModule = (
   log: ExtensionLog,
   { name, module, package: from }: LoadedExtension,
 ): ContainerModule =>

@@ -5,7 +5,7 @@ import { ContainerModule } from 'inversify';
 import type { StatsdSink } from '../statsd/statsd-sink.js';
 
 /** Contributes a sink for each address in `telemetry`. Their code loads with the first push. */
-export const statsdModule = (config: AgentConfig): ContainerModule =>
+export const createStatsdModule = (config: AgentConfig): ContainerModule =>
   new ContainerModule(({ bind }) => {
     for (const target of statsdTargets(config)) {
       provide(bind(MetricSink), { clock: Clock }, (deps): MetricSink => {

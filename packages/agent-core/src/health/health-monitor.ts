@@ -100,13 +100,17 @@ class Deadline {
 function runCheck(check: HealthCheck, options: HealthCheckOptions): Pending<HealthResult> {
   try {
     const result = check.check(options);
-    return 'then' in result ? withinDeadline(check, Promise.resolve(result), options.signal()) : result;
+    return 'then' in result ? awaitHealthResult(check, Promise.resolve(result), options.signal()) : result;
   } catch (error) {
     return unhealthy(error);
   }
 }
 
-function withinDeadline(check: HealthCheck, result: Promise<HealthResult>, signal: AbortSignal): Promise<HealthResult> {
+function awaitHealthResult(
+  check: HealthCheck,
+  result: Promise<HealthResult>,
+  signal: AbortSignal,
+): Promise<HealthResult> {
   return abortable(result.catch(unhealthy), signal).catch(() => ({
     ok: false,
     message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms`,

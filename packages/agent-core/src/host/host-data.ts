@@ -25,8 +25,8 @@ export interface HostDataOptions {
 export async function readHostData({ environment }: HostDataOptions): Promise<HostData> {
   const [disk, hosts, resolvConf] = await Promise.all([
     readDiskUsage(),
-    contentsOrError('/etc/hosts'),
-    contentsOrError('/etc/resolv.conf'),
+    readContentsOrError('/etc/hosts'),
+    readContentsOrError('/etc/resolv.conf'),
   ]);
   return {
     Disk: disk,
@@ -39,7 +39,7 @@ export async function readHostData({ environment }: HostDataOptions): Promise<Ho
 }
 
 /** As in Nomad, the error message replaces the contents of an unreadable file. */
-async function contentsOrError(path: string): Promise<string> {
+async function readContentsOrError(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {

@@ -23,7 +23,7 @@ export function createIdentity(
     nodeName: name === '' ? hostName : name,
     region,
     datacenter,
-    serverId: server.enabled ? serverId(serverDir(config), random) : undefined,
+    serverId: server.enabled ? ensureServerId(serverDir(config), random) : undefined,
     roles: { server: server.enabled, client: client.enabled },
   };
 }
@@ -48,7 +48,7 @@ export function stateDirs(config: AgentConfig): readonly string[] {
   ].filter((directory) => directory !== undefined);
 }
 
-function serverId(directory: string | undefined, random: Random): string {
+function ensureServerId(directory: string | undefined, random: Random): string {
   if (directory === undefined) return random.uuid();
   const file = join(directory, FILE);
   const known = readIfExists(file);

@@ -66,7 +66,7 @@ export class GaugeSet {
   /** Names, labels and filters the gauge as a registry would. */
   set(name: string, value: number, labels?: MetricLabels): void {
     if (this.#last === undefined || this.#last.own !== labels) {
-      this.#last = { own: labels, labelSet: this.#labelSet(Object.assign({}, this.#options.labels, labels)) };
+      this.#last = { own: labels, labelSet: this.#ensureLabelSet(Object.assign({}, this.#options.labels, labels)) };
     }
     if (!this.#byShortName.has(name)) this.#addName(name);
     this.#byShortName.get(name)?.set(this.#last.labelSet, value);
@@ -74,22 +74,22 @@ export class GaugeSet {
 
   /** Adds a gauge that already has its full name and all labels. */
   add({ name, labels, value }: GaugeReading): void {
-    this.#family(name).set(this.#labelSet(labels), value);
+    this.#ensureFamily(name).set(this.#ensureLabelSet(labels), value);
   }
 
   #addName(name: string): void {
     const { prefix = '', keeps = () => true } = this.#options;
     const full = prefix === '' ? name : `${prefix}.${name}`;
-    this.#byShortName.set(name, keeps(full) ? this.#family(full) : undefined);
+    this.#byShortName.set(name, keeps(full) ? this.#ensureFamily(full) : undefined);
   }
 
-  #family(name: string): GaugeFamily {
+  #ensureFamily(name: string): GaugeFamily {
     let family = this.#families.get(name);
     if (family === undefined) this.#families.set(name, (family = new GaugeFamily()));
     return family;
   }
 
-  #labelSet(labels: MetricLabels): LabelSet {
+  #ensureLabelSet(labels: MetricLabels): LabelSet {
     const json = encodeJson(labels);
     let labelSet = this.#labelSets.get(json);
     if (labelSet === undefined) this.#labelSets.set(json, (labelSet = { id: this.#labelSets.size, labels, json }));

@@ -74,7 +74,7 @@ export class MetricsPusher implements Startable {
     const { collector, clock, sinks } = this.#deps;
     const { signal } = this.#abandoned;
     let startMs = clock.monotonic();
-    const points = this.#pointsOf(await collector.collect({ signal }));
+    const points = this.#takePoints(await collector.collect({ signal }));
     const working = new Set(sinks);
     const slices = new TimeSlicer(clock);
     for (const batch of batchesOf(points)) {
@@ -90,7 +90,7 @@ export class MetricsPusher implements Startable {
     return clock.monotonic() - startMs;
   }
 
-  *#pointsOf({ gauges, cumulative }: MetricsCollection): Generator<MetricPoint> {
+  *#takePoints({ gauges, cumulative }: MetricsCollection): Generator<MetricPoint> {
     const [samples, before] = [this.#samples, this.#totals];
     this.#samples = [];
     this.#totals = new Map();

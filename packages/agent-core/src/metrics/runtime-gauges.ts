@@ -18,7 +18,7 @@ export class RuntimeGauges implements Startable {
   #ticker: Timer | undefined;
   #startedAt = 0;
   readonly #collections = new PerformanceObserver((list) => {
-    for (const { duration } of list.getEntries()) this.#collected(duration * 1e6);
+    for (const { duration } of list.getEntries()) this.#handleCollected(duration * 1e6);
   });
   #nextCountMs = 0;
   #gcRuns = 0;
@@ -66,7 +66,7 @@ export class RuntimeGauges implements Startable {
     if (length > MANY_RESOURCES) this.#nextCountMs = nowMs + RECOUNT_MS;
   }
 
-  #collected(pauseNs: number): void {
+  #handleCollected(pauseNs: number): void {
     this.#gcRuns += 1;
     this.#gcPauseNs += pauseNs;
     this.#metrics.addSample(AGENT_METRICS.gcPause, pauseNs);

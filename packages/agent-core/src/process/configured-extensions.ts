@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
 import { loadExtensions } from '@steppe/extension/internal';
-import { extensionLogModule } from '../di/extension-log-module.js';
+import { createExtensionLogModule } from '../di/extension-log-module.js';
 import { ExtensionLog } from './extension-log.js';
 
 /**
@@ -25,7 +25,9 @@ export async function loadForAgent(
       { runsIn: 'agent', roles: { server: server.enabled, client: client.enabled } },
       { loggerOf: () => log.logger, onLoading },
     );
-    extensions.push(...loaded.map((one) => ({ ...one, modules: [...one.modules, extensionLogModule(log, one)] })));
+    extensions.push(
+      ...loaded.map((one) => ({ ...one, modules: [...one.modules, createExtensionLogModule(log, one)] })),
+    );
   }
   return extensions;
 }

@@ -11,7 +11,7 @@ import { dirname } from 'node:path';
  * @throws an error that names the directory and the process that uses it
  */
 export function claimDirs(directories: readonly string[]): () => void {
-  const self = runningProcess('self');
+  const self = identifyProcess('self');
   if (self === undefined) return () => undefined;
   const claims: string[] = [];
   const release = (): void => {
@@ -39,9 +39,9 @@ function claim(directory: string, self: string): boolean {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') return false;
     }
-    const owner = ownerOf(link);
+    const owner = readOwner(link);
     const [pid = ''] = owner.split('-');
-    if (owner !== '' && owner !== self && runningProcess(pid) === owner) {
+    if (owner !== '' && owner !== self && identifyProcess(pid) === owner) {
       throw new Error(`another agent, process ${pid}, uses ${directory}: stop it, or give each agent its own data_dir`);
     }
     remove(link);
@@ -57,7 +57,7 @@ function remove(link: string): void {
   }
 }
 
-function ownerOf(link: string): string {
+function readOwner(link: string): string {
   try {
     return readlinkSync(link);
   } catch {
@@ -66,7 +66,7 @@ function ownerOf(link: string): string {
 }
 
 /** Identifies a running process, as `PID-START TIME-BOOT`, because pids are reused. `undefined` if there is none. */
-function runningProcess(pid: string): string | undefined {
+function identifyProcess(pid: string): string | undefined {
   try {
     // The link `self` has the pid under which /proc knows this process, which may differ in a pid namespace.
     const id = Number(pid === 'self' ? readlinkSync('/proc/self') : pid);

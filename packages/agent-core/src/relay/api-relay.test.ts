@@ -8,7 +8,7 @@ type Server = (body: AsyncIterable<Uint8Array>) => Promise<void>;
 
 const failure = (code: string): Error => new SteppeError({ code }, code);
 
-async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
   let text = '';
   for await (const chunk of body) text += Buffer.from(chunk).toString();
   return text;
@@ -17,7 +17,7 @@ async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
 const failsAfterBody =
   (code: string): Server =>
   async (body) => {
-    await textOf(body);
+    await readText(body);
     throw failure(code);
   };
 
@@ -33,7 +33,7 @@ const unreachable: Server = () => Promise.reject(failure('RPC_UNREACHABLE'));
 
 /** Sends a write to the failing servers and then a healthy one, which adds its body to `received`. */
 function forward(parts: readonly string[], failing: readonly Server[], received: string[]): Promise<Reply> {
-  const servers: readonly Server[] = [...failing, async (body) => void received.push(await textOf(body))];
+  const servers: readonly Server[] = [...failing, async (body) => void received.push(await readText(body))];
   async function* stream(server: string, ...[, , { body }]: [unknown, unknown, { body: AsyncIterable<Uint8Array> }]) {
     await servers[Number(server)]?.(body);
     yield encodeRelayHead({ status: 200, headers: {}, isEmpty: true });

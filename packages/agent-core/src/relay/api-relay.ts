@@ -95,7 +95,7 @@ export class ApiRelay {
     let unreachable: unknown;
     try {
       for (const server of this.#deps.knownServers()) {
-        const attempt = { ...options, ...(body && { body: body.fromStart() }) };
+        const attempt = { ...options, ...(body && { body: body.readFromStart() }) };
         try {
           return withRpcErrorPrefix(await this.#readReply(this.#deps.rpc.stream(server, AgentApi, request, attempt)));
         } catch (error) {
@@ -128,10 +128,10 @@ export class ApiRelay {
 function withRpcErrorPrefix(reply: Reply): Reply {
   if (reply.kind !== 'chunks' || reply.status !== 500) return reply;
   if (!(reply.headers['Content-Type'] ?? '').startsWith('text/plain')) return reply;
-  return { ...reply, body: prefixed('rpc error: ', reply.body) };
+  return { ...reply, body: prependText('rpc error: ', reply.body) };
 }
 
-async function* prefixed(text: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* prependText(text: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
   yield* body;
 }

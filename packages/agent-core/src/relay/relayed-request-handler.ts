@@ -69,18 +69,18 @@ export class RelayedRequestHandler implements RpcContribution {
 
   /** Handles a request without a body that originates in this process. */
   async dispatch(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
-    return (await this.#encodedReply(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
+    return (await this.#encodeReply(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
   }
 
   async *#respond(request: RelayRequest, call: ReceivedCall): AsyncGenerator<Uint8Array> {
     // Starts a stream before its head is sent, so that the caller misses nothing after the head.
-    const { encoded, isEmpty } = await this.#encodedReply(request, call);
+    const { encoded, isEmpty } = await this.#encodeReply(request, call);
     const { status, headers, body } = encoded;
     yield encodeRelayHead({ status, headers, ...(isEmpty && { isEmpty }) });
     yield* body;
   }
 
-  async #encodedReply(
+  async #encodeReply(
     { url }: RelayRequest,
     call: ReceivedCall,
   ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {

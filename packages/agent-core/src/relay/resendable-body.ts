@@ -38,7 +38,7 @@ export class ResendableBody {
   }
 
   /** The body for a new attempt. Earlier attempts can no longer read. Requires {@link isWhole}. */
-  fromStart(): AsyncIterable<Uint8Array> {
+  readFromStart(): AsyncIterable<Uint8Array> {
     if (this.#kept === undefined) throw new Error('the request body cannot be sent again');
     const attempt: Attempt = { backlog: [...this.#kept], isStarted: false, isClosed: false };
     this.#attempt = attempt;

@@ -109,13 +109,13 @@ export class Reloader {
         failure ??= error;
       }
     }
-    const changed = [...new Set([...reloadable, ...this.#changedFiles()])];
+    const changed = [...new Set([...reloadable, ...this.#detectChangedFiles()])];
     this.#logger.info('configuration reloaded', { changed, needs_restart: restart });
     if (failure !== undefined) throw failure;
   }
 
   /** Settings whose files have other content than at the last reload. */
-  #changedFiles(): readonly string[] {
+  #detectChangedFiles(): readonly string[] {
     const before = this.#files;
     this.#files = this.#filesOf(this.#current);
     return [...this.#files].filter(([setting, digest]) => before.get(setting) !== digest).map(([setting]) => setting);

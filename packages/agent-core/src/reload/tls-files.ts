@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 /** Digests of the files that the TLS settings name, by setting. They show whether a certificate has been renewed. */
 export function tlsFiles({ tls }: Pick<AgentConfig, 'tls'>): ReadonlyMap<string, string> {
   const paths = { 'tls.ca_file': tls.caFile, 'tls.cert_file': tls.certFile, 'tls.key_file': tls.keyFile };
-  return new Map(Object.entries(paths).map(([setting, path]) => [setting, path === '' ? '' : digestOf(path)]));
+  return new Map(Object.entries(paths).map(([setting, path]) => [setting, path === '' ? '' : hashFile(path)]));
 }
 
-function digestOf(path: string): string {
+function hashFile(path: string): string {
   try {
     return createHash('sha256').update(readFileSync(path)).digest('hex');
   } catch {

@@ -52,7 +52,7 @@ export class DebugPprofRoutes implements HttpRouteContribution {
     try {
       switch (name) {
         case '':
-          return await this.#index();
+          return await this.#renderIndex();
         case 'cmdline':
           return profileReply(this.#profiler.cmdline());
         case 'symbol':
@@ -60,12 +60,12 @@ export class DebugPprofRoutes implements HttpRouteContribution {
         case 'profile': {
           const seconds = Number(parseGoInt(query.get('seconds')) ?? 0n);
           const options = { seconds: seconds > 0 ? seconds : PROFILE_SECONDS, signal };
-          return await started('CPU profiling', async () => profileReply(await this.#profiler.profile(options)));
+          return await runCapture('CPU profiling', async () => profileReply(await this.#profiler.profile(options)));
         }
         case 'trace': {
           const seconds = Number(query.get('seconds'));
           const options = { seconds: seconds > 0 ? seconds : TRACE_SECONDS, signal };
-          return await started('tracing', async () => profileReply(await this.#profiler.trace(options)));
+          return await runCapture('tracing', async () => profileReply(await this.#profiler.trace(options)));
         }
         default:
           return await this.#lookup(name, query, signal);
@@ -85,7 +85,7 @@ export class DebugPprofRoutes implements HttpRouteContribution {
     return profileReply(await this.#profiler.lookup(name, { debug, gc, deltaSeconds, signal }));
   }
 
-  async #index(): Promise<Reply> {
+  async #renderIndex(): Promise<Reply> {
     const rows: string[] = [];
     for (const name of this.#profiler.names) {
       const { samples } = decodePprof((await this.#profiler.lookup(name)).bytes);
@@ -116,7 +116,7 @@ function deltaOf(query: Query, debug: number): number {
   return seconds;
 }
 
-async function started(what: string, capture: () => Promise<Reply>): Promise<Reply> {
+async function runCapture(what: string, capture: () => Promise<Reply>): Promise<Reply> {
   try {
     return await capture();
   } catch (error) {

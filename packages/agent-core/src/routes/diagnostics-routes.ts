@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import { dataDiskSpace } from '@steppe/config/internal';
+import { readDataDiskSpace } from '@steppe/config/internal';
 import type { HttpRouteContribution } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
@@ -49,7 +49,7 @@ export class DiagnosticsRoutes implements HttpRouteContribution {
           const [results, disks] = await Promise.all([
             Promise.all(checks.filter(({ role }) => roles[role]).map(run)),
             // A failing disk must not hide the checks.
-            dataDiskSpace(config).catch(() => []),
+            readDataDiskSpace(config).catch(() => []),
           ]);
           return json({
             Checks: results,

@@ -15,7 +15,7 @@ writeFileSync(join(directory, 'main-1.js'), 'start()');
 type Bytes = Extract<Reply, { readonly kind: 'bytes' }>;
 const asked = (routes: UiRoutes, path: string): Bytes =>
   routes.routes[0]?.handle({ path: { '*': decodeURIComponent(path) }, url: `/ui/${path}?a=/b` } as never) as Bytes;
-const textOf = ({ body }: Bytes): string => Buffer.from(body).toString('utf8');
+const bodyText = ({ body }: Bytes): string => Buffer.from(body).toString('utf8');
 
 test.each([
   ['', '/ui/'],
@@ -27,14 +27,14 @@ test.each([
   const reply = asked(new UiRoutes(directory, { aclEnabled: true }), path);
   expect(reply.headers).toMatchObject({ 'Content-Type': 'text/html; charset=utf-8', 'Cache-Control': 'no-cache' });
   expect(reply.headers['Content-Security-Policy']).toMatch(/^default-src 'none'; script-src 'self';/);
-  const [, base = ''] = /<html data-acl="on"><base href="([^"]+)">/.exec(textOf(reply)) ?? [];
+  const [, base = ''] = /<html data-acl="on"><base href="([^"]+)">/.exec(bodyText(reply)) ?? [];
   expect(new URL(base, `http://a/cluster${address}`).pathname).toBe('/cluster/ui/');
 });
 
 test('each reply allows style elements with a nonce of its own', () => {
   const routes = new UiRoutes(directory);
   const nonces = [asked(routes, ''), asked(routes, '')].map((reply) => {
-    const [, nonce = 'none'] = /<link nonce="([^"]+)">/.exec(textOf(reply)) ?? [];
+    const [, nonce = 'none'] = /<link nonce="([^"]+)">/.exec(bodyText(reply)) ?? [];
     expect(reply.headers['Content-Security-Policy']).toContain(`; style-src 'self' 'nonce-${nonce}';`);
     return nonce;
   });
@@ -43,17 +43,17 @@ test('each reply allows style elements with a nonce of its own', () => {
 
 test('files may be kept by browsers for ever, and have their type', () => {
   const reply = asked(new UiRoutes(directory), 'main-1.js');
-  expect([reply.headers['Content-Type'], textOf(reply)]).toEqual(['text/javascript; charset=utf-8', 'start()']);
+  expect([reply.headers['Content-Type'], bodyText(reply)]).toEqual(['text/javascript; charset=utf-8', 'start()']);
   expect(reply.headers['Cache-Control']).toContain('immutable');
   expect(() => asked(new UiRoutes(directory), 'main-2.js')).toThrow('resource not found');
 });
 
 test('the page names the region, whatever its characters are', () => {
-  expect(textOf(asked(new UiRoutes(directory, { region: `"><b>$&` }), ''))).toMatch(
+  expect(bodyText(asked(new UiRoutes(directory, { region: `"><b>$&` }), ''))).toMatch(
     /<meta content="&#34;&gt;&lt;b&gt;\$&amp;">$/,
   );
 });
 
 test('without the built console, the page says that there is none', () => {
-  expect(textOf(asked(new UiRoutes(), ''))).toMatch(/^<html><p>Nomad UI is disabled<.*Servers have one/);
+  expect(bodyText(asked(new UiRoutes(), ''))).toMatch(/^<html><p>Nomad UI is disabled<.*Servers have one/);
 });

@@ -86,7 +86,7 @@ export class UiRoutes implements HttpRouteContribution {
 
   #reply(path: string, depth: number): Reply {
     if (this.#directory === undefined) return bytes(NO_UI, { 'Content-Type': HTML });
-    this.#files ??= filesIn(this.#directory);
+    this.#files ??= readUiFiles(this.#directory);
     const type = TYPES[extname(path)];
     const file = type === undefined ? undefined : (this.#files.get(path) ?? this.#options.entries?.module(path));
     if (file !== undefined && type !== undefined) {
@@ -133,5 +133,5 @@ function depthOf(url: string): number {
 
 const mediaOf = (type: string): string => type.replace(/;.*/, '');
 
-const filesIn = (directory: string): ReadonlyMap<string, Uint8Array> =>
+const readUiFiles = (directory: string): ReadonlyMap<string, Uint8Array> =>
   new Map(readdirSync(directory).map((name) => [name, readFileSync(join(directory, name))]));

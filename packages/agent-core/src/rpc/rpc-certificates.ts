@@ -30,10 +30,10 @@ export class RpcCertificates implements Reloadable {
 function read({ tls }: AgentConfig): RpcTls | undefined {
   if (!tls.rpc) return undefined;
   const files: RpcTls = {
-    ca: file('tls.ca_file', tls.caFile),
-    cert: file('tls.cert_file', tls.certFile),
+    ca: readSettingFile('tls.ca_file', tls.caFile),
+    cert: readSettingFile('tls.cert_file', tls.certFile),
     certFile: tls.certFile,
-    key: file('tls.key_file', tls.keyFile),
+    key: readSettingFile('tls.key_file', tls.keyFile),
     minVersion: tls.tlsMinVersion === 'tls13' ? 'TLSv1.3' : 'TLSv1.2',
     ...(tls.tlsCipherSuites === '' ? {} : { ciphers: opensslCiphers(tls.tlsCipherSuites) }),
     verifyServerHostname: tls.verifyServerHostname,
@@ -42,7 +42,7 @@ function read({ tls }: AgentConfig): RpcTls | undefined {
   return files;
 }
 
-function file(setting: string, path: string): string {
+function readSettingFile(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {

@@ -16,7 +16,7 @@ interface Socket {
   readonly close: () => void;
 }
 
-async function udpSocket({ host, port }: StatsdTarget): Promise<Socket> {
+async function openUdpSocket({ host, port }: StatsdTarget): Promise<Socket> {
   // UDP cannot try both families, and most StatsD servers listen only on IPv4.
   const addresses = await lookup(host, { all: true });
   const { address = host, family = 4 } = addresses.find((each) => each.family === 4) ?? addresses[0] ?? {};
@@ -31,7 +31,7 @@ function tcpSocket({ host, port }: StatsdTarget): Socket {
 }
 
 export async function connectStatsd(target: StatsdTarget, signal: AbortSignal): Promise<StatsdConnection> {
-  const { events, send, close } = target.protocol === 'udp' ? await udpSocket(target) : tcpSocket(target);
+  const { events, send, close } = target.protocol === 'udp' ? await openUdpSocket(target) : tcpSocket(target);
   // Errors arrive between writes, too.
   let failure: Error | undefined;
   events.on('error', (error: Error) => (failure = error));

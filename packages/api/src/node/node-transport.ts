@@ -10,7 +10,7 @@ import type { ApiRequest, ApiResponse, Transport } from '../transport.js';
 import { connectionAdvice } from './connection-advice.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { openWebSocket } from './node-web-socket.js';
-import { proxyAgent } from './proxy.js';
+import { createProxyAgent } from './proxy.js';
 import type { Target } from './target.js';
 import { targetOf } from './target.js';
 import { tlsOptions } from './tls-files.js';
@@ -62,7 +62,7 @@ export class NodeTransport implements Transport {
     const response: ApiResponse = {
       status: incoming.statusCode ?? 0,
       header: (name) => incoming.headers[name]?.toString() ?? null,
-      body: decodedBody(incoming),
+      body: decodeBody(incoming),
     };
     EXCHANGES.publish({ transport: this, request, response });
     return response;
@@ -96,14 +96,14 @@ export class NodeTransport implements Transport {
     const { httpAuth } = this.#options;
     const target = (this.#target ??= targetOf(this.#options));
     const { proxy, isSecure } = target;
-    this.#agent ??= proxy === undefined ? undefined : proxyAgent(proxy, { isSecure });
+    this.#agent ??= proxy === undefined ? undefined : createProxyAgent(proxy, { isSecure });
     const agent = await this.#agent;
     const tls = isSecure ? tlsOptions(this.#options) : undefined;
     const options: RequestOptions = {
       ...target.options,
       ...tls,
       method,
-      path: `${target.folder}${path}`,
+      path: `${target.directory}${path}`,
       headers: { ...(target.isSocket ? { Host: '127.0.0.1' } : {}), 'Accept-Encoding': 'gzip', ...headers },
       ...(httpAuth === '' ? {} : { auth: httpAuth }),
       ...(agent === undefined ? {} : { agent }),
@@ -117,7 +117,7 @@ const abortError = ({ reason }: AbortSignal): Error =>
   Object.assign(new Error('The operation was aborted', { cause: reason }), { name: 'AbortError', code: 'ABORT_ERR' });
 
 /** Response body without its content encoding. */
-async function* decodedBody(response: IncomingMessage): AsyncGenerator<Uint8Array> {
+async function* decodeBody(response: IncomingMessage): AsyncGenerator<Uint8Array> {
   if (response.headers['content-encoding'] !== 'gzip') {
     yield* response as AsyncIterable<Uint8Array>;
     return;

@@ -28,7 +28,7 @@ export function proxyOf(url: URL, environment: Environment): URL | undefined {
 }
 
 /** HTTP agent that connects through a proxy. Loaded on demand, because few users have one. */
-export async function proxyAgent(proxy: URL, { isSecure }: { readonly isSecure: boolean }): Promise<Agent> {
+export async function createProxyAgent(proxy: URL, { isSecure }: { readonly isSecure: boolean }): Promise<Agent> {
   if (proxy.protocol.startsWith('socks')) {
     // The proxy resolves host names, with both SOCKS schemes.
     const { SocksProxyAgent } = await import('#socks-proxy-agent');

@@ -9,7 +9,7 @@ export interface Target {
   readonly isSocket: boolean;
   readonly options: RequestOptions;
   /** Prefix of every path, for an agent behind a gateway; has no trailing slash. */
-  readonly folder: string;
+  readonly directory: string;
   /** Address for messages, without the password. */
   readonly origin: string;
   readonly proxy: URL | undefined;
@@ -19,7 +19,7 @@ export interface Target {
 export function targetOf({ address, environment }: Pick<ConnectionOptions, 'address' | 'environment'>): Target {
   if (address.startsWith('unix://')) {
     const options = { socketPath: address.slice('unix://'.length) };
-    return { isSecure: false, isSocket: true, options, folder: '', origin: address, proxy: undefined };
+    return { isSecure: false, isSocket: true, options, directory: '', origin: address, proxy: undefined };
   }
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:') {
@@ -31,7 +31,7 @@ export function targetOf({ address, environment }: Pick<ConnectionOptions, 'addr
     isSecure: url.protocol === 'https:',
     isSocket: false,
     options: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port, ...auth },
-    folder: url.pathname.replace(/(?<!\/)\/+$/, ''),
+    directory: url.pathname.replace(/(?<!\/)\/+$/, ''),
     origin: url.origin,
     proxy: proxyOf(url, environment),
   };

@@ -15,12 +15,12 @@ const CHUNK_BYTES = 256 * 1024;
 
 /** System programs do the formats that Node.js lacks. */
 const DECODERS: Readonly<Record<Coding, (input: Chunks) => Chunks>> = {
-  gz: (input) => throughZlib('gzip', createGunzip({ chunkSize: CHUNK_BYTES }), input),
-  br: (input) => throughZlib('brotli', createBrotliDecompress({ chunkSize: CHUNK_BYTES }), input),
+  gz: (input) => pipeThroughZlib('gzip', createGunzip({ chunkSize: CHUNK_BYTES }), input),
+  br: (input) => pipeThroughZlib('brotli', createBrotliDecompress({ chunkSize: CHUNK_BYTES }), input),
   deflate: inflate,
-  bz2: (input) => throughProgram('bzip2', input),
-  xz: (input) => throughProgram('xz', input),
-  zst: (input) => throughProgram('zstd', input),
+  bz2: (input) => pipeThroughProgram('bzip2', input),
+  xz: (input) => pipeThroughProgram('xz', input),
+  zst: (input) => pipeThroughProgram('zstd', input),
 };
 
 /** Undoes the codings in their order. The stream fails if the data is corrupt. */
@@ -40,10 +40,10 @@ async function* inflate(input: Chunks): AsyncGenerator<Buffer> {
     yield start;
     yield* { [Symbol.asyncIterator]: () => chunks };
   }
-  yield* throughZlib('deflate', ((start[0] ?? 0) & 0x0f) === 8 ? createInflate() : createInflateRaw(), again());
+  yield* pipeThroughZlib('deflate', ((start[0] ?? 0) & 0x0f) === 8 ? createInflate() : createInflateRaw(), again());
 }
 
-async function* throughZlib(format: string, decoder: Transform, input: Chunks): AsyncGenerator<Buffer> {
+async function* pipeThroughZlib(format: string, decoder: Transform, input: Chunks): AsyncGenerator<Buffer> {
   // A failure also destroys the decoder, and is reported below.
   pipeline(input, decoder).catch(() => undefined);
   try {
@@ -54,7 +54,7 @@ async function* throughZlib(format: string, decoder: Transform, input: Chunks): 
   }
 }
 
-async function* throughProgram(program: string, input: Chunks): AsyncGenerator<Buffer> {
+async function* pipeThroughProgram(program: string, input: Chunks): AsyncGenerator<Buffer> {
   const child = spawn(program, ['-dc'], { stdio: 'pipe' });
   const ended = once(child, 'close').catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'ENOENT' ? new Error(`this node has no program ${program}`) : error;

@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { BytePath } from '../files/byte-path.js';
-import { bytePath, bytesOf, statsOf, walk } from '../files/byte-path.js';
+import { bytePath, bytesOf, readStats, walk } from '../files/byte-path.js';
 import { EXAMPLE_LIMITS } from '../testing/example-request.js';
 import { treeListing } from '../testing/tree-listing.js';
 import type { Compression } from './archive-kind.js';
@@ -69,8 +69,8 @@ function createTree(directory: string, tree: readonly Item[], seed: string): voi
   for (const item of tree) {
     const parents = item.path.split('/').map((_, count, all) => [root, ...all.slice(0, count)].join('/'));
     const path = `${root}/${item.path}`;
-    if (parents.some((each) => statsOf(each)?.isDirectory() === false) || statsOf(path) !== undefined) continue;
-    for (const parent of parents) if (statsOf(parent) === undefined) mkdirSync(bytesOf(parent));
+    if (parents.some((each) => readStats(each)?.isDirectory() === false) || readStats(path) !== undefined) continue;
+    for (const parent of parents) if (readStats(parent) === undefined) mkdirSync(bytesOf(parent));
     if (item.type === 'directory') mkdirSync(bytesOf(path));
     else if (item.type === 'symlink') symlinkSync(bytesOf(item.target), bytesOf(path));
     else if (item.type === 'hard link') linkSync(bytesOf(lastFile), bytesOf(path));

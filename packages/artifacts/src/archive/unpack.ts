@@ -4,10 +4,10 @@ import { pipeline } from 'node:stream/promises';
 import type { DownloadLimits } from '../download/download-request.js';
 import type { ArchiveKind } from './archive-kind.js';
 import { decompressFile } from './decompress.js';
-import { tarEntries } from './tar/tar-entries.js';
+import { readTarEntries } from './tar/tar-entries.js';
 import { UnpackLimits } from './unpack-limits.js';
 import { UnpackedTree } from './unpacked-tree.js';
-import { zipEntries } from './zip-entries.js';
+import { readZipEntries } from './zip-entries.js';
 
 /**
  * Unpacks a tar or zip archive into an empty directory. Modes and times are kept, except for setuid and setgid bits. Entries
@@ -21,7 +21,7 @@ export async function unpackArchive(
 ): Promise<void> {
   // The limit holds both for the tar stream, with its headers, and for the files, with their holes.
   const counted = new UnpackLimits(limits);
-  const entries = kind.container === 'zip' ? zipEntries(path) : tarEntries(contentOf(path, kind, limits));
+  const entries = kind.container === 'zip' ? readZipEntries(path) : readTarEntries(readContent(path, kind, limits));
   const tree = new UnpackedTree(directory, counted);
   for await (const entry of entries) {
     if (entry.type !== 'directory') counted.addFile(`${kind.container} archive`);
@@ -39,8 +39,8 @@ export async function unpackFile(
   target: string,
   limits: DownloadLimits,
 ): Promise<void> {
-  await pipeline(contentOf(path, kind, limits), createWriteStream(target));
+  await pipeline(readContent(path, kind, limits), createWriteStream(target));
 }
 
-const contentOf = (path: string, { compression }: ArchiveKind, limits: DownloadLimits): AsyncGenerator<Buffer> =>
+const readContent = (path: string, { compression }: ArchiveKind, limits: DownloadLimits): AsyncGenerator<Buffer> =>
   new UnpackLimits(limits).meter(decompressFile(path, compression === undefined ? [] : [compression]));

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { isAbsolute, posix } from 'node:path';
 import type { BytePath } from '../files/byte-path.js';
-import { bytePath, bytesOf, namesOf, statsOf, textOf, walk } from '../files/byte-path.js';
+import { bytePath, bytesOf, namesOf, readStats, displayPath, walk } from '../files/byte-path.js';
 import { outsideLink } from '../files/refuse-outside-links.js';
 import type { ArchiveEntry, EntryAttributes, FileEntry, LinkEntry } from './archive-entry.js';
 import type { UnpackLimits } from './unpack-limits.js';
@@ -54,7 +54,7 @@ export class UnpackedTree {
       throw new Error(`a ${entry.type} in the archive has no name`);
     }
     try {
-      const path = `${this.#parent(names.slice(0, -1).join('/'))}/${names.at(-1)}`;
+      const path = `${this.#ensureParent(names.slice(0, -1).join('/'))}/${names.at(-1)}`;
       if (entry.type === 'directory') this.#addDirectory(path, entry);
       else if (entry.type === 'file') await this.#addFile(path, entry);
       else if (entry.type === 'symlink') this.#addSymlink(path, entry);
@@ -63,7 +63,7 @@ export class UnpackedTree {
       const { syscall, message } = error as NodeJS.ErrnoException;
       if (syscall === undefined) throw error;
       // The rest of the message is a path in the staging directory.
-      throw new Error(`cannot unpack ${textOf(entry.name)}: ${message.split(',')[0]}`, { cause: error });
+      throw new Error(`cannot unpack ${displayPath(entry.name)}: ${message.split(',')[0]}`, { cause: error });
     }
   }
 
@@ -72,7 +72,7 @@ export class UnpackedTree {
     // Only root can check and move the contents of a directory that it may not list.
     const required = process.getuid?.() === 0 ? 0 : OWNER_LISTS;
     walk(this.#root, (path, stats) => {
-      const attributes = stats.isDirectory() ? this.#directories.get(inodeOf(path)) : undefined;
+      const attributes = stats.isDirectory() ? this.#directories.get(readInode(path)) : undefined;
       if (attributes === undefined) return;
       chmodSync(bytesOf(path), (attributes.mode & MODE_BITS) | required);
       setTime(path, attributes.mtime);
@@ -80,11 +80,11 @@ export class UnpackedTree {
   }
 
   #addDirectory(path: BytePath, { mode, mtime }: EntryAttributes): void {
-    if (statsOf(path)?.isDirectory() !== true) {
+    if (readStats(path)?.isDirectory() !== true) {
       this.#remove(path);
       this.#makeDirectory(path);
     }
-    this.#directories.set(inodeOf(path), { mode, mtime });
+    this.#directories.set(readInode(path), { mode, mtime });
   }
 
   async #addFile(path: BytePath, { size, content, mode, mtime }: FileEntry): Promise<void> {
@@ -105,7 +105,7 @@ export class UnpackedTree {
   }
 
   #addSymlink(path: BytePath, { name, target, mtime }: LinkEntry): void {
-    if (target === '' || !isUsable(target)) throw new Error(`symlink has an invalid target: ${textOf(name)}`);
+    if (target === '' || !isUsable(target)) throw new Error(`symlink has an invalid target: ${displayPath(name)}`);
     if (isAbsolute(target)) throw outsideLink(name);
     const reached = posix.join(posix.dirname(path.slice(this.#root.length + 1)), target);
     if (namesOf(reached)[0] === '..') throw pointsOutside('symlink', name);
@@ -120,22 +120,23 @@ export class UnpackedTree {
     const names = checkedNames(target);
     const parent = this.#resolve(names.slice(0, -1), false);
     const source = `${parent}/${names.at(-1) ?? ''}`;
-    const stats = parent === undefined ? undefined : statsOf(source);
+    const stats = parent === undefined ? undefined : readStats(source);
     if (stats === undefined || stats.isDirectory()) {
-      throw new Error(`hard link ${textOf(name)} names no earlier file of the archive: ${textOf(target)}`);
+      throw new Error(`hard link ${displayPath(name)} names no earlier file of the archive: ${displayPath(target)}`);
     }
     // A file that was given to tar twice is stored as a link to itself.
     if (source === path) return;
     // Some systems follow a symlink instead of linking it.
-    if (stats.isSymbolicLink()) return this.#addSymlink(path, { ...entry, target: targetOf(source) });
+    if (stats.isSymbolicLink()) return this.#addSymlink(path, { ...entry, target: readTarget(source) });
     this.#remove(path);
     linkSync(bytesOf(source), bytesOf(path));
   }
 
-  #parent(name: BytePath): BytePath {
+  #ensureParent(name: BytePath): BytePath {
     if (this.#lastParent?.name === name) return this.#lastParent.path;
     const path = this.#resolve(namesOf(name), true);
-    if (path === undefined) throw new Error(`the archive has entries below ${textOf(name)}, which is not a directory`);
+    if (path === undefined)
+      throw new Error(`the archive has entries below ${displayPath(name)}, which is not a directory`);
     this.#lastParent = { name, path };
     return path;
   }
@@ -155,10 +156,10 @@ export class UnpackedTree {
         continue;
       }
       const path = `${current}/${next.name}`;
-      const stats = statsOf(path);
+      const stats = readStats(path);
       if (stats?.isSymbolicLink() === true && symlinks < MAX_SYMLINKS) {
         symlinks += 1;
-        for (const name of namesOf(targetOf(path)).toReversed()) pending.push({ name, creates: false });
+        for (const name of namesOf(readTarget(path)).toReversed()) pending.push({ name, creates: false });
         continue;
       }
       if (stats === undefined && next.creates) this.#makeDirectory(path);
@@ -172,11 +173,11 @@ export class UnpackedTree {
     this.#limits.addDirectory();
     mkdirSync(bytesOf(path));
     // The inode may be that of a directory that was replaced.
-    this.#directories.delete(inodeOf(path));
+    this.#directories.delete(readInode(path));
   }
 
   #remove(path: BytePath): void {
-    const stats = statsOf(path);
+    const stats = readStats(path);
     if (stats === undefined) return;
     this.#lastParent = undefined;
     if (stats.isDirectory()) rmSync(bytesOf(path), { recursive: true });
@@ -186,9 +187,9 @@ export class UnpackedTree {
 
 /** A leading slash is dropped, as tar does. */
 function checkedNames(path: BytePath): readonly BytePath[] {
-  if (!isUsable(path)) throw new Error(`entry has an invalid name: ${JSON.stringify(textOf(path.slice(0, 200)))}`);
+  if (!isUsable(path)) throw new Error(`entry has an invalid name: ${JSON.stringify(displayPath(path.slice(0, 200)))}`);
   const names = namesOf(path);
-  if (names.includes('..')) throw new Error(`entry contains '..': ${textOf(path)}`);
+  if (names.includes('..')) throw new Error(`entry contains '..': ${displayPath(path)}`);
   if (names.length > MAX_LEVELS) throw new Error(`an entry has more than ${MAX_LEVELS} levels`);
   return names;
 }
@@ -198,11 +199,11 @@ const isUsable = (path: BytePath): boolean =>
   path.length < MAX_PATH_BYTES && !path.includes('\0') && (process.platform !== 'win32' || !path.includes('\\'));
 
 const pointsOutside = (what: string, name: BytePath): Error =>
-  new Error(`${what} ${textOf(name)} points outside the artifact`);
+  new Error(`${what} ${displayPath(name)} points outside the artifact`);
 
-const targetOf = (path: BytePath): BytePath => readlinkSync(bytesOf(path), 'latin1');
+const readTarget = (path: BytePath): BytePath => readlinkSync(bytesOf(path), 'latin1');
 
-const inodeOf = (path: BytePath): bigint => lstatSync(bytesOf(path), { bigint: true }).ino;
+const readInode = (path: BytePath): bigint => lstatSync(bytesOf(path), { bigint: true }).ino;
 
 /** As text, because Node.js replaces a negative number with the current time. */
 const setTime = (path: BytePath, seconds: number): void => lutimesSync(bytesOf(path), `${seconds}`, `${seconds}`);

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import type { Entry, ZipFile } from 'yauzl';
 import yauzl from 'yauzl';
 import type { BytePath } from '../files/byte-path.js';
-import { bytePath, textOf } from '../files/byte-path.js';
+import { bytePath, displayPath } from '../files/byte-path.js';
 import type { ArchiveEntry, Piece } from './archive-entry.js';
 
 const FILE_TYPE = 0o170000;
@@ -20,7 +20,7 @@ const UNICODE_PATH_FIELD = 0x7075;
 const MAX_LINK_BYTES = 4_096;
 
 /** Reads a zip archive in the order of its central directory. */
-export async function* zipEntries(path: string): AsyncGenerator<ArchiveEntry> {
+export async function* readZipEntries(path: string): AsyncGenerator<ArchiveEntry> {
   const zip = await yauzl.openPromise(path, { autoClose: false, decodeStrings: false });
   try {
     for await (const entry of zip.eachEntry()) yield await readEntry(zip, entry);
@@ -33,8 +33,9 @@ async function readEntry(zip: ZipFile, entry: Entry): Promise<ArchiveEntry> {
   const { uncompressedSize: size, externalFileAttributes } = entry;
   const isFromUnix = UNIX_SYSTEMS.has(entry.versionMadeBy >>> 8);
   const name = nameOf(entry, isFromUnix);
-  if (name.split(/[/\\]/).includes('..')) throw new Error(`entry contains '..': ${textOf(name)}`);
-  if (name.startsWith('/') || (!isFromUnix && /^[a-z]:/i.test(name))) throw new Error(`absolute path: ${textOf(name)}`);
+  if (name.split(/[/\\]/).includes('..')) throw new Error(`entry contains '..': ${displayPath(name)}`);
+  if (name.startsWith('/') || (!isFromUnix && /^[a-z]:/i.test(name)))
+    throw new Error(`absolute path: ${displayPath(name)}`);
   const common = { name, mtime: entry.getLastModDate().getTime() / 1_000 };
   const type = (externalFileAttributes >>> 16) & FILE_TYPE;
   // Programs on Windows make up modes that let everybody write.
@@ -42,12 +43,12 @@ async function readEntry(zip: ZipFile, entry: Entry): Promise<ArchiveEntry> {
   if (name.endsWith('/') || type === DIRECTORY || (type === 0 && (externalFileAttributes & DOS_DIRECTORY) !== 0)) {
     return { ...common, type: 'directory', mode: mode || 0o755 };
   }
-  if (entry.isEncrypted()) throw new Error(`entry is encrypted: ${textOf(name)}`);
-  const content = piecesOf(zip, entry, name);
+  if (entry.isEncrypted()) throw new Error(`entry is encrypted: ${displayPath(name)}`);
+  const content = readPieces(zip, entry, name);
   if (type === LINK && size <= MAX_LINK_BYTES) {
-    return { ...common, type: 'symlink', mode, target: bytePath(await buffer(dataOf(content))) };
+    return { ...common, type: 'symlink', mode, target: bytePath(await buffer(extractData(content))) };
   }
-  if (type !== 0 && type !== REGULAR) throw new Error(`entry is a device or a pipe: ${textOf(name)}`);
+  if (type !== 0 && type !== REGULAR) throw new Error(`entry is a device or a pipe: ${displayPath(name)}`);
   return { ...common, type: 'file', mode: mode || 0o644, size, content };
 }
 
@@ -62,7 +63,7 @@ function nameOf({ generalPurposeBitFlag, fileNameRaw, extraFields }: Entry, isFr
 }
 
 /** The library checks the size of an entry, but not its checksum. */
-async function* piecesOf(zip: ZipFile, entry: Entry, name: BytePath): AsyncGenerator<Piece> {
+async function* readPieces(zip: ZipFile, entry: Entry, name: BytePath): AsyncGenerator<Piece> {
   let [offset, sum] = [0, 0];
   try {
     for await (const data of (await zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {
@@ -72,10 +73,12 @@ async function* piecesOf(zip: ZipFile, entry: Entry, name: BytePath): AsyncGener
     }
     if (sum !== entry.crc32) throw new Error('its checksum is wrong');
   } catch (error) {
-    throw new Error(`cannot read ${textOf(name)} in the zip archive: ${(error as Error).message}`, { cause: error });
+    throw new Error(`cannot read ${displayPath(name)} in the zip archive: ${(error as Error).message}`, {
+      cause: error,
+    });
   }
 }
 
-async function* dataOf(pieces: AsyncIterable<Piece>): AsyncGenerator<Buffer> {
+async function* extractData(pieces: AsyncIterable<Piece>): AsyncGenerator<Buffer> {
   for await (const { data } of pieces) yield data;
 }

@@ -11,7 +11,7 @@ import type { Isolation } from './isolation.js';
 import { isolatedCommand, userMappings } from './isolation.js';
 import type { ProcessResult } from './run-process.js';
 import { runProcess } from './run-process.js';
-import { sshConfigFiles } from './ssh-config-files.js';
+import { findSshConfigFiles } from './ssh-config-files.js';
 
 export interface DownloadProgramDeps {
   readonly settings: DownloadSettings;
@@ -65,7 +65,7 @@ export class DownloadProgram {
     if (mapping === undefined) this.#mapping = undefined;
     const options = { environment: this.#environment(request), signal, clock };
     const needsSshConfig = mapping !== undefined && mapping.length > 0 && isRepository(request);
-    const owned = needsSshConfig ? await sshConfigFiles({ ...options, input: '', timeoutMs: MINUTE_MS }) : [];
+    const owned = needsSshConfig ? await findSshConfigFiles({ ...options, input: '', timeoutMs: MINUTE_MS }) : [];
     const command = mapping === undefined ? plain : isolatedCommand(plain, mapping, { ...isolation, owned });
     const input = `${JSON.stringify(request)}\n`;
     const result = await runProcess(command, { ...options, input, timeoutMs: longestMs(request) });

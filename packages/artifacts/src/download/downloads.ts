@@ -41,8 +41,8 @@ export class Downloads {
 
   async #download(artifact: Artifact, task: TaskHookContext, signal: AbortSignal): Promise<void> {
     const { root } = task.folders();
-    const temporaryFolder = join(recordsDirectory(root), 'downloads');
-    Directory.open(temporaryFolder, { createWithMode: 0o700 }).close();
+    const temporaryDirectory = join(recordsDirectory(root), 'downloads');
+    Directory.open(temporaryDirectory, { createWithMode: 0o700 }).close();
     let length = 0;
     const bounded = (text: string): string => {
       length += text.length;
@@ -58,18 +58,23 @@ export class Downloads {
       isFile: artifact.mode === 'file',
       insecure: artifact.insecure,
       destination: findDestination(task.interpolate(artifact.destination), task),
-      temporaryFolder,
-      owner: (artifact.chown ? await ownerOf(task.task().user) : undefined) ?? taskOwner(root),
+      temporaryFolder: temporaryDirectory,
+      owner: (artifact.chown ? await findOwner(task.task().user) : undefined) ?? taskOwner(root),
       allowsOutsideLinks: this.#settings.allowsOutsideLinks,
       limits: this.#settings.limits,
     };
     const title = taskProcessTitle('download', { taskName: task.name, allocId: basename(dirname(root)) });
-    await this.#program.run(request, { folder: temporaryFolder, allocations: dirname(dirname(root)), title, signal });
+    await this.#program.run(request, {
+      folder: temporaryDirectory,
+      allocations: dirname(dirname(root)),
+      title,
+      signal,
+    });
   }
 }
 
 /** The user of a task; `undefined` if it is the agent's, or if the agent is not root and cannot chown. */
-async function ownerOf(user: string): Promise<FileOwner | undefined> {
+async function findOwner(user: string): Promise<FileOwner | undefined> {
   if (user === '' || process.getuid?.() !== 0) return undefined;
   const [, uid, gid = uid] = /^(\d+)(?::(\d+))?$/.exec(user) ?? [];
   if (uid !== undefined) return { uid: Number(uid), gid: Number(gid) };

@@ -12,7 +12,7 @@ import type { Destination } from './download-request.js';
 export function findDestination(path: string, task: Pick<TaskHookContext, 'folders' | 'folderNames'>): Destination {
   const { root, shared, local, secrets } = task.folders();
   const seen = task.folderNames();
-  const places: readonly (readonly [name: string, folder: string])[] = [
+  const places: readonly (readonly [name: string, directory: string])[] = [
     [seen.shared, shared],
     [seen.local, local],
     [seen.secrets, secrets],
@@ -29,7 +29,7 @@ export function findDestination(path: string, task: Pick<TaskHookContext, 'folde
   throw new Error('artifact destination path escapes alloc directory');
 }
 
-function onNode(path: string, places: readonly (readonly [name: string, folder: string])[]): string {
+function onNode(path: string, places: readonly (readonly [name: string, directory: string])[]): string {
   const [name, directory] = places.find(([each]) => `${path}/`.startsWith(each === '/' ? each : `${each}/`)) ?? [
     '',
     '/',

@@ -6,7 +6,7 @@ import { runProcess } from './run-process.js';
  * The files of root that ssh reads as its configuration. ssh requires that they belong to root or to its user, but in a
  * user namespace root's files belong to nobody.
  */
-export async function sshConfigFiles(options: ProcessOptions): Promise<readonly string[]> {
+export async function findSshConfigFiles(options: ProcessOptions): Promise<readonly string[]> {
   // `-G` connects nowhere, and reads every included file, whatever the host.
   const command = ['ssh', '-G', '-v', '-o', 'CanonicalizeHostname=no', 'localhost'] as const;
   // A node without ssh can still clone over HTTP.

@@ -10,18 +10,18 @@ export const bytePath = (path: string | Buffer): BytePath => Buffer.from(path).t
 export const bytesOf = (path: BytePath): Buffer => Buffer.from(path, 'latin1');
 
 /** The form for messages. */
-export const textOf = (path: BytePath): string => bytesOf(path).toString();
+export const displayPath = (path: BytePath): string => bytesOf(path).toString();
 
 /** The components of a path, without empty ones and `.`. */
 export const namesOf = (path: BytePath): BytePath[] => path.split('/').filter((name) => name !== '' && name !== '.');
 
-export const statsOf = (path: BytePath): Stats | undefined => lstatSync(bytesOf(path), { throwIfNoEntry: false });
+export const readStats = (path: BytePath): Stats | undefined => lstatSync(bytesOf(path), { throwIfNoEntry: false });
 
-export const namesIn = (directory: BytePath): BytePath[] => readdirSync(bytesOf(directory), 'latin1');
+export const listNames = (directory: BytePath): BytePath[] => readdirSync(bytesOf(directory), 'latin1');
 
 /** Visits everything below a directory, children before their parent, and follows no symlink. */
 export function walk(directory: BytePath, visit: (path: BytePath, stats: Stats) => void): void {
-  for (const name of namesIn(directory)) {
+  for (const name of listNames(directory)) {
     const path = `${directory}/${name}`;
     const stats = lstatSync(bytesOf(path));
     if (stats.isDirectory()) walk(path, visit);

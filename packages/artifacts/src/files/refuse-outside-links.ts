@@ -1,7 +1,7 @@
 import { readlinkSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { BytePath } from './byte-path.js';
-import { bytePath, bytesOf, namesOf, statsOf, textOf, walk } from './byte-path.js';
+import { bytePath, bytesOf, namesOf, readStats, displayPath, walk } from './byte-path.js';
 
 /**
  * @throws an `Error` if a symbolic link below the directory could lead out of it, now or after another artifact has been
@@ -17,7 +17,7 @@ export function refuseOutsideLinks(directory: string): void {
 }
 
 export const outsideLink = (name: BytePath): Error =>
-  new Error(`artifact includes symlink that resolves outside of sandbox: ${textOf(name)}`);
+  new Error(`artifact includes symlink that resolves outside of sandbox: ${displayPath(name)}`);
 
 /**
  * `..` may only leave real directories, which no later artifact can replace. Any other name could become a symlink, and
@@ -32,7 +32,7 @@ function staysInside(root: BytePath, from: readonly BytePath[], target: BytePath
       continue;
     }
     reached.push(part);
-    if (statsOf([root, ...reached].join('/'))?.isDirectory() !== true) return false;
+    if (readStats([root, ...reached].join('/'))?.isDirectory() !== true) return false;
   }
   return !isAbsolute(target);
 }

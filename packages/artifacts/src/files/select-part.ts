@@ -3,7 +3,7 @@ import type { Stats } from 'node:fs';
 import { chmodSync, lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { BytePath } from './byte-path.js';
-import { bytePath, bytesOf, namesIn, statsOf, walk } from './byte-path.js';
+import { bytePath, bytesOf, listNames, readStats, walk } from './byte-path.js';
 
 /**
  * Finds the wanted part of unpacked files. @param part - path in the directory, whose names may contain `*`; empty for
@@ -31,7 +31,7 @@ export function selectPart(directory: string, part: string): string {
 }
 
 function onlyMatch(directory: BytePath, pattern: BytePath, part: string): BytePath {
-  const names = statsOf(directory)?.isDirectory() === true ? namesIn(directory) : [];
+  const names = readStats(directory)?.isDirectory() === true ? listNames(directory) : [];
   const [name, ...others] = names.filter(wildcardMatcher(pattern));
   if (name === undefined) throw new Error(`subdir "${part}" not found`);
   if (others.length > 0) throw new Error(`subdir "${part}" matches multiple paths`);

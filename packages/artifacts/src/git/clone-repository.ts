@@ -5,11 +5,11 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { promisify } from 'node:util';
 import { errorMessage } from '@steppe/domain';
 import type { ArtifactSource } from '../source/artifact-source.js';
-import { sshCommand } from './ssh-command.js';
+import { createSshCommand } from './ssh-command.js';
 
 export interface CloneOptions {
   /** An empty directory for the repository. */
-  readonly folder: string;
+  readonly directory: string;
   /** Path of a new file for the private key of the job. */
   readonly keyFile: string;
   readonly insecure: boolean;
@@ -23,7 +23,7 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   if (ref.startsWith('-')) throw new Error(`invalid ref ${JSON.stringify(ref)}`);
   if (!/^\d+$/.test(depth)) throw new Error(`invalid depth ${JSON.stringify(depth)}`);
   const isShallow = Number(depth) > 0;
-  const ssh = await sshCommand(sshkey, clone);
+  const ssh = await createSshCommand(sshkey, clone);
   const env = {
     ...process.env,
     ...(clone.insecure ? { GIT_SSL_NO_VERIFY: '1' } : {}),
@@ -36,7 +36,7 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: clone.timeoutMs });
   const git = async (...args: readonly string[]): Promise<void> => {
     try {
-      await promisify(execFile)('git', args, { cwd: clone.folder, env, signal: deadline.signal });
+      await promisify(execFile)('git', args, { cwd: clone.directory, env, signal: deadline.signal });
     } catch (error) {
       throw deadline.isExpired ? new Error('the download took longer than git_timeout') : gitError(error);
     }

@@ -11,11 +11,11 @@ const DEFAULT_COMMAND = 'ssh -o BatchMode=yes -o ControlPath=none';
  * @param key - a private key in base64
  * @returns `undefined` if git should use the node's `GIT_SSH`
  */
-export async function sshCommand(
+export async function createSshCommand(
   key: string | undefined,
-  { folder, keyFile }: { readonly folder: string; readonly keyFile: string },
+  { directory, keyFile }: { readonly directory: string; readonly keyFile: string },
 ): Promise<string | undefined> {
-  const own = process.env['GIT_SSH_COMMAND'] || (await configuredCommand(folder));
+  const own = process.env['GIT_SSH_COMMAND'] || (await readConfiguredCommand(directory));
   if (!key) return own || (process.env['GIT_SSH'] ? undefined : DEFAULT_COMMAND);
   const text = Buffer.from(key, 'base64').toString('latin1');
   if (!text.includes('PRIVATE KEY')) throw new Error('sshkey is not a private key in base64');
@@ -25,8 +25,10 @@ export async function sshCommand(
 }
 
 /** Empty if there is none. With `GIT_DIR`, git does not search the parent directories for a repository. */
-const configuredCommand = (folder: string): Promise<string> =>
-  promisify(execFile)('git', ['config', '--get', 'core.sshCommand'], { env: { ...process.env, GIT_DIR: folder } }).then(
+const readConfiguredCommand = (directory: string): Promise<string> =>
+  promisify(execFile)('git', ['config', '--get', 'core.sshCommand'], {
+    env: { ...process.env, GIT_DIR: directory },
+  }).then(
     ({ stdout }) => stdout.trim(),
     () => '',
   );

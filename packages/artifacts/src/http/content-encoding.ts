@@ -39,7 +39,7 @@ export function codingsOf(header: string | undefined): readonly Coding[] {
  * @param own - the compression that the file should have in the end
  * @returns the codings without one that belongs to the file
  */
-export async function addedCodings(
+export async function findAddedCodings(
   path: string,
   codings: readonly Coding[],
   own: Coding | undefined,

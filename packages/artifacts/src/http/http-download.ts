@@ -37,7 +37,7 @@ export async function downloadFile(
   try {
     const answer = await httpGet({ ...request, signal });
     refuseLarge(Number(answer.headers['content-length'] ?? 0), request.maxBytes);
-    const saved = await saveFile(path, bodyOf(answer), request);
+    const saved = await saveFile(path, readBody(answer), request);
     // An abort ends a body of unknown length as if it were complete.
     signal.throwIfAborted();
     return { ...saved, encoding: answer.headers['content-encoding'] };
@@ -58,7 +58,7 @@ export async function saveFile(
   const sum = hash === undefined ? undefined : createHash(hash);
   let size = 0;
   async function* measured(): AsyncGenerator<Buffer> {
-    for await (const chunk of limited(content, maxBytes)) {
+    for await (const chunk of limitBytes(content, maxBytes)) {
       size += chunk.length;
       sum?.update(chunk);
       yield chunk;
@@ -72,12 +72,12 @@ export async function saveFile(
 export async function downloadText(request: HttpRequest, maxBytes: number): Promise<string> {
   const answer = await httpGet(request);
   const codings = codingsOf(answer.headers['content-encoding']);
-  const content = await text(limited(decompress(limited(bodyOf(answer), maxBytes), codings), maxBytes));
+  const content = await text(limitBytes(decompress(limitBytes(readBody(answer), maxBytes), codings), maxBytes));
   request.signal?.throwIfAborted();
   return content;
 }
 
-async function* bodyOf(answer: IncomingMessage): AsyncGenerator<Buffer> {
+async function* readBody(answer: IncomingMessage): AsyncGenerator<Buffer> {
   // Node.js undoes only `chunked`, and passes any other coding on.
   const { 'transfer-encoding': transfer = 'chunked' } = answer.headers;
   if (!/^(?:chunked|identity)$/i.test(transfer)) throw new Error(`unsupported Transfer-Encoding: ${transfer}`);
@@ -88,7 +88,7 @@ async function* bodyOf(answer: IncomingMessage): AsyncGenerator<Buffer> {
   }
 }
 
-async function* limited(chunks: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
+async function* limitBytes(chunks: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
   let bytes = 0;
   for await (const chunk of chunks) {
     bytes += chunk.length;

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 /** Returns the `.netrc` credentials of this user for a host, as `user:password`. */
-export function netrcCredentials(host: string): string | undefined {
+export function readNetrcCredentials(host: string): string | undefined {
   try {
     return findCredentials(readFileSync(process.env['NETRC'] ?? join(homedir(), '.netrc'), 'utf8'), host);
   } catch {

@@ -5,7 +5,7 @@ import { decompressFile } from '../archive/decompress.js';
 import { UnpackLimits } from '../archive/unpack-limits.js';
 import type { Checksum } from '../checksum/checksum.js';
 import type { DownloadLimits } from '../download/download-request.js';
-import { addedCodings, codingsOf } from '../http/content-encoding.js';
+import { findAddedCodings, codingsOf } from '../http/content-encoding.js';
 import type { SavedFile } from '../http/http-download.js';
 import { saveFile } from '../http/http-download.js';
 
@@ -31,7 +31,7 @@ export async function decodeDownload(
   };
   try {
     const own = kind === undefined ? compressionByName(name) : kind.compression;
-    const added = await addedCodings(sent.path, codings, own);
+    const added = await findAddedCodings(sent.path, codings, own);
     const file = await decode(added);
     const isWanted = checksum === undefined || checksum.value === file.sum;
     if (isWanted || kind !== undefined || added.length === codings.length) return file;

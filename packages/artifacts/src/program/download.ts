@@ -37,11 +37,11 @@ async function stage(
 ): Promise<string | undefined> {
   const { files } = directories;
   mkdirSync(files);
-  let { folder } = source;
-  if (source.kind === 'git') folder = await fetchRepository(source, request, directories);
+  let { directory } = source;
+  if (source.kind === 'git') directory = await fetchRepository(source, request, directories);
   else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, directories))) return undefined;
   if (source.kind !== 'git' || !request.allowsOutsideLinks) refuseOutsideLinks(files);
-  const wanted = selectPart(files, folder);
+  const wanted = selectPart(files, directory);
   if (request.owner !== undefined) changeOwner(wanted, request.owner);
   return wanted;
 }
@@ -54,16 +54,16 @@ async function fetchRepository(
 ): Promise<string> {
   refuseFileOptions(source);
   const url = new URL(source.url);
-  let { folder } = source;
-  if (isFile && folder === '') {
+  let { directory } = source;
+  if (isFile && directory === '') {
     // The last part of the path is then a file of the repository.
     const end = url.pathname.lastIndexOf('/');
-    folder = decodeURIComponent(url.pathname.slice(end + 1));
+    directory = decodeURIComponent(url.pathname.slice(end + 1));
     url.pathname = url.pathname.slice(0, end);
   }
-  const options = { folder: files, keyFile: join(work, 'key'), insecure, headers, timeoutMs: limits.gitTimeoutMs };
+  const options = { directory: files, keyFile: join(work, 'key'), insecure, headers, timeoutMs: limits.gitTimeoutMs };
   await cloneRepository({ ...source, url }, options);
-  return folder;
+  return directory;
 }
 
 /** Changes the owner of a directory's contents, recursively. */

@@ -10,7 +10,7 @@ import type { DownloadLimits, DownloadRequest } from '../download/download-reque
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
-import { netrcCredentials } from '../http/netrc.js';
+import { readNetrcCredentials } from '../http/netrc.js';
 import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { fileNameOf } from '../source/artifact-source.js';
@@ -39,10 +39,10 @@ export async function fetchFile(
   const isS3 = source.kind === 's3';
   const name = fileNameOf(source);
   const kind = archiveKind(name, source.options['archive']);
-  const checksum = await wantedChecksum(source, name, request);
+  const checksum = await findWantedChecksum(source, name, request);
   if (checksum !== undefined && kind === undefined && (await isPresent(name, request, checksum))) return false;
 
-  const http = await httpRequest(source.url, source, request);
+  const http = await createHttpRequest(source.url, source, request);
   const timeoutMs = isS3 ? limits.s3TimeoutMs : limits.httpReadTimeoutMs;
   const options = { hash: checksum?.type, timeoutMs, maxBytes: limits.httpMaxBytes };
   const { encoding, ...sent } = await downloadFile(join(work, 'download'), { ...http, ...options });
@@ -56,24 +56,27 @@ export async function fetchFile(
 }
 
 /** The job's headers and keys are meant for the server of the artifact, and no other gets them. */
-async function httpRequest(
+async function createHttpRequest(
   url: URL,
   source: ArtifactSource,
   { headers, insecure }: DownloadRequest,
 ): Promise<HttpRequest> {
   const isS3 = source.kind === 's3';
-  const common = { url, insecure, credentials: isS3 ? () => undefined : netrcCredentials };
+  const common = { url, insecure, credentials: isS3 ? () => undefined : readNetrcCredentials };
   if (url.host !== source.url.host) return { ...common, headers: {} };
   return { ...common, headers: isS3 ? await signRequest({ ...source, url }, process.env, headers) : headers };
 }
 
-async function wantedChecksum(source: ArtifactSource, name: string, request: DownloadRequest) {
+async function findWantedChecksum(source: ArtifactSource, name: string, request: DownloadRequest) {
   const option = source.options['checksum'];
   if (option === undefined) return undefined;
   if (!option.startsWith('file:')) return parseChecksum(option);
   const address = option.slice('file:'.length);
   if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the checksum file must be a URL');
-  return findChecksum(await downloadText(await httpRequest(new URL(address), source, request), MAX_LIST_BYTES), name);
+  return findChecksum(
+    await downloadText(await createHttpRequest(new URL(address), source, request), MAX_LIST_BYTES),
+    name,
+  );
 }
 
 /** Whether the destination already has the file. */

@@ -31,7 +31,7 @@ export async function fetchObjects(
   const { insecure, limits } = request;
   const { s3TimeoutMs: timeoutMs, httpMaxBytes: maxBytes } = limits;
   const counted = new UnpackLimits(limits);
-  for await (const { source: object, path } of objectsBelow(source, request)) {
+  for await (const { source: object, path } of listObjectsBelow(source, request)) {
     if (path.split('/').some((name) => /^\.{0,2}$/.test(name))) throw new Error(`entry contains '..': ${path}`);
     counted.addFile('the directory');
     const target = join(directories.files, path);
@@ -65,7 +65,7 @@ async function fetchIfObject(
 
 async function hasObjectsBelow(source: ArtifactSource, request: DownloadRequest): Promise<boolean> {
   try {
-    for await (const _ of objectsBelow(source, request)) return true;
+    for await (const _ of listObjectsBelow(source, request)) return true;
     return false;
   } catch (error) {
     if (error instanceof BadResponse && error.status < 500) return false;
@@ -73,7 +73,7 @@ async function hasObjectsBelow(source: ArtifactSource, request: DownloadRequest)
   }
 }
 
-async function* objectsBelow(
+async function* listObjectsBelow(
   source: ArtifactSource,
   { headers, insecure, limits }: DownloadRequest,
 ): AsyncGenerator<FoundObject> {

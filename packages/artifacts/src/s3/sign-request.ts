@@ -56,12 +56,12 @@ function credentialsOf(options: ArtifactSource['options'], environment: Environm
     return { accessKeyId: id, secretAccessKey: secret, sessionToken: token };
   }
   const file = environment['AWS_SHARED_CREDENTIALS_FILE'] ?? join(environment['HOME'] ?? '/', '.aws/credentials');
-  const found = inFile(file, profile || environment['AWS_PROFILE'] || 'default');
+  const found = readCredentialsFile(file, profile || environment['AWS_PROFILE'] || 'default');
   if (found === undefined && profile) throw new Error(`${file} has no keys for aws_profile ${JSON.stringify(profile)}`);
   return found;
 }
 
-function inFile(path: string, profile: string): AwsCredentials | undefined {
+function readCredentialsFile(path: string, profile: string): AwsCredentials | undefined {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');

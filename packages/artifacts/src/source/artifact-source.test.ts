@@ -22,7 +22,7 @@ test.each([
   ['s3::http://h/b/1+2?X-Amz-Signature=a%20b', 's3 http://h/b/1+2?X-Amz-Signature=a%20b', {}],
 ])('%s means %s', (source, expected, options) => {
   const found = parseSource({ source, options: {} });
-  const part = found.folder === '' ? '' : ` [${found.folder}]`;
+  const part = found.directory === '' ? '' : ` [${found.directory}]`;
   expect(`${found.kind} ${found.url.href}${part}`).toBe(expected);
   expect(found.options).toEqual(options);
 });

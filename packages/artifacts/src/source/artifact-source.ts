@@ -10,7 +10,7 @@ export interface ArtifactSource {
   readonly kind: SourceKind;
   readonly url: URL;
   /** The wanted part of an archive or repository; empty for all of it. May contain `*`. */
-  readonly folder: string;
+  readonly directory: string;
   /** Options by name, such as `checksum` and `archive`. The others are part of the URL. */
   readonly options: Readonly<Record<string, string>>;
 }
@@ -18,12 +18,12 @@ export interface ArtifactSource {
 /** @throws an `Error` for a source that cannot be downloaded */
 export function parseSource({ source, options }: Pick<DownloadRequest, 'source' | 'options'>): ArtifactSource {
   const { kind, address } = fullAddress(source);
-  const { rest, folder } = splitDirectory(address);
+  const { rest, directory } = splitDirectory(address);
   if (!URL.canParse(rest)) throw new Error('the source is not a valid URL');
   const url = new URL(rest);
   for (const [name, value] of Object.entries(options)) url.searchParams.set(name, value);
   const taken = takeOptions(kind, url);
-  return { kind, url: kind === 's3' ? objectUrl(url, taken['version']) : url, folder, options: taken };
+  return { kind, url: kind === 's3' ? objectUrl(url, taken['version']) : url, directory, options: taken };
 }
 
 /** The name of a downloaded file: the option `filename`, or the last part of the path. */

@@ -3,7 +3,7 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
 import { isObject } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readText } from '../shared/read-input.js';
@@ -45,9 +45,9 @@ export const aclAuthMethodCreate = defineCommand({
     }
     if (flags.type === undefined) throw new UsageError(BAD_TYPE);
     if (flags.config === undefined) throw new UsageError('Must provide ACL auth method config in JSON format');
-    const body = { Name: name, ...(await settingsOf(flags, io)) };
+    const body = { Name: name, ...(await readSettings(flags, io)) };
     const method = await withErrorPrefix('Error creating ACL auth method: ', () =>
-      clientOf({ flags, io }).put('/v1/acl/auth-method', {}, body),
+      createCommandClient({ flags, io }).put('/v1/acl/auth-method', {}, body),
     );
     io.writeOut(formatted(flags, method) ?? methodDetails(method));
     io.writeError(warningLines(method));
@@ -61,11 +61,11 @@ export const aclAuthMethodUpdate = defineCommand({
   help: 'Updates the given settings of an auth method. -config replaces the whole configuration.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<auth method name>');
-    const settings = await settingsOf(flags, io);
+    const settings = await readSettings(flags, io);
     if (Object.keys(settings).length === 0) {
       throw new UsageError('Please provide at least one flag to update the ACL auth method');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     // The update would create an unknown method.
     await withErrorPrefix('Error reading ACL auth method: ', () => client.get('/v1/acl/auth-method/{name}', { name }));
     const method = await withErrorPrefix('Error updating ACL auth method: ', () =>
@@ -84,7 +84,7 @@ export const aclAuthMethodInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<auth method name>');
     const method = await withErrorPrefix('Error reading ACL auth method: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/auth-method/{name}', { name }),
+      createCommandClient({ flags, io }).get('/v1/acl/auth-method/{name}', { name }),
     );
     io.writeOut(formatted(flags, method) ?? methodDetails(method));
     return 0;
@@ -97,7 +97,7 @@ export const aclAuthMethodList = defineCommand({
   help: 'Lists the auth methods. Needs no token.',
   run: async ({ flags, io }) => {
     const methods = await withErrorPrefix('Error listing ACL auth methods: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/auth-methods'),
+      createCommandClient({ flags, io }).get('/v1/acl/auth-methods'),
     );
     io.writeOut(formatted(flags, methods) ?? methodTable(methods));
     return 0;
@@ -111,7 +111,7 @@ export const aclAuthMethodDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<auth method name>');
     await withErrorPrefix('Error deleting ACL auth method: ', () =>
-      clientOf({ flags, io }).delete('/v1/acl/auth-method/{name}', { name }),
+      createCommandClient({ flags, io }).delete('/v1/acl/auth-method/{name}', { name }),
     );
     io.writeOut(`ACL auth method ${name} successfully deleted\n`);
     return 0;
@@ -119,7 +119,7 @@ export const aclAuthMethodDelete = defineCommand({
 });
 
 /** The fields whose flags are given. @throws UsageError */
-async function settingsOf(flags: FlagValues<typeof METHOD_FLAGS>, io: CliIo): Promise<Settings> {
+async function readSettings(flags: FlagValues<typeof METHOD_FLAGS>, io: CliIo): Promise<Settings> {
   const { 'token-locality': locality, 'max-token-ttl': ttl, 'token-name-format': format, config } = flags;
   const type = flags.type?.toUpperCase();
   if (locality !== undefined && locality !== 'local' && locality !== 'global') throw new UsageError(BAD_LOCALITY);

@@ -1,6 +1,6 @@
 import type { ACLBindingRuleRequest } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -25,9 +25,9 @@ export const aclBindingRuleCreate = defineCommand({
       throw new UsageError('ACL binding rule auth method must be specified using the -auth-method flag');
     }
     if (flags['bind-type'] === undefined) throw new UsageError(NO_BIND_TYPE);
-    const body = fieldsOf(flags);
+    const body = ruleFromFlags(flags);
     const rule = await withErrorPrefix('Error creating ACL binding rule: ', () =>
-      clientOf({ flags, io }).put('/v1/acl/binding-rule', {}, body),
+      createCommandClient({ flags, io }).put('/v1/acl/binding-rule', {}, body),
     );
     io.writeOut(formatted(flags, rule) ?? ruleDetails(rule));
     io.writeError(warningLines(rule));
@@ -46,7 +46,7 @@ export const aclBindingRuleUpdate = defineCommand({
   help: 'Updates the given fields of a binding rule.',
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<binding rule id>');
-    const given = fieldsOf(flags);
+    const given = ruleFromFlags(flags);
     const isReplacing = flags['no-merge'] === true;
     if (isReplacing && given.BindType === undefined) throw new UsageError(NO_BIND_TYPE);
     if (isReplacing && given.Selector === undefined) {
@@ -55,7 +55,7 @@ export const aclBindingRuleUpdate = defineCommand({
     if (Object.keys(given).length === 0) {
       throw new UsageError('Please provide at least one update for the ACL binding rule');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     await withErrorPrefix('Error reading ACL binding rule: ', () => client.get('/v1/acl/binding-rule/{id}', { id }));
     const body = { ID: id, ...(isReplacing && { Description: '' }), ...given };
     const rule = await withErrorPrefix('Error updating ACL binding rule: ', () =>
@@ -74,7 +74,7 @@ export const aclBindingRuleInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<binding rule id>');
     const rule = await withErrorPrefix('Error reading ACL binding rule: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/binding-rule/{id}', { id }),
+      createCommandClient({ flags, io }).get('/v1/acl/binding-rule/{id}', { id }),
     );
     io.writeOut(formatted(flags, rule) ?? ruleDetails(rule));
     return 0;
@@ -87,7 +87,7 @@ export const aclBindingRuleList = defineCommand({
   help: 'Lists the binding rules.',
   run: async ({ flags, io }) => {
     const rules = await withErrorPrefix('Error listing ACL binding rules: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/binding-rules'),
+      createCommandClient({ flags, io }).get('/v1/acl/binding-rules'),
     );
     io.writeOut(formatted(flags, rules) ?? ruleTable(rules));
     return 0;
@@ -101,7 +101,7 @@ export const aclBindingRuleDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<binding rule id>');
     await withErrorPrefix('Error deleting ACL binding rule: ', () =>
-      clientOf({ flags, io }).delete('/v1/acl/binding-rule/{id}', { id }),
+      createCommandClient({ flags, io }).delete('/v1/acl/binding-rule/{id}', { id }),
     );
     io.writeOut(`ACL binding rule ${id} successfully deleted\n`);
     return 0;
@@ -109,7 +109,7 @@ export const aclBindingRuleDelete = defineCommand({
 });
 
 /** The fields whose flags are given. @throws UsageError */
-function fieldsOf(flags: FlagValues<typeof RULE_FLAGS>): ACLBindingRuleRequest {
+function ruleFromFlags(flags: FlagValues<typeof RULE_FLAGS>): ACLBindingRuleRequest {
   const { description, 'auth-method': method, selector, 'bind-type': type, 'bind-name': name } = flags;
   if (type !== undefined && type !== 'policy' && type !== 'role' && type !== 'management') {
     throw new UsageError("ACL binding rule bind type must be 'policy', 'role' or 'management'");

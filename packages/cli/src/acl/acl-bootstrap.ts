@@ -1,4 +1,4 @@
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { tokenDetails } from './acl-format.js';
 import { readSecret } from '../shared/read-input.js';
@@ -12,7 +12,7 @@ export const aclBootstrap = defineCommand({
     const [path] = args;
     const BootstrapSecret = path === undefined ? '' : await readSecret(path, io);
     const token = await withErrorPrefix('Error bootstrapping: ', () =>
-      clientOf({ flags, io }).put('/v1/acl/bootstrap', {}, { BootstrapSecret }),
+      createCommandClient({ flags, io }).put('/v1/acl/bootstrap', {}, { BootstrapSecret }),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;

@@ -6,7 +6,7 @@ import { decodeTextStream, encodeJson } from '@steppe/domain';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
 
@@ -78,7 +78,9 @@ async function askAgent(flags: Flags, args: readonly string[], io: CliIo): Promi
       ? { Method: flags.method ?? 'GET', Path: flags.path ?? '' }
       : { Check: check, Args: values }),
   };
-  return await withErrorPrefix('Error explaining: ', () => clientOf({ flags, io }).put('/v1/acl/explain', {}, body));
+  return await withErrorPrefix('Error explaining: ', () =>
+    createCommandClient({ flags, io }).put('/v1/acl/explain', {}, body),
+  );
 }
 
 async function explainFiles(

@@ -1,4 +1,4 @@
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { policyDetails, policyTable } from './acl-format.js';
@@ -33,7 +33,7 @@ export const aclPolicyApply = defineCommand({
       ...(namespace === '' ? {} : { JobACL: { Namespace: namespace, JobID: job, Group: group, Task: task } }),
     };
     await withErrorPrefix('Error writing ACL policy: ', () =>
-      clientOf({ flags, io }).put('/v1/acl/policy/{name}', { name }, body),
+      createCommandClient({ flags, io }).put('/v1/acl/policy/{name}', { name }, body),
     );
     io.writeOut(`Successfully wrote "${name}" ACL policy!\n`);
     return 0;
@@ -46,7 +46,7 @@ export const aclPolicyList = defineCommand({
   help: 'Lists the policies that your token may read.',
   run: async ({ flags, io }) => {
     const policies = await withErrorPrefix('Error listing ACL policies: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/policies'),
+      createCommandClient({ flags, io }).get('/v1/acl/policies'),
     );
     const table = policies.length === 0 ? 'No policies found\n' : policyTable(policies);
     io.writeOut(formatted(flags, policies) ?? table);
@@ -61,7 +61,7 @@ export const aclPolicyInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<policy name>');
     const policy = await withErrorPrefix('Error fetching info on ACL policy: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/policy/{name}', { name }),
+      createCommandClient({ flags, io }).get('/v1/acl/policy/{name}', { name }),
     );
     io.writeOut(formatted(flags, policy) ?? policyDetails(policy));
     return 0;
@@ -75,7 +75,7 @@ export const aclPolicyDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<policy name>');
     await withErrorPrefix('Error deleting ACL policy: ', () =>
-      clientOf({ flags, io }).delete('/v1/acl/policy/{name}', { name }),
+      createCommandClient({ flags, io }).delete('/v1/acl/policy/{name}', { name }),
     );
     io.writeOut(`Successfully deleted ${name} policy!\n`);
     return 0;
@@ -87,7 +87,7 @@ export const aclPolicySelf = defineCommand({
   takes: '',
   help: 'Lists the policies of your token.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const token = await withErrorPrefix('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     if (token.Type === 'management') {
       io.writeOut(OF_MANAGEMENT);

@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { roleDetails, roleTable } from './acl-format.js';
@@ -24,7 +24,7 @@ export const aclRoleCreate = defineCommand({
     if (name === '') throw new UsageError('ACL role name must be specified using the -name flag');
     if (policy.length === 0) throw new UsageError('At least one policy name must be specified using the -policy flag');
     const role = await withErrorPrefix('Error creating ACL role: ', () =>
-      clientOf({ flags, io }).put(
+      createCommandClient({ flags, io }).put(
         '/v1/acl/role',
         {},
         { Name: name, Description: description, Policies: links(policy) },
@@ -44,7 +44,7 @@ export const aclRoleUpdate = defineCommand({
   help: 'Updates a role. Adds policies to the existing ones unless -no-merge is given.',
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const known = await withErrorPrefix('Error reading ACL role: ', () => client.get('/v1/acl/role/{id}', { id }));
     const { name, description, policy = [], 'no-merge': isReplacing = false } = flags;
     if (isReplacing && name === undefined) {
@@ -77,7 +77,7 @@ export const aclRoleInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
     const role = await withErrorPrefix('Error reading ACL role: ', () => {
-      const client = clientOf({ flags, io });
+      const client = createCommandClient({ flags, io });
       return flags['by-name'] === true
         ? client.get('/v1/acl/role/name/{name}', { name: id })
         : client.get('/v1/acl/role/{id}', { id });
@@ -93,7 +93,7 @@ export const aclRoleList = defineCommand({
   help: 'Lists the roles that your token may read.',
   run: async ({ flags, io }) => {
     const roles = await withErrorPrefix('Error listing ACL roles: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/roles'),
+      createCommandClient({ flags, io }).get('/v1/acl/roles'),
     );
     io.writeOut(formatted(flags, roles) ?? roleTable(roles));
     return 0;
@@ -107,7 +107,7 @@ export const aclRoleDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
     await withErrorPrefix('Error deleting ACL role: ', () =>
-      clientOf({ flags, io }).delete('/v1/acl/role/{id}', { id }),
+      createCommandClient({ flags, io }).delete('/v1/acl/role/{id}', { id }),
     );
     io.writeOut(`ACL role ${id} successfully deleted\n`);
     return 0;

@@ -1,7 +1,7 @@
 import type { ACLTokenRequest, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { isUuid } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { tokenDetails, tokenTable } from './acl-format.js';
@@ -56,7 +56,7 @@ export const aclTokenCreate = defineCommand({
       Global: flags.global === true,
       ExpirationTTL: flags.ttl ?? '',
     };
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     for (const name of policies) await warnUnlessKnown(client, name, (text) => io.writeError(text));
     const token =
       accessor === undefined
@@ -97,7 +97,7 @@ export const aclTokenUpdate = defineCommand({
   help: 'Updates a token. The given policies and roles replace the existing ones.',
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const known = await withErrorPrefix('Error fetching token: ', () =>
       client.get('/v1/acl/token/{accessor}', { accessor }),
     );
@@ -124,7 +124,7 @@ export const aclTokenInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
     const token = await withErrorPrefix('Error fetching token: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/token/{accessor}', { accessor }),
+      createCommandClient({ flags, io }).get('/v1/acl/token/{accessor}', { accessor }),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
@@ -138,7 +138,7 @@ export const aclTokenDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
     await withErrorPrefix('Error deleting token: ', () =>
-      clientOf({ flags, io }).delete('/v1/acl/token/{accessor}', { accessor }),
+      createCommandClient({ flags, io }).delete('/v1/acl/token/{accessor}', { accessor }),
     );
     io.writeOut(`Token ${accessor} successfully deleted\n`);
     return 0;
@@ -150,7 +150,9 @@ export const aclTokenList = defineCommand({
   takes: '',
   help: 'Lists all tokens, without their secrets.',
   run: async ({ flags, io }) => {
-    const tokens = await withErrorPrefix('Error listing tokens: ', () => clientOf({ flags, io }).get('/v1/acl/tokens'));
+    const tokens = await withErrorPrefix('Error listing tokens: ', () =>
+      createCommandClient({ flags, io }).get('/v1/acl/tokens'),
+    );
     io.writeOut(formatted(flags, tokens) ?? tokenTable(tokens, Date.now()));
     return 0;
   },
@@ -161,7 +163,7 @@ export const aclTokenSelf = defineCommand({
   takes: '',
   help: 'Shows the token that the request uses.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     if (!client.hasToken) throw new Error('No token present in the environment or set via the CLI flag');
     const token = await withErrorPrefix('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));

@@ -1,6 +1,6 @@
 import type { AgentSelf } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 export const agentInfo = defineCommand({
@@ -10,7 +10,7 @@ export const agentInfo = defineCommand({
   run: async ({ flags, io }) => {
     let self: AgentSelf;
     try {
-      self = await clientOf({ flags, io }).get('/v1/agent/self');
+      self = await createCommandClient({ flags, io }).get('/v1/agent/self');
     } catch (error) {
       throw new Error(`Error querying agent info: failed querying self endpoint: ${errorMessage(error)}`, {
         cause: error,

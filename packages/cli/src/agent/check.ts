@@ -2,7 +2,7 @@ import type { AgentSelf } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 
 /** Exit code for a failed check. */
 const CRITICAL = 2;
@@ -19,16 +19,16 @@ export const check = defineCommand({
   takes: '',
   help: 'Checks that an agent responds and knows enough servers, for monitoring systems. Exits with 2 if not.',
   run: async ({ flags, io }) => {
-    const problem = await problemOf(flags, io);
+    const problem = await findProblem(flags, io);
     if (problem !== undefined) io.writeOut(`${problem}\n`);
     return problem === undefined ? 0 : CRITICAL;
   },
 });
 
-async function problemOf(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<string | undefined> {
+async function findProblem(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<string | undefined> {
   let stats: AgentSelf['stats'];
   try {
-    ({ stats } = await clientOf({ flags, io }).get('/v1/agent/self'));
+    ({ stats } = await createCommandClient({ flags, io }).get('/v1/agent/self'));
   } catch (error) {
     return `unable to query agent info: failed querying self endpoint: ${errorMessage(error)}`;
   }

@@ -1,5 +1,5 @@
 import type { Allocation, ApiClient, CheckResult } from '@steppe/api';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
@@ -10,7 +10,7 @@ import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const NS_PER_SECOND = 1e9;
 
-const checksOf = async (client: ApiClient, { ID, Namespace }: Allocation): Promise<readonly CheckResult[]> => {
+const fetchChecks = async (client: ApiClient, { ID, Namespace }: Allocation): Promise<readonly CheckResult[]> => {
   const checks = await client.get('/v1/client/allocation/{id}/checks', { id: ID, ...inNamespace(Namespace) });
   return Object.values(checks ?? {});
 };
@@ -28,9 +28,9 @@ export const allocChecks = defineCommand({
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const alloc = await findAlloc(client, prefix);
-    const checks = await withErrorPrefix('Error querying allocation checks: ', () => checksOf(client, alloc));
+    const checks = await withErrorPrefix('Error querying allocation checks: ', () => fetchChecks(client, alloc));
     const text =
       formatted(flags, Object.fromEntries(checks.map((check) => [check.ID ?? '', check]))) ??
       `${[`Status of ${checks.length} Nomad Service Checks`, ...checks.map(details)].join('\n\n')}\n`;
@@ -55,7 +55,7 @@ const details = (check: CheckResult): string =>
 
 /** The section about checks in the status of an allocation; empty if it has none, or if its node cannot be reached. */
 export async function checkSection(client: ApiClient, alloc: Allocation): Promise<string> {
-  const checks = await checksOf(client, alloc).catch(() => []);
+  const checks = await fetchChecks(client, alloc).catch(() => []);
   if (checks.length === 0) return '';
   const rows = checks.map((check) => [check.Service, ownerOf(check), check.Check, check.Mode, check.Status]);
   return section('Nomad Service Checks', formatColumns([['Service', 'Task', 'Name', 'Mode', 'Status'], ...rows]));

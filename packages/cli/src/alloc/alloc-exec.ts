@@ -1,7 +1,7 @@
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { allocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
+import { findAllocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from './remote-command.js';
 
 export const allocExec = defineCommand({
@@ -22,8 +22,8 @@ export const allocExec = defineCommand({
     if (prefix === undefined || command.length === 0) {
       throw new UsageError('This command takes at least two arguments: <allocation> <command>');
     }
-    const client = clientOf({ flags, io });
-    const alloc = await (flags.job === true ? allocOfJob(client, prefix, flags.group) : findAlloc(client, prefix));
+    const client = createCommandClient({ flags, io });
+    const alloc = await (flags.job === true ? findAllocOfJob(client, prefix, flags.group) : findAlloc(client, prefix));
     const parameters = {
       id: alloc.ID,
       ...inNamespace(alloc.Namespace),

@@ -1,12 +1,12 @@
 import type { AllocFileInfo } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { allocOfJob, findAlloc } from './alloc-lookup.js';
+import { findAllocOfJob, findAlloc } from './alloc-lookup.js';
 import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
@@ -31,10 +31,10 @@ export const allocFs = defineCommand({
       throw new UsageError('This command takes one or two arguments: <allocation> [<path>]');
     }
     const { origin, offset, lines } = startPosition(flags);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const { ID, Namespace } = await (flags.job === undefined
       ? findAlloc(client, prefix)
-      : allocOfJob(client, prefix, flags.group));
+      : findAllocOfJob(client, prefix, flags.group));
     const query = { id: ID, ...inNamespace(Namespace), path: rest[0] ?? '/' };
     const file = await withErrorPrefix('Error reading path: ', () => client.get('/v1/client/fs/stat/{id}', query));
     const size = flags.H === true ? String : formatBytes;

@@ -2,9 +2,9 @@ import type { Allocation, ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { AbortScope } from '@steppe/runtime/internal';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { allocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
+import { findAllocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 import { isClientTerminal } from './alloc-state.js';
@@ -51,8 +51,10 @@ export const allocLogs = defineCommand({
     }
     const named = namedTask(rest[0], flags.task);
     const { origin, offset, lines } = startPosition(flags);
-    const client = clientOf({ flags, io });
-    const alloc = await (flags.job === undefined ? findAlloc(client, prefix) : allocOfJob(client, prefix, flags.group));
+    const client = createCommandClient({ flags, io });
+    const alloc = await (flags.job === undefined
+      ? findAlloc(client, prefix)
+      : findAllocOfJob(client, prefix, flags.group));
     const task = taskOf(alloc, named);
     const isFollowing = flags.f === true && !isClientTerminal(alloc);
     // Without either flag, follows both streams, which are written to separate outputs.

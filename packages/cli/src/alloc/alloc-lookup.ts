@@ -17,14 +17,14 @@ export async function findAlloc(client: ApiClient, prefix: string): Promise<Allo
       table: (allocs) => allocTable(allocs, { isVerbose: true, nowMs: Date.now() }),
     }),
   );
-  return fullAlloc(client, stub);
+  return fetchFullAlloc(client, stub);
 }
 
 /**
  * The newest running allocation of a job, or the newest one if none is running.
  * @param group - of the allocation; default: any
  */
-export async function allocOfJob(client: ApiClient, jobId: string, group?: string): Promise<Allocation> {
+export async function findAllocOfJob(client: ApiClient, jobId: string, group?: string): Promise<Allocation> {
   const job = await findJob(client, jobId);
   const allocs = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}/allocations', job));
   const isRunning = ({ ClientStatus }: AllocationListStub): number => Number(ClientStatus === 'running');
@@ -32,10 +32,10 @@ export async function allocOfJob(client: ApiClient, jobId: string, group?: strin
     .filter(({ TaskGroup }) => group === undefined || TaskGroup === group)
     .toSorted((a, b) => isRunning(b) - isRunning(a) || (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
   if (stub === undefined) throw new Error(`No allocations for job ${goQuote(job.id)} found`);
-  return fullAlloc(client, stub);
+  return fetchFullAlloc(client, stub);
 }
 
-const fullAlloc = (client: ApiClient, { ID, Namespace }: AllocationListStub): Promise<Allocation> =>
+const fetchFullAlloc = (client: ApiClient, { ID, Namespace }: AllocationListStub): Promise<Allocation> =>
   withErrorPrefix('Error querying allocation: ', () =>
     client.get('/v1/allocation/{id}', { id: ID, ...inNamespace(Namespace) }),
   );

@@ -1,17 +1,17 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { checkSection } from './alloc-checks.js';
 import { allocDetails } from './alloc-details.js';
 import { findAlloc } from './alloc-lookup.js';
 import { failuresOf } from './causes/failure.js';
-import { failureSection } from './causes/failure-text.js';
+import { buildFailureSection } from './causes/failure-text.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
-import { allocUsage } from './alloc-usage.js';
+import { fetchAllocUsage } from './alloc-usage.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -29,7 +29,7 @@ export const allocStatus = defineCommand({
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const alloc = await findAlloc(client, prefix);
     await openUiIfRequested({ flags, io }, 'allocations', alloc.ID);
     const other = formatted(flags, alloc);
@@ -39,7 +39,7 @@ export const allocStatus = defineCommand({
     }
     const isShort = flags.short === true;
     const isRunning = alloc.ClientStatus === 'running';
-    const usage = isRunning && !isShort ? await retrieveStats(allocUsage(client, alloc), io) : undefined;
+    const usage = isRunning && !isShort ? await retrieveStats(fetchAllocUsage(client, alloc), io) : undefined;
     const isVerbose = flags.verbose === true;
     const shown = {
       isVerbose,
@@ -48,7 +48,7 @@ export const allocStatus = defineCommand({
       nowMs: Date.now(),
       usage,
       checks: isRunning && !isShort ? await checkSection(client, alloc) : '',
-      failure: isShort ? '' : await failureSection(client, failuresOf([alloc], Date.now()), { isVerbose }),
+      failure: isShort ? '' : await buildFailureSection(client, failuresOf([alloc], Date.now()), { isVerbose }),
       rescheduleAt: isShort ? undefined : await rescheduleTime(client, alloc),
     };
     io.writeOut(`${allocDetails(alloc, shown)}\n`);

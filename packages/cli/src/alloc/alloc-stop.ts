@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
@@ -19,7 +19,7 @@ export const allocStop = defineCommand({
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const { ID, Namespace } = await findAlloc(client, prefix);
     const written = await withErrorPrefix('Error stopping allocation: ', () =>
       client.put('/v1/allocation/{id}/stop', {

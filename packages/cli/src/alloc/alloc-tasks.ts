@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { constants } from 'node:os';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 
@@ -72,7 +72,7 @@ async function selectTask({ flags, args, io }: Invocation): Promise<Selection> {
     throw new UsageError('This command takes one or two arguments: <allocation> [<task>]');
   }
   const named = namedTask(args[1], flags.task);
-  const client: ApiClient = clientOf({ flags, io });
+  const client: ApiClient = createCommandClient({ flags, io });
   const alloc = await findAlloc(client, prefix);
   const task = named === undefined ? '' : taskOf(alloc, named);
   return { client, alloc: { id: alloc.ID, namespace: alloc.Namespace }, task };

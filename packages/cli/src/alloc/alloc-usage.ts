@@ -13,5 +13,5 @@ export function used(usage: ResourceUsage | null | undefined) {
 const positive = (value = 0): number | undefined => (value > 0 ? value : undefined);
 
 /** Resource usage of an allocation and of each of its tasks. */
-export const allocUsage = (client: ApiClient, { ID, Namespace }: Allocation): Promise<AllocResourceUsage> =>
+export const fetchAllocUsage = (client: ApiClient, { ID, Namespace }: Allocation): Promise<AllocResourceUsage> =>
   client.get('/v1/client/allocation/{id}/stats', { id: ID, ...inNamespace(Namespace) });

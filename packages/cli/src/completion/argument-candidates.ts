@@ -4,16 +4,16 @@ import type { FlagTable, FlagValues } from '@steppe/values';
 import { parseGoFlags } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CLIENT_FLAGS, Command } from '../shared/command.js';
-import { clientOf } from '../shared/command.js';
+import { createCommandClient } from '../shared/command.js';
 import { agentNames } from './agent-names.js';
 
 /** Completions for a word after the name of a command. Queries the agent that the command would use. */
-export function argumentCandidates(
+export function findArgumentCandidates(
   command: Command,
   line: Pick<TypedLine, 'words' | 'word'>,
   io: Pick<CliIo, 'environment'>,
 ): Promise<readonly string[]> {
-  const connect = () => clientOf({ flags: connectionFlags(line.words, command.flags), io });
+  const connect = () => createCommandClient({ flags: connectionFlags(line.words, command.flags), io });
   return commandCandidates(command, line, agentNames(connect));
 }
 

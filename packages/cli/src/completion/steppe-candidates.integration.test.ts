@@ -5,7 +5,7 @@ import { COMMANDS } from '../commands.js';
 import type { ScriptedAgent } from '../testing/scripted-agent.js';
 import { startScriptedAgent } from '../testing/scripted-agent.js';
 import { kindsFor } from './agent-names.js';
-import { steppeCandidates } from './steppe-candidates.js';
+import { findSteppeCandidates } from './steppe-candidates.js';
 
 /** Closes all connections. */
 const noAgent = createServer((socket) => void socket.destroy());
@@ -18,7 +18,7 @@ const addressOf = (server: Server): string => `http://127.0.0.1:${(server.addres
 /** Candidates for the last of some words, which are separated by spaces. */
 const complete = (line: string, address = addressOf(noAgent)) => {
   const words = line.split(' ');
-  return steppeCandidates(
+  return findSteppeCandidates(
     { words: words.slice(0, -1), word: words.at(-1) ?? '' },
     { environment: { NOMAD_ADDR: address } },
   );

@@ -2,7 +2,7 @@ import type { ApiClient, Deployment, DeploymentUpdateResponse } from '@steppe/ap
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findDeployment } from './deployment-lookup.js';
@@ -39,7 +39,7 @@ export const deploymentPromote = defineCommand({
   takes: '<deployment id or prefix>',
   help: 'Promotes the canaries of a deployment, so that the other allocations are updated too.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const deployment = await findDeployment(client, args);
     const written = await promote(client, deployment, { groups: flags.group });
     return reportEvaluation(client, written, { flags, io, namespace: deployment.Namespace, isDeploying: true });
@@ -51,7 +51,7 @@ export const deploymentPause = defineCommand({
   takes: '<deployment id or prefix>',
   help: 'Pauses a deployment. Until it is resumed, it updates no further allocations.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const deployment = await findDeployment(client, args);
     await withErrorPrefix('Error pausing deployment: ', () => setPaused(client, deployment, true));
     io.writeOut(`Deployment ${goQuote(deployment.ID)} paused\n`);
@@ -96,7 +96,7 @@ function changeCommand({ help, doing, done, send }: Change): Command {
     takes: '<deployment id or prefix>',
     help,
     run: async ({ flags, args, io }) => {
-      const client = clientOf({ flags, io });
+      const client = createCommandClient({ flags, io });
       const deployment = await findDeployment(client, args);
       const written = await withErrorPrefix(`Error ${doing} deployment: `, () => send(client, deployment));
       const version = written.RevertedJobVersion ?? undefined;

@@ -2,7 +2,7 @@ import type { ApiClient, Deployment } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import type { Failure, ListedAlloc } from '../alloc/causes/failure.js';
 import { failuresOf } from '../alloc/causes/failure.js';
-import { failureSection } from '../alloc/causes/failure-text.js';
+import { buildFailureSection } from '../alloc/causes/failure-text.js';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { inNamespace } from '../shared/in-namespace.js';
@@ -31,7 +31,7 @@ export function allocsOfVersion(allocs: readonly ListedAlloc[], version: number)
 }
 
 /** Reads why the allocations of a deployment are not healthy. Sends no request if all of them are. */
-export async function deploymentFailures(
+export async function fetchDeploymentFailures(
   client: ApiClient,
   deployment: Deployment,
   signal?: AbortSignal,
@@ -58,7 +58,7 @@ export async function printDeploymentFailures(
   { io, isVerbose }: { readonly io: CliIo; readonly isVerbose: boolean },
 ): Promise<void> {
   try {
-    const text = await failureSection(client, await deploymentFailures(client, deployment), { isVerbose });
+    const text = await buildFailureSection(client, await fetchDeploymentFailures(client, deployment), { isVerbose });
     if (text !== '') io.writeOut(`\n${text}\n`);
   } catch (error) {
     io.writeError(`${unreadableAllocs(error)}\n`);

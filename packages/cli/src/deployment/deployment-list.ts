@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -17,7 +17,7 @@ export const deploymentList = defineCommand({
   help: 'Lists deployments, newest first.',
   run: async ({ flags, io }) => {
     const deployments = await withErrorPrefix('Error retrieving deployments: ', () =>
-      clientOf({ flags, io }).get('/v1/deployments', { filter: flags.filter }),
+      createCommandClient({ flags, io }).get('/v1/deployments', { filter: flags.filter }),
     );
     const shown = { isVerbose: flags.verbose === true, withNamespace: flags.namespace === '*' };
     io.writeOut(formatted(flags, deployments) ?? `${deploymentTable(deployments, shown)}\n`);

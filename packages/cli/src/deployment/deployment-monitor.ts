@@ -47,10 +47,10 @@ export class DeploymentMonitor {
   /** Also monitors the deployments of auto-reverts. @returns whether the first one succeeded */
   async follow(deploymentId: string, signal: AbortSignal): Promise<boolean> {
     const first = await this.#end(deploymentId, signal);
-    let next = await this.#revertOf(first, signal);
+    let next = await this.#findRevert(first, signal);
     while (next !== undefined) {
       this.#io.writeOut('\n');
-      next = await this.#revertOf(await this.#end(next.ID, signal), signal);
+      next = await this.#findRevert(await this.#end(next.ID, signal), signal);
     }
     return first.Status === 'successful';
   }
@@ -68,13 +68,13 @@ export class DeploymentMonitor {
     const print = (text: string): void => {
       const write = (): void => this.#io.writeError(text);
       if (live === undefined) write();
-      else live.above(write);
+      else live.writeAbove(write);
     };
     const failures = new FailureWatch(this.#client, { isVerbose, print, signal });
     try {
       const states = this.#client.watch('/v1/deployment/{id}', { id, ...this.#query }, watched);
       for await (const now of states) {
-        const text = `${formatTime(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
+        const text = `${formatTime(Date.now() * 1e6)}\n${await this.#describeState(now)}`;
         const isFinal = FINAL.has(now.Status);
         if (isFinal) await failures.finish(now);
         else failures.start(now);
@@ -90,7 +90,7 @@ export class DeploymentMonitor {
     throw signal.reason;
   }
 
-  async #stateOf(deployment: Deployment): Promise<string> {
+  async #describeState(deployment: Deployment): Promise<string> {
     const { isVerbose } = this.#options;
     const state = deploymentDetails(deployment, { isVerbose });
     if (!isVerbose) return state;
@@ -99,7 +99,7 @@ export class DeploymentMonitor {
   }
 
   /** The deployment of the auto-revert after this one has failed; `undefined` if there is none. */
-  async #revertOf(ended: Deployment, signal: AbortSignal): Promise<Deployment | undefined> {
+  async #findRevert(ended: Deployment, signal: AbortSignal): Promise<Deployment | undefined> {
     const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
     if (ended.Status !== 'failed' || !mayRevert) return undefined;
     await wait(REVERT_MS, undefined, { signal });

@@ -1,8 +1,8 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { unplacedSection } from '../eval/current-failures.js';
+import { buildUnplacedSection } from '../eval/current-failures.js';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatTime } from '../format/time.js';
 import { printDeploymentFailures } from './deployment-failures.js';
 import { deploymentList } from './deployment-list.js';
@@ -35,12 +35,12 @@ export const deploymentStatus = defineCommand({
     }
     const every = flags.wait ?? '2s';
     positiveDuration('-wait', every);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isVerbose = flags.verbose === true;
     const deployment = await findDeployment(client, args);
     const { ID, Namespace, JobID } = deployment;
     await openUiIfRequested({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
-    const unplaced = flags.json === true || flags.t !== undefined ? '' : await unplacedSection(client, deployment);
+    const unplaced = flags.json === true || flags.t !== undefined ? '' : await buildUnplacedSection(client, deployment);
     if (!isMonitoring) {
       const other = formatted(flags, deployment);
       io.writeOut(other ?? `${deploymentDetails(deployment, { isVerbose })}\n`);

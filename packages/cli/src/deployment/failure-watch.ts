@@ -3,8 +3,8 @@ import { withSignals } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Failure } from '../alloc/causes/failure.js';
 import { failuresOf } from '../alloc/causes/failure.js';
-import { failureTexts } from '../alloc/causes/failure-text.js';
-import { deploymentFailures, unreadableAllocs } from './deployment-failures.js';
+import { buildFailureTexts } from '../alloc/causes/failure-text.js';
+import { fetchDeploymentFailures, unreadableAllocs } from './deployment-failures.js';
 
 /** Shortest time before each read of the allocations, milliseconds. */
 const PAUSE_MS = 1_000;
@@ -54,7 +54,7 @@ export class FailureWatch {
     await this.#watching;
     if (deployment.Status !== 'failed') return;
     try {
-      await this.#report(await deploymentFailures(this.#client, deployment, signal));
+      await this.#report(await fetchDeploymentFailures(this.#client, deployment, signal));
     } catch (error) {
       if (!signal.aborted) print(`${unreadableAllocs(error)}\n`);
     }
@@ -75,7 +75,7 @@ export class FailureWatch {
     const fresh = failures.filter(({ key }) => !this.#reported.has(key));
     if (fresh.length === 0 || this.#reported.size >= MAX_REPORTED) return;
     for (const { key } of fresh) this.#reported.add(key);
-    const text = await failureTexts(this.#client, fresh, { isVerbose, signal });
+    const text = await buildFailureTexts(this.#client, fresh, { isVerbose, signal });
     if (!signal.aborted) print(`\n${text}\n\n`);
   }
 }

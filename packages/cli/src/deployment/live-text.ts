@@ -40,7 +40,7 @@ export class LiveText {
   }
 
   /** Lets `write` add output that stays, and draws the block again below it. */
-  above(write: () => void): void {
+  writeAbove(write: () => void): void {
     const lines = this.#lines;
     if (lines.length > 0) this.#draw(`${up(lines.length)}${CLEAR_BELOW}`);
     this.#lines = [];

@@ -9,13 +9,13 @@ import { BUILT_IN } from './command-table.js';
  * @param own - the commands of the program
  * @returns also one message for each extension or command that had to be left out
  */
-export async function commandsFor(
+export async function loadCommandTable(
   argv: readonly string[],
   environment: CliIo['environment'],
   own: readonly CliCommand[],
 ): Promise<{ readonly table: CommandTable; readonly problems: readonly string[] }> {
   const paths = environment['STEPPE_EXTENSIONS'] ?? '';
   if ((paths === '' && own.length === 0) || BUILT_IN.find(argv) !== undefined) return { table: BUILT_IN, problems: [] };
-  const { extendedTable } = await import('../extensions/extended-table.js');
-  return extendedTable(own, paths);
+  const { extendTable } = await import('../extensions/extended-table.js');
+  return extendTable(own, paths);
 }

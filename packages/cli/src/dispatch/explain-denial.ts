@@ -33,9 +33,9 @@ export async function explainDenial(suspect: Exchange): Promise<readonly string[
   const region = new URLSearchParams(request.path.split('?')[1]).get('region') ?? '';
   const client = new ApiClient({ transport, token, region, retries: 0 });
   return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, async (signal) => {
-    const denied = suspect.response?.status === 403 ? suspect : await repeated(suspect, signal);
+    const denied = suspect.response?.status === 403 ? suspect : await repeatRequest(suspect, signal);
     if (denied === undefined) return [];
-    const lines = await causeOf(token, { client, options: { signal }, denied }).catch(() => needs(missingOf(denied)));
+    const lines = await findCause(token, { client, options: { signal }, denied }).catch(() => needs(missingOf(denied)));
     return lines.map((line) => oneLine(line.slice(0, MAX_LINE)));
   });
 }
@@ -44,18 +44,18 @@ export async function explainDenial(suspect: Exchange): Promise<readonly string[
  * A stream or a WebSocket reports a denial as mere text, so its request is sent again for the head of the response.
  * Without the upgrade, it runs no command. @returns `undefined` unless it is denied
  */
-async function repeated({ transport, request }: Exchange, signal: AbortSignal): Promise<Exchange | undefined> {
+async function repeatRequest({ transport, request }: Exchange, signal: AbortSignal): Promise<Exchange | undefined> {
   const end = new AbortScope({ signals: [signal] });
   const response = await transport.send({ ...request, signal: end.signal }).catch(() => undefined);
   end.abort();
   return response?.status === 403 ? { transport, request, response } : undefined;
 }
 
-async function causeOf(secret: string, inquiry: Inquiry): Promise<readonly string[]> {
+async function findCause(secret: string, inquiry: Inquiry): Promise<readonly string[]> {
   const { client, options, denied } = inquiry;
   const missing = missingOf(denied);
   // An agent names a permission only after it has accepted the token.
-  const invalid = secret === '' || missing !== undefined ? undefined : await invalidToken(secret, inquiry);
+  const invalid = secret === '' || missing !== undefined ? undefined : await explainInvalidToken(secret, inquiry);
   if (invalid !== undefined) return invalid;
   const self = await client.get('/v1/acl/token/self', {}, options).catch((error: unknown) => {
     if (error instanceof UnexpectedResponse && error.status !== 404) return error;
@@ -68,7 +68,7 @@ async function causeOf(secret: string, inquiry: Inquiry): Promise<readonly strin
   if (isRefused) return missing === undefined && UUID.test(secret) && self.status === 403 ? UNKNOWN : needs(missing);
   if (self.Type === 'management') return needs(missing);
   const [found, policies] = await Promise.all([
-    missing ?? explained(self, inquiry).catch(() => undefined),
+    missing ?? explainByPolicies(self, inquiry).catch(() => undefined),
     client.get('/v1/acl/policies', {}, options).catch(() => undefined),
   ]);
   const exists = (policy: string): boolean => policies?.some(({ Name }) => Name === policy) ?? true;
@@ -85,7 +85,7 @@ const needs = (missing: string | undefined): readonly string[] =>
   missing === undefined ? [] : [`The request needs ${missing}.`];
 
 /** @returns `undefined` if the token may be valid */
-async function invalidToken(secret: string, inquiry: Inquiry): Promise<readonly string[] | undefined> {
+async function explainInvalidToken(secret: string, inquiry: Inquiry): Promise<readonly string[] | undefined> {
   const { client, options } = inquiry;
   // Every valid token may call this route, and it names an expired one.
   const refusal = await client.get('/v1/namespaces', {}, options).catch((error: unknown) => error);
@@ -110,7 +110,7 @@ async function loginAdvice({ client, options }: Inquiry): Promise<readonly strin
 }
 
 /** For routes that decide by themselves, and for agents that do not name the permission. */
-async function explained(token: ACLToken, { client, options, denied }: Inquiry): Promise<string | undefined> {
+async function explainByPolicies(token: ACLToken, { client, options, denied }: Inquiry): Promise<string | undefined> {
   const { method: Method, path: Path } = denied.request;
   const body = { Token: token.AccessorID, Method, Path };
   const { Checks, AlsoChecks } = await client.put('/v1/acl/explain', {}, body, options);

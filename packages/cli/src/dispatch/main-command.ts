@@ -5,7 +5,7 @@ import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CommandTable } from './command-table.js';
-import { commandsFor } from './commands-for.js';
+import { loadCommandTable } from './commands-for.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { overview } from './overview.js';
 import { unknownCommand } from './unknown-command.js';
@@ -25,7 +25,7 @@ export async function runCli(
     return runCli(['job', ...argv], streams);
   }
   const io = withPrintableText(streams);
-  const { table, problems } = await commandsFor(argv, io.environment, own);
+  const { table, problems } = await loadCommandTable(argv, io.environment, own);
   for (const problem of problems) io.writeError(`WARNING: ${problem}\n`);
   const found = table.find(argv);
   if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);

@@ -8,8 +8,8 @@ import { CHECKS } from './checks/all-checks.js';
 import { Deadline } from './facts/deadline.js';
 import { findInstallations } from './facts/installations.js';
 import { localConnection } from './facts/local-agent.js';
-import { machineFacts } from './facts/machine-facts.js';
-import { NODE_SAMPLE, regionFacts } from './facts/region-facts.js';
+import { collectMachineFacts } from './facts/machine-facts.js';
+import { NODE_SAMPLE, collectRegionFacts } from './facts/region-facts.js';
 import { reportJson, reportText } from './report-output.js';
 import { EXIT_CODES, judge } from './report.js';
 
@@ -44,8 +44,8 @@ export const doctor = defineCommand({
     const configs = installations.flatMap(({ loaded }) => ('value' in loaded ? loaded.value.config : []));
     const connection = chooseConnection({ flags, io }, configs.map(localConnection)[0]);
     const [machine, region] = await Promise.all([
-      machineFacts(installations, io.environment, deadline),
-      regionFacts(connection, { allNodes }, deadline),
+      collectMachineFacts(installations, io.environment, deadline),
+      collectRegionFacts(connection, { allNodes }, deadline),
     ]);
     const report = judge({ nowMs: Date.now(), machine, region }, skipped);
     io.writeOut(flags.json === true ? reportJson(report) : reportText(report));

@@ -20,7 +20,7 @@ export function systemFailures(job: Job, evals: readonly Evaluation[]): Placemen
 }
 
 /** The section about the allocations that a deployment could not place; empty if there are none, or if that is unknown. */
-export async function unplacedSection(client: ApiClient, deployment: Deployment): Promise<string> {
+export async function buildUnplacedSection(client: ApiClient, deployment: Deployment): Promise<string> {
   const { ID, JobID: id, Namespace: namespace, Status, TaskGroups } = deployment;
   const short = Object.entries(TaskGroups ?? {})
     .filter(([, { PlacedAllocs, DesiredTotal }]) => PlacedAllocs < DesiredTotal)

@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/config';
 import type { ApiClient } from '@steppe/api';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { confirmed } from '../shared/confirm.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
 import { requireById } from '../shared/id-lookup.js';
@@ -22,16 +22,17 @@ export const evalDelete = defineCommand({
     if ((prefix === undefined) === (filter === undefined)) {
       throw new UsageError('This command takes either one argument, <evaluation>, or -filter');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     if (filter !== undefined && flags.yes !== true) {
       const { Count: count } = await withErrorPrefix('Error querying evaluations: ', () =>
         client.get('/v1/evaluations/count', { ...client.anyNamespace, filter }),
       );
       const question = `Are you sure you want to delete ${count} evaluation${count === 1 ? '' : 's'}?`;
-      if (count > 0 && !(await confirmed(io, question))) return 0;
+      if (count > 0 && !(await confirm(io, question))) return 0;
     }
     const { Count: deleted } = await withErrorPrefix('Error deleting evaluations: ', async () => {
-      const selected = prefix === undefined ? { Filter: filter ?? '' } : { EvalIDs: [await fullId(client, prefix)] };
+      const selected =
+        prefix === undefined ? { Filter: filter ?? '' } : { EvalIDs: [await resolveFullId(client, prefix)] };
       return client.delete('/v1/evaluations', {}, selected);
     });
     const sum = deleted === 1 ? '1 evaluation' : `${deleted} evaluations`;
@@ -40,7 +41,7 @@ export const evalDelete = defineCommand({
   },
 });
 
-async function fullId(client: ApiClient, prefix: string): Promise<string> {
+async function resolveFullId(client: ApiClient, prefix: string): Promise<string> {
   const { ID } = await requireById(prefix, {
     list: (start) => client.get('/v1/evaluations', { ...client.anyNamespace, prefix: start }),
     one: 'evaluation',

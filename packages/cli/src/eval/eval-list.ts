@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -24,7 +24,7 @@ export const evalList = defineCommand({
     await openUiIfRequested({ flags, io }, 'evaluations');
     const query = { job: flags.job, status: flags.status, ...pageOf(flags) };
     const page = await withErrorPrefix('Error listing evaluations: ', () =>
-      clientOf({ flags, io }).page('/v1/evaluations', query),
+      createCommandClient({ flags, io }).page('/v1/evaluations', query),
     );
     const evals = page.value;
     const isVerbose = flags.verbose === true;

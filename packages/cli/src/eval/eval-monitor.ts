@@ -7,7 +7,7 @@ import { oneLine } from '../format/control-characters.js';
 import { formatTime, formatSpan, timeMs } from '../format/time.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { unplacedSection } from './current-failures.js';
+import { buildUnplacedSection } from './current-failures.js';
 import { placementFailures } from './placement-failure.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
@@ -61,7 +61,7 @@ export class EvalMonitor {
       id = await this.#waitForNext(evaluation, signal);
     }
     if (deploymentId === '' || !this.#withDeployment) return code;
-    this.#headline(`Monitoring deployment ${this.#quotedId(deploymentId)}`);
+    this.#writeHeadline(`Monitoring deployment ${this.#quotedId(deploymentId)}`);
     const options = { isVerbose: this.#isVerbose, namespace: this.#namespace, indent: '    ' };
     const isSuccessful = await new DeploymentMonitor(this.#client, this.#io, options).follow(deploymentId, signal);
     if (!isSuccessful && code === 0) await this.#reportUnplaced(deploymentId);
@@ -78,25 +78,25 @@ export class EvalMonitor {
   /** Reports placements that have failed in later steps of a deployment. */
   async #reportUnplaced(id: string): Promise<void> {
     const deployment = await this.#client.get('/v1/deployment/{id}', { id, ...this.#query }).catch(() => undefined);
-    const text = deployment === undefined ? '' : await unplacedSection(this.#client, deployment);
+    const text = deployment === undefined ? '' : await buildUnplacedSection(this.#client, deployment);
     if (text !== '') this.#io.writeError(`${text}\n`);
   }
 
   /** Reports each change of an evaluation. @returns its final state */
   async #end(id: string, signal: AbortSignal): Promise<Evaluation> {
-    this.#headline(`Monitoring evaluation ${this.#quotedId(id)}`);
+    this.#writeHeadline(`Monitoring evaluation ${this.#quotedId(id)}`);
     let before: Evaluation | undefined;
     const parameters = { id, ...this.#query, related: true };
     for await (const now of this.#client.watch('/v1/evaluation/{id}', parameters, { signal })) {
-      if (before === undefined) this.#line(triggerOf(now));
+      if (before === undefined) this.#writeLine(triggerOf(now));
       const { DeploymentID = '' } = now;
       if (DeploymentID !== '' && (before?.DeploymentID ?? '') === '') {
-        this.#line(`Evaluation within deployment: ${this.#quotedId(DeploymentID)}`);
+        this.#writeLine(`Evaluation within deployment: ${this.#quotedId(DeploymentID)}`);
       }
       if (now.Status !== 'pending') await this.#reportAllocs(now);
       const { Status = 'pending' } = before ?? {};
       if (Status !== now.Status) {
-        this.#line(`Evaluation status changed: ${goQuote(Status)} -> ${goQuote(now.Status)}`);
+        this.#writeLine(`Evaluation status changed: ${goQuote(Status)} -> ${goQuote(now.Status)}`);
       }
       // A blocked evaluation may wait for capacity indefinitely.
       if (now.Status !== 'pending') return now;
@@ -108,7 +108,7 @@ export class EvalMonitor {
   /** Reports the allocations that an evaluation has created or changed. */
   async #reportAllocs(evaluation: Evaluation): Promise<void> {
     const allocs = await this.#client.get('/v1/evaluation/{id}/allocations', { id: evaluation.ID, ...this.#query });
-    for (const alloc of allocs ?? []) this.#line(this.#describe(alloc, evaluation));
+    for (const alloc of allocs ?? []) this.#writeLine(this.#describe(alloc, evaluation));
   }
 
   /** Reports the result of an evaluation. */
@@ -116,13 +116,13 @@ export class EvalMonitor {
     const { ID, Status, StatusDescription = '', FailedTGAllocs, BlockedEval = '' } = evaluation;
     const failed = FailedTGAllocs ?? {};
     if (Status === 'blocked') {
-      this.#headline(`Evaluation ${this.#quotedId(ID)} is waiting for capacity`);
+      this.#writeHeadline(`Evaluation ${this.#quotedId(ID)} is waiting for capacity`);
     } else if (Object.keys(failed).length === 0) {
       const why = StatusDescription === '' ? '' : `: ${StatusDescription}`;
-      this.#headline(`Evaluation ${this.#quotedId(ID)} finished with status ${goQuote(Status)}${why}`);
+      this.#writeHeadline(`Evaluation ${this.#quotedId(ID)} finished with status ${goQuote(Status)}${why}`);
       return Status === 'complete' ? 0 : NOT_ALL_PLACED;
     } else {
-      this.#headline(
+      this.#writeHeadline(
         `Evaluation ${this.#quotedId(ID)} finished with status ${goQuote(Status)} but failed to place all allocations:`,
       );
     }
@@ -141,7 +141,7 @@ export class EvalMonitor {
     const next = await this.#client.get('/v1/evaluation/{id}', { id: NextEval, ...this.#query });
     const until = timeMs(next.WaitUntil);
     const pauseMs = Math.max(0, until === undefined ? (next.Wait ?? Wait) / NS_PER_MS : until - Date.now());
-    this.#headline(`Monitoring next evaluation ${this.#quotedId(NextEval)} in ${formatSpan(pauseMs)}`);
+    this.#writeHeadline(`Monitoring next evaluation ${this.#quotedId(NextEval)} in ${formatSpan(pauseMs)}`);
     // Longer delays overflow Node's timers.
     await wait(Math.min(pauseMs, 2 ** 31 - 1), undefined, { signal });
     return NextEval;
@@ -161,11 +161,11 @@ export class EvalMonitor {
     return goQuote(displayId(id, this.#isVerbose));
   }
 
-  #headline(text: string): void {
+  #writeHeadline(text: string): void {
     this.#io.writeOut(`==> ${now()}: ${oneLine(text)}\n`);
   }
 
-  #line(text: string): void {
+  #writeLine(text: string): void {
     this.#io.writeOut(`    ${now()}: ${oneLine(text)}\n`);
   }
 }

@@ -2,7 +2,7 @@ import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
 import { orNone, displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatTime, timeMs } from '../format/time.js';
@@ -31,7 +31,7 @@ export const evalStatus = defineCommand({
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <evaluation>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isVerbose = flags.verbose === true;
     const found = await withErrorPrefix('Error querying evaluation: ', () =>
       requireById(prefix, {

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { oneLine } from '../format/control-characters.js';
 import type { CommandEntry } from '../shared/command-group.js';
 import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, clientOf, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 
 /** Exit code of a command that ended with an error after an interrupt, as in shells. */
@@ -44,7 +44,7 @@ async function run(command: CliCommand, { flags, args, io }: Parameters<Command[
       return io.input();
     },
     get client() {
-      return (client ??= clientOf({ flags, io }));
+      return (client ??= createCommandClient({ flags, io }));
     },
     get signal() {
       stopListening ??= io.onInterrupt(() => {

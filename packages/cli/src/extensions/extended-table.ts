@@ -20,14 +20,14 @@ const PROGRAM = 'this program';
  * does not affect the rest.
  * @param paths - the value of `STEPPE_EXTENSIONS`
  */
-export async function extendedTable(
+export async function extendTable(
   own: readonly CliCommand[],
   paths: string,
 ): Promise<{ readonly table: CommandTable; readonly problems: readonly string[] }> {
   const problems: string[] = [];
   const offered = own.map((command) => ({ command, origin: PROGRAM }));
   for (const path of new Set(paths.split(delimiter).filter((each) => each !== ''))) {
-    for (const source of await sourcesAt(path, problems)) offered.push(...(await commandsOf(source, problems)));
+    for (const source of await loadSources(path, problems)) offered.push(...(await loadContributed(source, problems)));
   }
   const accepted = new Map<string, Contributed>();
   for (const { command, origin } of offered) {
@@ -45,7 +45,7 @@ export async function extendedTable(
   return { table: new CommandTable(entries, new Map(all.flatMap(groupSynopsisOf))), problems };
 }
 
-async function sourcesAt(path: string, problems: string[]): Promise<readonly ExtensionSource[]> {
+async function loadSources(path: string, problems: string[]): Promise<readonly ExtensionSource[]> {
   try {
     return (await import('./extension-sources.js')).extensionSources(path);
   } catch (error) {
@@ -54,7 +54,7 @@ async function sourcesAt(path: string, problems: string[]): Promise<readonly Ext
   }
 }
 
-async function commandsOf(source: ExtensionSource, problems: string[]): Promise<readonly Contributed[]> {
+async function loadContributed(source: ExtensionSource, problems: string[]): Promise<readonly Contributed[]> {
   const origin = `extension "${source.name}"`;
   try {
     // On demand, because a program with only its own commands may not have the container installed.

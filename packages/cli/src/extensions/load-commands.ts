@@ -3,7 +3,7 @@ import type { ExtensionSource } from '@steppe/extension/internal';
 import { loadExtensions } from '@steppe/extension/internal';
 import { SystemClock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
-import { boundCommands } from '../di/bound-commands.js';
+import { resolveBoundCommands } from '../di/bound-commands.js';
 
 /** For async modules and factories, which run after the extension has loaded. */
 const TIMEOUT_S = 10;
@@ -13,6 +13,6 @@ export async function loadCommands(source: ExtensionSource): Promise<readonly Cl
   const loaded = await loadExtensions([source], { runsIn: 'cli', roles: { server: false, client: false } });
   const reason = (): Error => new Error(`its commands were not ready within ${TIMEOUT_S}s`);
   return raceDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_S * 1_000, reason }, () =>
-    boundCommands({ modules: loaded.flatMap(({ modules }) => modules) }),
+    resolveBoundCommands({ modules: loaded.flatMap(({ modules }) => modules) }),
   );
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { CliCommand } from '@steppe/extension';
 import { defineCommand } from '@steppe/extension';
-import { steppeCandidates } from '../completion/steppe-candidates.js';
+import { findSteppeCandidates } from '../completion/steppe-candidates.js';
 import { runCli } from '../dispatch/main-command.js';
 import { runInMemory } from '../testing/scripted-agent.js';
 
@@ -127,5 +127,5 @@ test.each([
   [['acme', 'greet'], '-ti', ['-times']],
   [['acme', 'greet'], '-tone=', ['-tone=warm']],
 ])('shells complete %j %j', async (words, word, candidates) => {
-  expect(await steppeCandidates({ words, word }, { environment: {} }, [greet])).toEqual(candidates);
+  expect(await findSteppeCandidates({ words, word }, { environment: {} }, [greet])).toEqual(candidates);
 });

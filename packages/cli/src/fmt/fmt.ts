@@ -34,7 +34,7 @@ export const fmt = defineCommand({
       io.writeError(`${path}: ${problem}\n`);
     };
     for (const path of args.length === 0 ? ['.'] : args) {
-      for (const file of filesOf(path, { isRecursive: flags.recursive === true, onError })) {
+      for (const file of expandPath(path, { isRecursive: flags.recursive === true, onError })) {
         isClean = formatFile(file, flags, io) && isClean;
       }
     }
@@ -83,9 +83,9 @@ interface SearchOptions {
 }
 
 /** The file itself, or the files of a directory, sorted by name. */
-function filesOf(path: string, finding: SearchOptions): readonly string[] {
+function expandPath(path: string, finding: SearchOptions): readonly string[] {
   try {
-    if (statSync(path).isDirectory()) return filesIn(path, finding);
+    if (statSync(path).isDirectory()) return listFiles(path, finding);
     if (isHclFile(path)) return [path];
     finding.onError(path, 'only .nomad and .hcl files can be formatted');
   } catch (error) {
@@ -94,13 +94,13 @@ function filesOf(path: string, finding: SearchOptions): readonly string[] {
   return [];
 }
 
-function filesIn(directory: string, finding: SearchOptions): readonly string[] {
+function listFiles(directory: string, finding: SearchOptions): readonly string[] {
   return readdirSync(directory, { withFileTypes: true })
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const inner = directory === '.' ? entry.name : join(directory, entry.name);
       // Files in here are named after branches, and may end in .hcl without being HCL.
-      if (entry.isDirectory()) return finding.isRecursive && entry.name !== '.git' ? filesOf(inner, finding) : [];
+      if (entry.isDirectory()) return finding.isRecursive && entry.name !== '.git' ? expandPath(inner, finding) : [];
       return isHclFile(entry.name) && isFile(inner) ? [inner] : [];
     });
 }

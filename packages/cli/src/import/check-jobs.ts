@@ -25,7 +25,7 @@ export interface JobCheck {
 export async function checkJobs(nomad: NomadReader): Promise<readonly JobCheck[]> {
   const checks: JobCheck[] = [];
   const found = readAhead(listJobs(nomad), async ({ Namespace, ID, Type, Status, ParentID }) => {
-    const support = ParentID === '' ? await supportOf(nomad, { namespace: Namespace, id: ID }) : undefined;
+    const support = ParentID === '' ? await checkSupport(nomad, { namespace: Namespace, id: ID }) : undefined;
     if (support === undefined) return [];
     const { failures: Failures, ignored: Ignored, needs: Needs } = support;
     return [{ Namespace, ID, Type, Status, Runs: Failures.length === 0, Failures, Ignored, Needs }];
@@ -34,7 +34,7 @@ export async function checkJobs(nomad: NomadReader): Promise<readonly JobCheck[]
   return checks;
 }
 
-async function supportOf(nomad: NomadReader, key: JobKey): Promise<JobSupport | undefined> {
+async function checkSupport(nomad: NomadReader, key: JobKey): Promise<JobSupport | undefined> {
   try {
     const job = await readJob(nomad, key);
     return job && jobSupport(job);

@@ -45,7 +45,7 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
   const findings: (ImportResult & { readonly name: string })[] = [];
   const seen = new Set<string>();
   let done = 0;
-  for await (const batch of inBatches(readAhead(source.list(nomad), readItem))) {
+  for await (const batch of splitIntoBatches(readAhead(source.list(nomad), readItem))) {
     const results = await send(source, batch, options);
     for (const [at, result] of results.entries()) {
       counts[result.Outcome] += 1;
@@ -72,7 +72,7 @@ async function readItem({ name, key = name, read }: SourceItem): Promise<ReadIte
 }
 
 /** An item that is unreadable or large forms its own batch, so that its failure affects no other. */
-async function* inBatches(items: AsyncIterable<ReadItem>): AsyncGenerator<readonly ReadItem[], undefined> {
+async function* splitIntoBatches(items: AsyncIterable<ReadItem>): AsyncGenerator<readonly ReadItem[], undefined> {
   let batch: ReadItem[] = [];
   let bytes = 0;
   for await (const item of items) {

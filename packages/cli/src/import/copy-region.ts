@@ -27,12 +27,12 @@ const ALL = { namespace: '*' } as const;
 export async function copyRegion({ io, ...peers }: RegionCopy): Promise<boolean> {
   const { nomad, steppe } = peers;
   const hasAcls = await checkNomad(nomad);
-  await heldJobs(steppe);
+  await countHeldJobs(steppe);
   io.writeOut(`Importing from Nomad at ${nomad.address} into Steppe at ${steppe.address}\n\n`);
   const reports: KindReport[] = [];
   try {
     for (const source of SOURCE_KINDS.filter(({ needsAcls }) => hasAcls || needsAcls !== true)) {
-      const report = await unlessInterrupted(
+      const report = await runUnlessInterrupted(
         io,
         copyKind(source, { ...peers, onProgress: progress(source.title, io) }),
       );
@@ -44,8 +44,8 @@ export async function copyRegion({ io, ...peers }: RegionCopy): Promise<boolean>
       cause: error,
     });
   }
-  const missing = [...missingLines(reports), ...(await unsupportedObjects(nomad))];
-  const held = await heldJobs(steppe);
+  const missing = [...missingLines(reports), ...(await findUnsupportedObjects(nomad))];
+  const held = await countHeldJobs(steppe);
   if (held > 0) {
     const count = held === 1 ? '1 job is' : `${held} jobs are`;
     io.writeOut(`\n${count} held. "steppe import status" lists held jobs, and "steppe import release" starts them.\n`);
@@ -73,7 +73,7 @@ async function checkNomad(nomad: NomadReader): Promise<boolean> {
 }
 
 /** Also proves that the destination is Steppe, before it gets any secret. @returns their number */
-async function heldJobs({ address, client }: Connection): Promise<number> {
+async function countHeldJobs({ address, client }: Connection): Promise<number> {
   try {
     const held = await withDeadline({ clock: new SystemClock(), timeoutMs: PROBE_MS }, (signal) =>
       client.get('/v1/operator/import/held', ALL, { signal }),
@@ -90,7 +90,7 @@ async function heldJobs({ address, client }: Connection): Promise<number> {
 }
 
 /** A pending write needs no cleanup, because the next import completes it. */
-function unlessInterrupted<T>(io: CliIo, work: Promise<T>): Promise<T> {
+function runUnlessInterrupted<T>(io: CliIo, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const stopListening = io.onInterrupt(() => reject(new Error('Interrupted.')));
     void work.then(resolve, reject).finally(stopListening);
@@ -107,7 +107,7 @@ function progress(title: string, io: CliIo): (count: number) => void {
 }
 
 /** Objects that Steppe does not support. */
-async function unsupportedObjects(nomad: NomadReader): Promise<readonly string[]> {
+async function findUnsupportedObjects(nomad: NomadReader): Promise<readonly string[]> {
   const lines: string[] = [];
   const query = { ...ALL, type: 'csi' } as const;
   for await (const volume of nomad.each((api, page, options) =>

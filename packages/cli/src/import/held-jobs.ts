@@ -3,7 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { DEFAULT_NAMESPACE, goQuote } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { inOneLine, section } from './import-report.js';
@@ -21,7 +21,7 @@ const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
     }),
   );
 
-const heldJobs = (client: ApiClient, namespace: string): Promise<readonly HeldJob[]> =>
+const fetchHeldJobs = (client: ApiClient, namespace: string): Promise<readonly HeldJob[]> =>
   send('listing held jobs', () => client.get('/v1/operator/import/held', { namespace }));
 
 /** Such a job may have finished on Nomad since its import. */
@@ -35,7 +35,7 @@ export const importStatus = defineCommand({
   takes: '',
   help: 'Lists the imported jobs that are held, in all namespaces unless one is given.',
   run: async ({ flags, io }) => {
-    const jobs = await heldJobs(clientOf({ flags, io }), connectionOf({ flags, io }).namespace || '*');
+    const jobs = await fetchHeldJobs(createCommandClient({ flags, io }), connectionOf({ flags, io }).namespace || '*');
     const rows = jobs.map((job) => [
       job.Namespace,
       job.ID,
@@ -59,7 +59,7 @@ export const importRelease = defineCommand({
   run: async ({ flags, args, io }) => {
     const isAll = flags.all === true;
     if (isAll === args.length > 0) throw new UsageError('This command takes either job IDs or -all');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const namespace = connectionOf({ flags, io }).namespace || DEFAULT_NAMESPACE;
     if (!isAll) {
       if (namespace === '*') throw new UsageError('-namespace=* needs -all');
@@ -69,7 +69,7 @@ export const importRelease = defineCommand({
         io,
       );
     }
-    const held = await heldJobs(client, namespace);
+    const held = await fetchHeldJobs(client, namespace);
     if (held.length === 0) {
       if (namespace !== '*') await send('reading namespace', () => requireNamespace(client, namespace));
       io.writeOut(`No held jobs in ${namespace === '*' ? 'any namespace' : `namespace ${goQuote(namespace)}`}\n`);

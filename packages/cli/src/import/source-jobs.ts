@@ -22,7 +22,7 @@ export async function readJob(nomad: NomadReader, key: JobKey): Promise<Job | un
 }
 
 /** Only the job itself has its current status, so it is read after its versions, and must match one of them. */
-export async function jobWithHistory(nomad: NomadReader, key: JobKey): Promise<object | undefined> {
+export async function fetchJobWithHistory(nomad: NomadReader, key: JobKey): Promise<object | undefined> {
   for (let reads = 0; reads < MAX_JOB_READS; reads += 1) {
     const history = await nomad.find((api, options) => api.get('/v1/job/{id}/versions', { ...key }, options));
     const versions = history?.Versions ?? [];

@@ -1,7 +1,7 @@
 import type { ImportRequest } from '@steppe/api';
 import { BUILT_IN_NODE_POOLS } from '@steppe/domain';
 import type { NomadReader } from './nomad-reader.js';
-import { jobWithHistory, listJobs } from './source-jobs.js';
+import { fetchJobWithHistory, listJobs } from './source-jobs.js';
 
 /** An object in one of Nomad's lists. */
 export interface SourceItem {
@@ -152,7 +152,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'job',
     async *list(nomad) {
       for await (const { Namespace: namespace, ID: id } of listJobs(nomad)) {
-        yield { name: `${namespace}/${id}`, read: () => jobWithHistory(nomad, { namespace, id }) };
+        yield { name: `${namespace}/${id}`, read: () => fetchJobWithHistory(nomad, { namespace, id }) };
       }
     },
   },

@@ -1,8 +1,8 @@
 import type { JobAction } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
-import { allocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
+import { findAllocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
@@ -22,12 +22,12 @@ export const action = defineCommand({
     const [name] = args;
     if (name === undefined) throw new UsageError('This command takes one argument: <action>');
     if (flags.job === undefined) throw new UsageError('A job is required: -job=<job>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, flags.job);
     const all = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}/actions', job));
     const { group, task } = choose(all ?? [], { name, job: job.id, ...flags });
     const alloc = await (flags.alloc === undefined
-      ? allocOfJob(client, job.id, group)
+      ? findAllocOfJob(client, job.id, group)
       : findAlloc(client, flags.alloc));
     const request = { ...job, action: name, allocID: alloc.ID, group, task };
     return withErrorPrefix('failed to run action: ', () =>

@@ -38,7 +38,7 @@ export function nextLaunchText(job: Job, nowMs: number): string | undefined {
 }
 
 /** The direct children of a periodic or parameterized job. */
-export async function childJobs(client: ApiClient, job: Job): Promise<readonly JobListStub[]> {
+export async function fetchChildJobs(client: ApiClient, job: Job): Promise<readonly JobListStub[]> {
   const prefix = `${job.ID}/${isParameterized(job) ? 'dispatch' : 'periodic'}-`;
   const jobs = await client.get('/v1/jobs', { prefix, namespace: job.Namespace });
   // The prefix also matches grandchildren.

@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireJobId, findJob } from './job-lookup.js';
@@ -17,7 +17,7 @@ export const jobAllocs = defineCommand({
   takes: '<job>',
   help: 'Lists the allocations of a job.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     const allocs = await withErrorPrefix('Error retrieving allocations: ', () =>
       client.get('/v1/job/{id}/allocations', { ...job, all: flags.all === true }),

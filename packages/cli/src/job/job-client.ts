@@ -3,7 +3,7 @@ import type { JobDocument } from '@steppe/domain';
 import type { FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CLIENT_FLAGS } from '../shared/command.js';
-import { clientOf } from '../shared/command.js';
+import { createCommandClient } from '../shared/command.js';
 
 interface ConnectionSource<Flags extends FlagValues<typeof CLIENT_FLAGS> = FlagValues<typeof CLIENT_FLAGS>> {
   readonly flags: Flags;
@@ -18,11 +18,11 @@ export const scopeOfJob = <Flags extends FlagValues<typeof CLIENT_FLAGS>>(
 
 /** API client for the region and namespace of a job, or those of the flags and the environment if the job names none. */
 export const clientForJob = (job: JobDocument, connecting: ConnectionSource): ApiClient =>
-  clientOf(scopeOfJob(job, connecting));
+  createCommandClient(scopeOfJob(job, connecting));
 
 /** Like {@link clientForJob}, but uses only the region of the job. */
 export const clientForRegion = ({ Region }: JobDocument, connecting: ConnectionSource): ApiClient =>
-  clientOf(choosing({ region: Region }, connecting));
+  createCommandClient(choosing({ region: Region }, connecting));
 
 function choosing<Flags extends FlagValues<typeof CLIENT_FLAGS>>(
   named: JobDocument,

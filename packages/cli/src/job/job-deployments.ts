@@ -1,6 +1,6 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
@@ -20,7 +20,7 @@ export const jobDeployments = defineCommand({
   takes: '<job>',
   help: 'Lists the deployments of a job, newest first, or shows the latest one.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     const isVerbose = flags.verbose === true;
     if (flags.latest === true) {

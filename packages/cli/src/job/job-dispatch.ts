@@ -4,11 +4,11 @@ import type { FlagTable } from '@steppe/config';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
-import { endedJobFailureSection } from './job-failures.js';
+import { buildEndedJobFailureSection } from './job-failures.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -43,7 +43,7 @@ export const jobDispatch = defineCommand({
     if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<file, or ->]');
     const meta = metaOf(flags.meta ?? []);
     const payload = file === undefined ? undefined : await readBytes(file, io);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, id, {
       what: 'parameterized job',
       matches: ({ ParameterizedJob }) => ParameterizedJob,
@@ -75,7 +75,7 @@ export const jobDispatch = defineCommand({
     if (flags.wait !== true) return code;
     const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, dispatched, signal));
     if (hasSucceeded === false) {
-      const failures = await endedJobFailureSection(client, dispatched, { isVerbose: flags.verbose === true });
+      const failures = await buildEndedJobFailureSection(client, dispatched, { isVerbose: flags.verbose === true });
       if (failures !== '') io.writeError(`\n${failures}\n`);
     }
     return hasSucceeded === undefined ? 1 : hasSucceeded ? 0 : FAILED;

@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireJobId, findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -20,7 +20,7 @@ export const jobEval = defineCommand({
   takes: '<job>',
   help: 'Forces an evaluation of a job.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     const written = await withErrorPrefix('Error evaluating job: ', () =>
       client.put('/v1/job/{id}/evaluate', job, {

@@ -3,7 +3,7 @@ import { RECOVERY_MS } from '@steppe/domain/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import type { ListedAlloc } from '../alloc/causes/failure.js';
 import { causeOf, failuresOf } from '../alloc/causes/failure.js';
-import { failureSection, failureTexts } from '../alloc/causes/failure-text.js';
+import { buildFailureSection, buildFailureTexts } from '../alloc/causes/failure-text.js';
 import { allocsOfVersion, unreadableAllocs } from '../deployment/deployment-failures.js';
 import { displayId } from '../format/cells.js';
 import { oneLine } from '../format/control-characters.js';
@@ -31,7 +31,7 @@ const RECENT_CHILDREN = 20;
 const MAX_CHILDREN = 3;
 
 /** Sections about a release that was reverted, and about the allocations that fail now. Never rejects. */
-export async function jobFailureSections(
+export async function buildJobFailureSections(
   client: ApiClient,
   state: JobState,
   options: DisplayOptions,
@@ -41,11 +41,11 @@ export async function jobFailureSections(
   const hasFailed = deployment?.Status === 'failed' && deployment.JobVersion === job.Version;
   const ofDeployment = hasFailed ? allocs.filter(({ JobVersion }) => JobVersion === job.Version) : [];
   const relevant = new Set([...ofDeployment, ...currentAllocs(job, allocs, options.nowMs)]);
-  const reverted = await revertedDeployment(client, state, options.nowMs);
+  const reverted = await findRevertedDeployment(client, state, options.nowMs);
   const current = [...relevant].filter(({ JobVersion }) => JobVersion !== reverted?.JobVersion);
   const sections = await Promise.all([
     reverted === undefined ? '' : releaseSection(client, reverted, allocs, options),
-    failureSection(client, failuresOf(current, options.nowMs), options),
+    buildFailureSection(client, failuresOf(current, options.nowMs), options),
   ]);
   return sections.filter((text) => text !== '');
 }
@@ -79,7 +79,7 @@ const isUnproven = (alloc: AllocationListStub, nowMs: number): boolean =>
   causeOf(alloc, nowMs) === undefined;
 
 /** The failed deployment whose revert created the current version, if there is one. */
-async function revertedDeployment(
+async function findRevertedDeployment(
   client: ApiClient,
   { job, allocs, evals, deployment }: JobState,
   nowMs: number,
@@ -108,12 +108,12 @@ async function releaseSection(
 ): Promise<string> {
   const failures = failuresOf(allocsOfVersion(allocs, JobVersion), options.nowMs);
   const summary = `Version ${JobVersion} failed in deployment ${displayId(ID, options.isVerbose)}: ${oneLine(StatusDescription)}`;
-  const causes = failures.length === 0 ? [] : [await failureTexts(client, failures, options)];
+  const causes = failures.length === 0 ? [] : [await buildFailureTexts(client, failures, options)];
   return section('Last Release Failed', [summary, ...causes].join('\n'));
 }
 
 /** The section about the failures of the latest children of a periodic or parameterized job; empty if there are none. Never rejects. */
-export async function childFailureSection(
+export async function buildChildFailureSection(
   client: ApiClient,
   parent: Job,
   launched: readonly JobListStub[],
@@ -134,21 +134,21 @@ export async function childFailureSection(
         return currentAllocs(child, own, options.nowMs);
       }),
     );
-    return await failureSection(client, failuresOf(allocs.flat(), options.nowMs), options);
+    return await buildFailureSection(client, failuresOf(allocs.flat(), options.nowMs), options);
   } catch (error) {
     return unreadableAllocs(error);
   }
 }
 
 /** The section about all failures of a job that has ended; empty if there are none. Never rejects. */
-export const endedJobFailureSection = (
+export const buildEndedJobFailureSection = (
   client: ApiClient,
   job: JobKey,
   options: Pick<DisplayOptions, 'isVerbose'>,
 ): Promise<string> =>
   client
     .get('/v1/job/{id}/allocations', job)
-    .then((allocs) => failureSection(client, failuresOf(allocs, Date.now()), options), unreadableAllocs);
+    .then((allocs) => buildFailureSection(client, failuresOf(allocs, Date.now()), options), unreadableAllocs);
 
 /** Allocations whose tasks wait for a restart or for data count as starting. */
 const isTroubled = ({ JobSummary }: Partial<Pick<JobListStub, 'JobSummary'>>): boolean =>

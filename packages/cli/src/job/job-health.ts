@@ -7,7 +7,7 @@ const NEEDS_ATTENTION = ['degraded', 'failing', 'blocked'];
 const MAX_LISTED = 20;
 
 /** The health of a job with its reason; `undefined` if the agent cannot tell, as Nomad and earlier releases cannot. */
-export async function healthText(
+export async function fetchHealthText(
   client: ApiClient,
   job: { readonly id: string; readonly namespace?: string },
 ): Promise<string | undefined> {
@@ -19,7 +19,7 @@ export async function healthText(
 }
 
 /** A section to follow the list of jobs; empty if no job needs attention, or if the agent cannot tell. */
-export async function attentionSection(
+export async function buildAttentionSection(
   client: ApiClient,
   { withNamespace }: { readonly withNamespace: boolean },
 ): Promise<string> {

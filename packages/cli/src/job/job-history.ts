@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/api';
 import { diffJobs, encodeJson, errorMessage, goQuote, JOB_WIRE } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { formatJobDiff } from './job-diff.js';
@@ -27,7 +27,7 @@ export const jobHistory = defineCommand({
     if (flags.p !== true && (flags['diff-version'] ?? flags['diff-tag']) !== undefined) {
       throw new UsageError('-diff-tag and -diff-version can only be used with -p');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const versions = await jobVersions(client, await findJob(client, requireJobId(args)));
     const chosen = versions.filter(({ Version }) => flags.version === undefined || Version === flags.version);
     if (chosen.length === 0) throw new Error(`Job version ${flags.version} not found`);

@@ -3,7 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import { writeFileSync } from 'node:fs';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { exampleJob } from './job-examples.js';
 
 const DEFAULT_FILE = 'example.nomad.hcl';
@@ -26,14 +26,14 @@ export const jobInit = defineCommand({
   run: async ({ flags, args, io }) => {
     const [file = DEFAULT_FILE] = args;
     if (flags['list-templates'] === true) {
-      const names = await templateNames(clientOf({ flags, io }));
+      const names = await fetchTemplateNames(createCommandClient({ flags, io }));
       io.writeOut(`Use steppe job init -template=<template> with any of the following:\n  ${names.join('\n  ')}\n`);
       return 0;
     }
     const text =
       flags.template === undefined
         ? exampleJob({ isShort: flags.short === true, hasConnect: flags.connect === true })
-        : await templateOf(clientOf({ flags, io }), flags.template);
+        : await fetchTemplate(createCommandClient({ flags, io }), flags.template);
     writeNew(file, text);
     io.writeOut(`Example job file written to ${file}\n`);
     return 0;
@@ -50,7 +50,7 @@ function writeNew(file: string, text: string): void {
   }
 }
 
-async function templateNames(client: ApiClient): Promise<readonly string[]> {
+async function fetchTemplateNames(client: ApiClient): Promise<readonly string[]> {
   const found = await orNotFound('Error retrieving job templates from the server: ', () =>
     client.get('/v1/vars', { prefix: TEMPLATES }),
   );
@@ -59,7 +59,7 @@ async function templateNames(client: ApiClient): Promise<readonly string[]> {
   return names;
 }
 
-async function templateOf(client: ApiClient, name: string): Promise<string> {
+async function fetchTemplate(client: ApiClient, name: string): Promise<string> {
   const variable = await orNotFound('Error retrieving the job template: ', () =>
     client.get('/v1/var/{path}', { path: `${TEMPLATES}${name}` }),
   );

@@ -3,7 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { encodeJson, goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
@@ -28,15 +28,15 @@ export const jobInspect = defineCommand({
   help: 'Prints a job as JSON, in an object with the key "Job" unless -json is given. "steppe job run" accepts both forms.',
   run: async ({ flags, args, io }) => {
     requireOneFormat(flags);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const found = await findJob(client, requireJobId(args));
     if (flags.hcl !== true) {
-      const job = await withErrorPrefix('Error inspecting job: ', () => jobOf(client, found, flags.version));
+      const job = await withErrorPrefix('Error inspecting job: ', () => fetchJob(client, found, flags.version));
       io.writeOut(formatted(flags, job) ?? encodeJson({ Job: job }, { pretty: true }));
       return 0;
     }
     const submission = await withErrorPrefix('Error inspecting job: ', () =>
-      submissionOf(client, found, flags.version),
+      fetchSubmission(client, found, flags.version),
     );
     writeValue(io, submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
     if (flags['with-vars'] === true) io.writeError(`\n${howToRegister(submission, found, flags.version)}\n`);
@@ -50,7 +50,7 @@ function requireOneFormat({ hcl, json, t, 'with-vars': withVariables }: FlagValu
   if (hcl !== true && withVariables === true) throw new UsageError('can only use -with-vars with -hcl');
 }
 
-async function jobOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<Job> {
+async function fetchJob(client: ApiClient, found: JobKey, version: number | undefined): Promise<Job> {
   if (version === undefined) return await client.get('/v1/job/{id}', found);
   const { Versions } = await client.get('/v1/job/{id}/versions', found);
   const job = Versions.find(({ Version }) => Version === version);
@@ -58,8 +58,8 @@ async function jobOf(client: ApiClient, found: JobKey, version: number | undefin
   throw new Error(`job ${goQuote(found.id)} with version ${version} couldn't be found`);
 }
 
-async function submissionOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<JobSubmission> {
-  const { Version } = await jobOf(client, found, version);
+async function fetchSubmission(client: ApiClient, found: JobKey, version: number | undefined): Promise<JobSubmission> {
+  const { Version } = await fetchJob(client, found, version);
   try {
     const query = { ...found, version: Version };
     return await client.get('/v1/job/{id}/submission', query);

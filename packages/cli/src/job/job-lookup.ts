@@ -32,7 +32,7 @@ export async function findJob(
   id: string,
   { what, matches }: Selection = { what: 'job', matches: () => true },
 ): Promise<JobKey> {
-  const all = await candidates(client, id).catch((error: unknown) => {
+  const all = await fetchCandidates(client, id).catch((error: unknown) => {
     throw new Error(`Error querying job prefix ${goQuote(id)}: ${errorMessage(error)}`, { cause: error });
   });
   const jobs = all.filter(matches);
@@ -46,7 +46,7 @@ export async function findJob(
   return { id: job.ID, namespace: job.Namespace };
 }
 
-async function candidates(client: ApiClient, prefix: string): Promise<readonly JobRow[]> {
+async function fetchCandidates(client: ApiClient, prefix: string): Promise<readonly JobRow[]> {
   try {
     return await client.get('/v1/jobs', { prefix, per_page: 20 });
   } catch (error) {

@@ -1,4 +1,4 @@
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireJobId, findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -8,7 +8,7 @@ export const jobPeriodicForce = defineCommand({
   takes: '<job>',
   help: 'Launches a periodic job now, even if an earlier launch is still running.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args), {
       what: 'periodic job',
       matches: ({ Periodic }) => Periodic,

@@ -1,5 +1,5 @@
 import { goQuote } from '@steppe/domain';
-import { clientOf, defineCommand } from '../shared/command.js';
+import { createCommandClient, defineCommand } from '../shared/command.js';
 import { promote, PROMOTION_FLAGS } from '../deployment/deployment-change.js';
 import { latestDeployment } from './job-deployments.js';
 import { requireJobId, findJob } from './job-lookup.js';
@@ -10,7 +10,7 @@ export const jobPromote = defineCommand({
   takes: '<job>',
   help: 'Promotes the canaries of a job’s latest deployment, so that the other allocations are updated too.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     const deployment = await latestDeployment(client, job);
     if (deployment === null) throw new Error(`Job ${goQuote(job.id)} has no deployment to promote`);

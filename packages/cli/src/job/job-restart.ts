@@ -3,7 +3,7 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatTime } from '../format/time.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
@@ -27,7 +27,7 @@ export const jobRestart = defineCommand({
     const id = requireJobId(args);
     const options = restartOptions(flags, io);
     const isVerbose = flags.verbose === true;
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
     const [{ Type }, all] = await withErrorPrefix('Error querying job: ', () =>
       Promise.all([client.get('/v1/job/{id}', job), client.get('/v1/job/{id}/allocations', { ...job, all: true })]),

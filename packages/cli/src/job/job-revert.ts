@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
@@ -16,9 +16,9 @@ export const jobRevert = defineCommand({
     if (id === undefined || wanted === undefined) {
       throw new UsageError('This command takes two arguments: <job> <version or tag>');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
-    const version = /^\d+$/.test(wanted) ? Number(wanted) : await versionWithTag(client, job, wanted);
+    const version = /^\d+$/.test(wanted) ? Number(wanted) : await findVersionWithTag(client, job, wanted);
     const written = await withErrorPrefix('Error retrieving job versions: ', () =>
       client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
     );
@@ -27,7 +27,7 @@ export const jobRevert = defineCommand({
   },
 });
 
-async function versionWithTag(client: ApiClient, job: JobKey, tag: string): Promise<number> {
+async function findVersionWithTag(client: ApiClient, job: JobKey, tag: string): Promise<number> {
   const versions = await jobVersions(client, job);
   const tagged = versions.find(({ VersionTag }) => VersionTag?.Name === tag);
   if (tagged !== undefined) return tagged.Version;

@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote, parseGoInt } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
@@ -24,9 +24,9 @@ export const jobScale = defineCommand({
       throw new UsageError('This command takes two or three arguments: <job> [<group>] <count>');
     }
     const count = countOf(third ?? second);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
-    const group = third === undefined ? await onlyGroup(client, job) : second;
+    const group = third === undefined ? await findOnlyGroup(client, job) : second;
     const written = await withErrorPrefix('Error submitting scaling request: ', () =>
       client.put('/v1/job/{id}/scale', job, {
         Count: count,
@@ -54,7 +54,7 @@ function countOf(text: string): number {
   return Number(count);
 }
 
-async function onlyGroup(client: ApiClient, job: JobKey): Promise<string> {
+async function findOnlyGroup(client: ApiClient, job: JobKey): Promise<string> {
   const { TaskGroups } = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', job));
   const names = (TaskGroups ?? []).map(({ Name }) => Name);
   if (names.length === 1 && names[0] !== undefined) return names[0];

@@ -1,7 +1,7 @@
 import type { ScalingEvent } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -23,7 +23,7 @@ export const jobScalingEvents = defineCommand({
   takes: '<job>',
   help: 'Lists the last 20 scaling events of each group of a job, newest first.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     const { TaskGroups } = await withErrorPrefix('Error listing scaling events: ', () =>
       client.get('/v1/job/{id}/scale', job),

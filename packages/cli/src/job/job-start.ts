@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { withNextLaunch } from './child-jobs.js';
 import type { JobKey } from './job-lookup.js';
@@ -13,14 +13,14 @@ export const jobStart = defineCommand({
   takes: '<job>',
   help: 'Starts the latest version of a stopped job.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const found = await findJob(client, requireJobId(args));
     const job = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', found));
     if (!job.Stop) throw new Error(`Job ${goQuote(found.id)} has not been stopped`);
     const written = await withErrorPrefix('Error starting job: ', async () => {
       const request = {
         Job: { ...job, Stop: false },
-        Submission: await submissionOf(client, found, job.Version),
+        Submission: await fetchSubmission(client, found, job.Version),
         // Guards against concurrent changes.
         EnforceIndex: true,
         JobModifyIndex: job.JobModifyIndex,
@@ -39,7 +39,7 @@ export const jobStart = defineCommand({
 });
 
 /** The file from which a version was registered; `null` if the servers do not have it. */
-async function submissionOf(client: ApiClient, job: JobKey, version: number) {
+async function fetchSubmission(client: ApiClient, job: JobKey, version: number) {
   try {
     return await client.get('/v1/job/{id}/submission', { ...job, version });
   } catch (error) {

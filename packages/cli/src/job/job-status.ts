@@ -1,13 +1,13 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
-import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
-import { childFailureSection, jobFailureSections } from './job-failures.js';
+import { isParent, parentJobDetails, fetchChildJobs } from './child-jobs.js';
+import { buildChildFailureSection, buildJobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
-import { attentionSection, healthText } from './job-health.js';
+import { buildAttentionSection, fetchHealthText } from './job-health.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -29,7 +29,7 @@ export const jobStatus = defineCommand({
   help: 'Lists the jobs of a namespace, or shows the state of one job.',
   run: async ({ flags, args, io }) => {
     const [id] = args;
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     await (id === undefined ? list(client, flags, io) : show(client, id, flags, io));
     return 0;
   },
@@ -42,7 +42,7 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
   io.writeOut(formatted(flags, jobs) ?? table);
   // Scripts parse the columns of the list, so only people get more.
   if (io.isTerminal && flags.json !== true && flags.t === undefined) {
-    io.writeOut(await attentionSection(client, { withNamespace: flags.namespace === '*' }));
+    io.writeOut(await buildAttentionSection(client, { withNamespace: flags.namespace === '*' }));
   }
   await openUiIfRequested({ flags, io }, 'jobs');
 }
@@ -63,7 +63,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     read(client.get('/v1/job/{id}/allocations', { ...found, all: flags['all-allocs'] === true })),
     read(client.get('/v1/job/{id}/evaluations', found)),
     read(client.get('/v1/job/{id}/deployment', found)),
-    isParent(job) ? withErrorPrefix('Error querying jobs: ', () => childJobs(client, job)) : [],
+    isParent(job) ? withErrorPrefix('Error querying jobs: ', () => fetchChildJobs(client, job)) : [],
   ]);
   const other = formatted(flags, {
     ...job,
@@ -79,7 +79,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
   const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };
   const state = { job, summary, allocs, evals, deployment };
   const details = isParent(job)
-    ? parentJobDetails(job, summary, launched, await childFailureSection(client, job, launched, shown))
-    : jobDetails({ ...state, failures: await jobFailureSections(client, state, shown) }, shown);
-  io.writeOut(`${jobBasics(job, nowMs, await healthText(client, found))}\n\n${details}\n`);
+    ? parentJobDetails(job, summary, launched, await buildChildFailureSection(client, job, launched, shown))
+    : jobDetails({ ...state, failures: await buildJobFailureSections(client, state, shown) }, shown);
+  io.writeOut(`${jobBasics(job, nowMs, await fetchHealthText(client, found))}\n\n${details}\n`);
 }

@@ -2,8 +2,8 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { confirmed } from '../shared/confirm.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -25,7 +25,7 @@ export const jobStop = defineCommand({
   help: 'Stops jobs and their allocations. Stopped jobs remain registered unless they are purged.',
   run: async ({ flags, args, io }) => {
     if (args.length === 0) throw new UsageError('This command takes at least one argument: <job>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     let code = 0;
     for (const id of args) code = Math.max(code, await stop(client, id, flags, io));
     return code;
@@ -35,7 +35,7 @@ export const jobStop = defineCommand({
 async function stop(client: ApiClient, prefix: string, flags: Flags, io: CliIo): Promise<number> {
   const job = await findJob(client, prefix);
   const isSure = job.id === prefix || flags.yes === true;
-  if (!isSure && !(await confirmed(io, `Are you sure you want to stop job ${goQuote(job.id)}?`))) return 0;
+  if (!isSure && !(await confirm(io, `Are you sure you want to stop job ${goQuote(job.id)}?`))) return 0;
   // Only Nomad Enterprise has this parameter, so the generated types lack it.
   const multiregion = { global: flags.global === true };
   const written = await withErrorPrefix('Error deregistering job: ', () =>

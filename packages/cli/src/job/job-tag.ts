@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 import { requireJobId, findJob } from './job-lookup.js';
@@ -24,9 +24,9 @@ export const jobTagApply = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireName(flags.name);
     if ((flags.version ?? 0) < 0) throw new UsageError(`-version must not be negative, got ${flags.version}`);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
-    const version = flags.version ?? (await newestVersion(client, job));
+    const version = flags.version ?? (await fetchNewestVersion(client, job));
     await withErrorPrefix(PROBLEM, () =>
       client.put(
         '/v1/job/{id}/versions/{tag}/tag',
@@ -45,7 +45,7 @@ export const jobTagUnset = defineCommand({
   help: 'Removes a tag from the version of a job that has it.',
   run: async ({ flags, args, io }) => {
     const name = requireName(flags.name);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const job = await findJob(client, requireJobId(args));
     await withErrorPrefix(PROBLEM, () => client.delete('/v1/job/{id}/versions/{tag}/tag', { ...job, tag: name }));
     io.writeOut(`Tag ${goQuote(name)} removed from job ${goQuote(job.id)}\n`);
@@ -53,7 +53,7 @@ export const jobTagUnset = defineCommand({
   },
 });
 
-const newestVersion = async (client: ApiClient, job: JobKey): Promise<number> =>
+const fetchNewestVersion = async (client: ApiClient, job: JobKey): Promise<number> =>
   (await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', job))).Version;
 
 function requireName(name = ''): string {

@@ -45,11 +45,11 @@ export class RestartRun {
   /** @returns the exit code */
   async restart(allocs: readonly AllocationListStub[]): Promise<number> {
     const { io } = this.#run;
-    this.#headline(`Restarting ${allocs.length} allocation${allocs.length === 1 ? '' : 's'}`);
+    this.#writeHeadline(`Restarting ${allocs.length} allocation${allocs.length === 1 ? '' : 's'}`);
     const isCanceled = await this.#restartAll(allocs).finally(() => this.#prompter.close());
     const isClean = this.#errors.length === 0;
-    if (isCanceled) this.#headline('Job restart canceled');
-    else this.#headline(`Job restart finished${isClean ? '' : ' with errors'}`);
+    if (isCanceled) this.#writeHeadline('Job restart canceled');
+    else this.#writeHeadline(`Job restart finished${isClean ? '' : ' with errors'}`);
     if (!isClean) io.writeError(`\n${errorList(this.#errors)}\n`);
     else if (!isCanceled) io.writeOut('\nJob restarted successfully!\n');
     return isClean ? 0 : 1;
@@ -61,21 +61,21 @@ export class RestartRun {
     for (let start = 0; start < allocs.length; start += size) {
       const batch = allocs.slice(start, start + size);
       if (start > 0 && !(await this.#mayProceed())) return true;
-      if (size > 1) this.#headline(`Restarting ${ordinal(start / size + 1)} batch of ${batch.length} allocations`);
+      if (size > 1) this.#writeHeadline(`Restarting ${ordinal(start / size + 1)} batch of ${batch.length} allocations`);
       const problems = await this.#restartBatch(batch);
       this.#errors.push(...problems.map(errorMessage));
       if (problems.some((problem) => problem instanceof DeploymentActive)) return false;
       if (problems.some((problem) => problem.cause instanceof PlacementFailed)) {
-        this.#headline('Stopping job restart due to unrecoverable error');
+        this.#writeHeadline('Stopping job restart due to unrecoverable error');
         return false;
       }
       const isLast = start + size >= allocs.length;
       if (problems.length === 0 || isLast || this.#run.options.onError === 'continue') continue;
       if (this.#run.options.onError === 'fail') {
-        this.#headline('Stopping job restart due to error');
+        this.#writeHeadline('Stopping job restart due to error');
         return false;
       }
-      this.#headline(errorList(problems.map(errorMessage)).replaceAll('\n', '\n    '));
+      this.#writeHeadline(errorList(problems.map(errorMessage)).replaceAll('\n', '\n    '));
       if (!isYes(await this.#ask('Ignore the errors above and proceed with the next batch? [y/N]'))) return true;
     }
     return false;
@@ -83,7 +83,7 @@ export class RestartRun {
 
   async #restartBatch(batch: readonly AllocationListStub[]): Promise<readonly Error[]> {
     const { restarter, signal, isVerbose } = this.#run;
-    const active = await this.#activeDeployment();
+    const active = await this.#findActiveDeployment();
     if (active !== undefined) return [active];
     const results = await Promise.all(
       batch.map((alloc) =>
@@ -100,7 +100,7 @@ export class RestartRun {
     return results.flat();
   }
 
-  async #activeDeployment(): Promise<DeploymentActive | undefined> {
+  async #findActiveDeployment(): Promise<DeploymentActive | undefined> {
     const { client, job, isVerbose } = this.#run;
     const deployments = await client.get('/v1/job/{id}/deployments', {
       ...job,
@@ -124,11 +124,11 @@ export class RestartRun {
         io.writeOut(`    Invalid answer ${goQuote(answer)}\n`);
         continue;
       }
-      this.#headline(`Proceeding restarts with new wait time of ${formatGoDuration(chosen)}`);
+      this.#writeHeadline(`Proceeding restarts with new wait time of ${formatGoDuration(chosen)}`);
       this.#wait = chosen;
     }
     if (this.#wait > 0n) {
-      this.#headline(`Waiting ${formatGoDuration(this.#wait)} before restarting the next batch`);
+      this.#writeHeadline(`Waiting ${formatGoDuration(this.#wait)} before restarting the next batch`);
       await wait(nanosecondsToMs(this.#wait), undefined, { signal });
     }
     return true;
@@ -140,7 +140,7 @@ export class RestartRun {
     return abortable(this.#prompter.next(), signal);
   }
 
-  #headline(text: string): void {
+  #writeHeadline(text: string): void {
     this.#run.io.writeOut(`==> ${formatTime(Date.now() * 1e6)}: ${oneLine(text)}\n`);
   }
 }

@@ -2,15 +2,15 @@ import { parseJoinToken } from '@steppe/certificates/internal';
 import { shellWord } from '@steppe/command-line';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { steppeOnly } from '../shared/steppe-only.js';
+import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
-  withErrorPrefix(`Error ${action}: `, () => steppeOnly('join tokens', request));
+  withErrorPrefix(`Error ${action}: `, () => sendSteppeOnly('join tokens', request));
 
 export const joinTokenCreate = defineCommand({
   flags: {
@@ -34,7 +34,7 @@ export const joinTokenCreate = defineCommand({
     // The secret cannot be read again, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
     const token = await send('creating join token', () =>
-      clientOf({ flags, io }).post(
+      createCommandClient({ flags, io }).post(
         '/v1/join-tokens',
         {},
         { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description },
@@ -57,7 +57,7 @@ export const joinTokenList = defineCommand({
   takes: '',
   help: 'Lists the join tokens, until a week after they expire. Only a management token sees those for servers.',
   run: async ({ flags, io }) => {
-    const tokens = await send('listing join tokens', () => clientOf({ flags, io }).get('/v1/join-tokens'));
+    const tokens = await send('listing join tokens', () => createCommandClient({ flags, io }).get('/v1/join-tokens'));
     const rows = tokens.map((each) => [
       each.ID,
       each.Role,
@@ -80,7 +80,7 @@ export const joinTokenRevoke = defineCommand({
     const given = requireArgument(args, '<id or token>');
     // Anything longer may contain the secret, which must not reach the logs as part of a URL.
     const id = given.length <= 12 ? given : parseJoinToken(given).id;
-    await send('revoking join token', () => clientOf({ flags, io }).delete('/v1/join-token/{id}', { id }));
+    await send('revoking join token', () => createCommandClient({ flags, io }).delete('/v1/join-token/{id}', { id }));
     io.writeOut(`Revoked join token ${id}\n`);
     return 0;
   },

@@ -4,7 +4,7 @@ import { withDeadline } from '@steppe/runtime/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { tokenDetails } from '../acl/acl-format.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -45,7 +45,7 @@ export const login = defineCommand({
     const save =
       flags.save === true ? (await import('./save-token.js')).tokenSaver(connectionOf({ flags, io }), io) : undefined;
 
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const method = await findMethod(client, flags.method ?? '');
     // A program that passes a JWT would wait for a browser.
     if (method.Type === 'OIDC' && flags['login-token'] !== undefined)
@@ -53,8 +53,8 @@ export const login = defineCommand({
         `-login-token needs a JWT method, but ${method.Name} has the type OIDC; choose one with -method`,
       );
     warnAboutUnusedFlags(method, flags, io);
-    const logIn = await loginFor(method, client, { flags, io });
-    const token = await withErrorPrefix(FAILED, () => withinTime(logIn, { timeout, timeoutMs }, io));
+    const logIn = await prepareLogin(method, client, { flags, io });
+    const token = await withErrorPrefix(FAILED, () => logInWithDeadline(logIn, { timeout, timeoutMs }, io));
 
     const isSaved = save?.(token.SecretID ?? '', method.Name);
     const details = tokenDetails(isSaved === true ? { ...token, SecretID: '<saved>' } : token);
@@ -87,7 +87,7 @@ function warnAboutUnusedFlags({ Name, Type }: Method, flags: Flags, io: CliIo): 
 
 type Login = (signal: AbortSignal) => Promise<ACLToken>;
 
-async function loginFor(
+async function prepareLogin(
   { Name, Type }: Method,
   client: ApiClient,
   { flags, io }: { readonly flags: Flags; readonly io: CliIo },
@@ -103,7 +103,7 @@ async function loginFor(
   return (signal) => client.put('/v1/acl/login', {}, { AuthMethodName: Name, LoginToken }, { signal });
 }
 
-async function withinTime(
+async function logInWithDeadline(
   logIn: Login,
   { timeout, timeoutMs }: { readonly timeout: string; readonly timeoutMs: number },
   io: CliIo,

@@ -26,7 +26,7 @@ export class EventReader {
     const lines = this.#pending.split(/\r\n|\n|\r(?!$)/);
     this.#pending = lines.pop() ?? '';
     for (const line of lines) {
-      const event = this.#line(line);
+      const event = this.#parseLine(line);
       if (event !== undefined) events.push(event);
     }
     if (this.#length + this.#pending.length > MAX_EVENT_LENGTH) throw new Error('an event of the stream is too long');
@@ -38,7 +38,7 @@ export class EventReader {
     return this.#pending;
   }
 
-  #line(line: string): ServerEvent | undefined {
+  #parseLine(line: string): ServerEvent | undefined {
     if (line === '') return this.#dispatch();
     this.#length += line.length;
     const mark = line.indexOf(':');

@@ -1,8 +1,8 @@
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
 import { copyPayloads } from './frame-payloads.js';
-import { nodeIdOf } from '../node/node-lookup.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 
 export const monitorExport = defineCommand({
   flags: {
@@ -18,8 +18,8 @@ export const monitorExport = defineCommand({
   takes: '',
   help: 'Prints past logs of an agent, from its log file or the system journal.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
-    const nodeId = await nodeIdOf(client, flags['node-id'] ?? '');
+    const client = createCommandClient({ flags, io });
+    const nodeId = await resolveNodeId(client, flags['node-id'] ?? '');
     const controller = new AbortController();
     const stopListening = io.onInterrupt(() => controller.abort());
     try {

@@ -1,12 +1,12 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { printable, printableChunks } from '../format/control-characters.js';
 import { wantsColour, withLevelColours } from '../format/level-colours.js';
 import { LogFollower } from './log-follower.js';
 import { SHOWN_LEVELS } from '../shared/log-levels.js';
-import { nodeIdOf } from '../node/node-lookup.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 import { OriginTags } from './origin-tags.js';
 
 /** An agent whose log is followed. */
@@ -47,13 +47,13 @@ export const monitor = defineCommand({
   takes: '',
   help: 'Follows the log of one or more agents until it is interrupted.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isAll = flags.all === true;
     const isJson = flags['log-json'] === true || flags.json === true;
     const isColoured = wantsColour(flags, io);
     const origins = isAll
-      ? await everyOrigin(client, flags['node-id'] ?? '')
-      : [{ name: '', query: await targetOf(client, flags['node-id'] ?? '', flags['server-id'] ?? '') }];
+      ? await listOrigins(client, flags['node-id'] ?? '')
+      : [{ name: '', query: await resolveTarget(client, flags['node-id'] ?? '', flags['server-id'] ?? '') }];
     const query = {
       log_level: flags['log-level'] ?? '',
       log_json: `${isJson}`,
@@ -147,11 +147,11 @@ function ownQuery(flags: {
   return query;
 }
 
-async function targetOf(client: ApiClient, nodeId: string, serverId: string): Promise<RequestParameters> {
-  return { node_id: await nodeIdOf(client, nodeId), server_id: serverId };
+async function resolveTarget(client: ApiClient, nodeId: string, serverId: string): Promise<RequestParameters> {
+  return { node_id: await resolveNodeId(client, nodeId), server_id: serverId };
 }
 
-async function everyOrigin(client: ApiClient, nodeIds: string): Promise<readonly Origin[]> {
+async function listOrigins(client: ApiClient, nodeIds: string): Promise<readonly Origin[]> {
   const reply = await client.get('/v1/agent/members').catch((error: unknown) => {
     throw new Error(`Error querying servers: ${errorMessage(error)}`, { cause: error });
   });
@@ -160,7 +160,7 @@ async function everyOrigin(client: ApiClient, nodeIds: string): Promise<readonly
     .map(({ Name, Tags }): Origin => ({ name: Name, query: { server_id: Name, region: Tags?.['region'] ?? '' } }));
   const nodes: Origin[] = [];
   for (const id of nodeIds.split(',').filter((each) => each !== '')) {
-    const full = await nodeIdOf(client, id);
+    const full = await resolveNodeId(client, id);
     nodes.push({ name: full.slice(0, 8), query: { node_id: full } });
   }
   return [...servers, ...nodes];

@@ -3,7 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { goQuote, NAMESPACE_WIRE, parseNamespaceHcl } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { orNone } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { existsSync } from 'node:fs';
@@ -19,7 +19,7 @@ export const namespaceList = defineCommand({
   help: 'Lists the namespaces that your token may read.',
   run: async ({ flags, io }) => {
     const namespaces = await withErrorPrefix('Error retrieving namespaces: ', () =>
-      clientOf({ flags, io }).get('/v1/namespaces'),
+      createCommandClient({ flags, io }).get('/v1/namespaces'),
     );
     const rows = namespaces.map(({ Name, Description }) => [Name, orNone(Description)]);
     const table = rows.length === 0 ? 'No namespaces found' : formatColumns([['Name', 'Description'], ...rows]);
@@ -35,7 +35,7 @@ export const namespaceStatus = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
     const namespace = await withErrorPrefix('Error retrieving namespace: ', () =>
-      clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
+      createCommandClient({ flags, io }).get('/v1/namespace/{name}', { name }),
     );
     io.writeOut(formatted(flags, namespace) ?? `${namespaceDetails(namespace)}\n`);
     return 0;
@@ -49,7 +49,7 @@ export const namespaceInspect = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
     const namespace = await withErrorPrefix('Error retrieving namespace: ', () =>
-      clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
+      createCommandClient({ flags, io }).get('/v1/namespace/{name}', { name }),
     );
     io.writeOut(formatted(flags.t === undefined ? { json: true } : { t: flags.t }, namespace) ?? '');
     return 0;
@@ -67,14 +67,14 @@ export const namespaceApply = defineCommand({
   help: 'Creates or replaces a namespace, by name or from an HCL or JSON file.',
   run: async ({ flags, args, io }) => {
     const given = requireArgument(args, '<namespace>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isFile = given === '-' || flags.json === true || looksLikeFile(given) || existsSync(given);
     const reading = {
       isJson: flags.json === true,
       what: 'namespace',
       parseHcl: (source: string) => NAMESPACE_WIRE.encode(parseNamespaceHcl(source)),
     };
-    const body = isFile ? await readNamed(given, reading, io) : await namespaceNamed(client, given);
+    const body = isFile ? await readNamed(given, reading, io) : await fetchNamespaceOrNew(client, given);
     const described = {
       ...body,
       ...(flags.description === undefined ? {} : { Description: flags.description }),
@@ -93,7 +93,7 @@ export const namespaceDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
     await withErrorPrefix('Error deleting namespace: ', () =>
-      clientOf({ flags, io }).delete('/v1/namespace/{name}', { name }),
+      createCommandClient({ flags, io }).delete('/v1/namespace/{name}', { name }),
     );
     io.writeOut(`Successfully deleted namespace ${goQuote(name)}!\n`);
     return 0;
@@ -101,7 +101,7 @@ export const namespaceDelete = defineCommand({
 });
 
 /** The existing namespace, or a new one. */
-async function namespaceNamed(client: ApiClient, name: string): Promise<Namespace | Pick<Namespace, 'Name'>> {
+async function fetchNamespaceOrNew(client: ApiClient, name: string): Promise<Namespace | Pick<Namespace, 'Name'>> {
   try {
     return await client.get('/v1/namespace/{name}', { name });
   } catch (error) {

@@ -2,7 +2,7 @@ import type { NodePool } from '@steppe/api';
 import { goQuote, NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { nodeTable } from '../node/node-table.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { jobTable } from '../job/job-table.js';
@@ -22,7 +22,7 @@ export const nodePoolList = defineCommand({
   help: 'Lists the node pools that your token may read.',
   run: async ({ flags, io }) => {
     const page = await withErrorPrefix('Error querying node pools: ', () =>
-      clientOf({ flags, io }).page('/v1/node/pools', pageOf(flags)),
+      createCommandClient({ flags, io }).page('/v1/node/pools', pageOf(flags)),
     );
     const pools = page.value;
     const rows = pools.map(({ Name, Description }) => [Name, orNone(Description)]);
@@ -41,7 +41,7 @@ export const nodePoolInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
     const pool = await withErrorPrefix('Error retrieving node pool: ', () =>
-      clientOf({ flags, io }).get('/v1/node/pool/{name}', { name }),
+      createCommandClient({ flags, io }).get('/v1/node/pool/{name}', { name }),
     );
     io.writeOut(formatted(flags, pool) ?? `${poolDetails(pool)}\n`);
     return 0;
@@ -82,7 +82,9 @@ export const nodePoolApply = defineCommand({
       parseHcl: (source: string) => NODE_POOL_WIRE.encode(parseNodePoolHcl(source)),
     };
     const pool = await readNamed(file, reading, io);
-    await withErrorPrefix('Error applying node pool: ', () => clientOf({ flags, io }).put('/v1/node/pools', {}, pool));
+    await withErrorPrefix('Error applying node pool: ', () =>
+      createCommandClient({ flags, io }).put('/v1/node/pools', {}, pool),
+    );
     io.writeOut(`Successfully applied node pool ${goQuote(pool.Name)}!\n`);
     return 0;
   },
@@ -95,7 +97,7 @@ export const nodePoolDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
     await withErrorPrefix('Error deleting node pool: ', () =>
-      clientOf({ flags, io }).delete('/v1/node/pool/{name}', { name }),
+      createCommandClient({ flags, io }).delete('/v1/node/pool/{name}', { name }),
     );
     io.writeOut(`Successfully deleted node pool ${goQuote(name)}!\n`);
     return 0;
@@ -109,7 +111,7 @@ export const nodePoolJobs = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
     const page = await withErrorPrefix('Error querying node pool jobs: ', () =>
-      clientOf({ flags, io }).page('/v1/node/pool/{name}/jobs', { name, ...pageOf(flags) }),
+      createCommandClient({ flags, io }).page('/v1/node/pool/{name}/jobs', { name, ...pageOf(flags) }),
     );
     const jobs = page.value;
     const table = jobs.length === 0 ? 'No jobs' : jobTable(jobs, { withNamespace: flags.namespace === '*' });
@@ -130,7 +132,7 @@ export const nodePoolNodes = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
     const page = await withErrorPrefix('Error querying node pool nodes: ', () =>
-      clientOf({ flags, io }).page('/v1/node/pool/{name}/nodes', { name, ...pageOf(flags) }),
+      createCommandClient({ flags, io }).page('/v1/node/pool/{name}/nodes', { name, ...pageOf(flags) }),
     );
     const nodes = page.value;
     const table =

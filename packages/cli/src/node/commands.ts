@@ -70,8 +70,9 @@ export const NODE_GROUP: CommandGroup = {
       list: (client, query, options) => client.page('/v1/nodes', query, options),
       names: (nodes) => nodes.map(({ ID }) => ID),
       byName: {
-        list: async (...args) => (await import('./node-lookup.js')).nodeNames(...args),
-        ids: async (...args) => (await (await import('./node-lookup.js')).matchingNodes(...args)).map(({ ID }) => ID),
+        list: async (...args) => (await import('./node-lookup.js')).fetchNodeNames(...args),
+        ids: async (...args) =>
+          (await (await import('./node-lookup.js')).findMatchingNodes(...args)).map(({ ID }) => ID),
       },
       loadStatus: async () => (await import('./node-status.js')).nodeStatus,
     }),

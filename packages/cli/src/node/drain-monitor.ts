@@ -75,15 +75,16 @@ export class DrainMonitor {
     const before = this.#allocs.get(alloc.ID);
     this.#allocs.set(alloc.ID, alloc);
     const isMigrating = isMarked(alloc) && !isClientTerminal(alloc);
-    if (isMigrating && (before === undefined || !isMarked(before))) this.#line(alloc, 'marked for migration');
+    if (isMigrating && (before === undefined || !isMarked(before))) this.#writeLine(alloc, 'marked for migration');
     if (before === undefined) return;
-    if (before.DesiredStatus !== alloc.DesiredStatus && alloc.DesiredStatus !== 'run') this.#line(alloc, 'draining');
+    if (before.DesiredStatus !== alloc.DesiredStatus && alloc.DesiredStatus !== 'run')
+      this.#writeLine(alloc, 'draining');
     if (before.ClientStatus !== alloc.ClientStatus) {
-      this.#line(alloc, `status ${before.ClientStatus} -> ${alloc.ClientStatus}`);
+      this.#writeLine(alloc, `status ${before.ClientStatus} -> ${alloc.ClientStatus}`);
     }
   }
 
-  #line({ ID, Name }: Allocation, what: string): void {
+  #writeLine({ ID, Name }: Allocation, what: string): void {
     this.#io.writeOut(`Alloc ${goQuote(displayId(ID, this.#options.isVerbose))} (${oneLine(Name)}) ${what}\n`);
   }
 }

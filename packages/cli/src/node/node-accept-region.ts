@@ -2,8 +2,8 @@ import type { ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { chosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { resolveChosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 /** A node is listed as soon as it has registered, and opens the connection for its server's requests after that. */
 const CONNECT_WITHIN_MS = 10_000;
@@ -22,8 +22,8 @@ export const nodeAcceptRegion = defineCommand({
   run: async ({ flags, args, io }) => {
     const choices = args.length + [flags.all, flags.self].filter(Boolean).length;
     if (choices !== 1) throw new UsageError("Exactly one of a node ID, '-self' and '-all' must be given");
-    const client = clientOf({ flags, io });
-    const ids = flags.all === true ? await unreadyNodes(client) : [await chosenNode(client, flags, args)];
+    const client = createCommandClient({ flags, io });
+    const ids = flags.all === true ? await fetchUnreadyNodes(client) : [await resolveChosenNode(client, flags, args)];
     if (ids.length === 0) io.writeOut('No node is waiting for a restore\n');
     let exitCode = 0;
     const deadline = performance.now() + CONNECT_WITHIN_MS;
@@ -47,7 +47,7 @@ async function accept(client: ApiClient, id: string, deadline: number): Promise<
   return (await retry(options, () => client.put('/v1/client/accept-region', { node_id: id }))).Changed;
 }
 
-async function unreadyNodes(client: ApiClient): Promise<readonly string[]> {
+async function fetchUnreadyNodes(client: ApiClient): Promise<readonly string[]> {
   const nodes = await client.get('/v1/nodes');
   return nodes.filter(({ Status }) => Status === 'initializing').map(({ ID }) => ID);
 }

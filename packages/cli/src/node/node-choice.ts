@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
 import { TOO_SHORT } from '../shared/id-lookup.js';
-import { nodeIdOf, ownNodeId } from './node-lookup.js';
+import { resolveNodeId, fetchOwnNodeId } from './node-lookup.js';
 
 /** Flags of commands that enable or disable something on one node. */
 export const NODE_SWITCH_FLAGS = {
@@ -33,8 +33,12 @@ export function requireNode({ self }: NodeSwitch, args: readonly string[]): void
 }
 
 /** Full ID of the selected node. @throws an `Error` if there is no single match */
-export async function chosenNode(client: ApiClient, { self }: NodeSwitch, args: readonly string[]): Promise<string> {
-  const id = self === true ? await ownNodeId(client) : (args[0] ?? '');
+export async function resolveChosenNode(
+  client: ApiClient,
+  { self }: NodeSwitch,
+  args: readonly string[],
+): Promise<string> {
+  const id = self === true ? await fetchOwnNodeId(client) : (args[0] ?? '');
   if (id === '') throw new Error(TOO_SHORT);
-  return nodeIdOf(client, id);
+  return resolveNodeId(client, id);
 }

@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 
 export const nodeConfig = defineCommand({
   flags: {
@@ -15,7 +15,7 @@ export const nodeConfig = defineCommand({
   run: async ({ flags, args, io }) => {
     const isUpdate = flags['update-servers'] === true;
     if (!isUpdate && flags.servers !== true) throw new UsageError('One of -servers and -update-servers must be given');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     if (isUpdate) {
       if (args.length === 0)
         throw new UsageError('If the -update-servers flag is set, at least one server must be provided');

@@ -2,12 +2,12 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
-import { clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { confirmed } from '../shared/confirm.js';
+import { createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { DrainMonitor } from './drain-monitor.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { chosenNode, requireNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { resolveChosenNode, requireNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 const FLAGS = {
   ...NODE_SWITCH_FLAGS,
@@ -36,10 +36,10 @@ export const nodeDrain = defineCommand({
       ? { Deadline: deadlineOf(flags), IgnoreSystemJobs: flags['ignore-system'] === true }
       : requireNoSpec(flags);
     const meta = metaOf(flags);
-    const client = clientOf({ flags, io });
-    const id = await chosenNode(client, flags, args);
+    const client = createCommandClient({ flags, io });
+    const id = await resolveChosenNode(client, flags, args);
     const isAsked = isEnabling && flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
-    if (isAsked && !(await confirmed(io, `Are you sure you want to enable drain mode for node ${goQuote(id)}?`)))
+    if (isAsked && !(await confirm(io, `Are you sure you want to enable drain mode for node ${goQuote(id)}?`)))
       return 0;
     await withErrorPrefix('Error updating drain specification: ', () =>
       client.put(
@@ -64,8 +64,8 @@ async function monitorOnly(flags: Flags, args: readonly string[], io: CliIo): Pr
     throw new UsageError('-monitor cannot be combined with -enable, -disable or -detach');
   }
   requireNode(flags, args);
-  const client = clientOf({ flags, io });
-  const id = await chosenNode(client, flags, args);
+  const client = createCommandClient({ flags, io });
+  const id = await resolveChosenNode(client, flags, args);
   const node = await client.get('/v1/node/{id}', { id });
   if (node.Drain) await follow(client, id, flags, io);
   else io.writeOut(`No drain strategy set for node ${goQuote(id)}\n`);

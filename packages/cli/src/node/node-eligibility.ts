@@ -1,6 +1,6 @@
 import { errorMessage, goQuote } from '@steppe/domain';
-import { clientOf, defineCommand } from '../shared/command.js';
-import { chosenNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { createCommandClient, defineCommand } from '../shared/command.js';
+import { resolveChosenNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 export const nodeEligibility = defineCommand({
   flags: NODE_SWITCH_FLAGS,
@@ -8,8 +8,8 @@ export const nodeEligibility = defineCommand({
   help: 'Marks a node eligible (-enable) or ineligible (-disable) for scheduling. Running allocations are not affected.',
   run: async ({ flags, args, io }) => {
     const eligibility = requireSwitch(flags, args) ? 'eligible' : 'ineligible';
-    const client = clientOf({ flags, io });
-    const id = await chosenNode(client, flags, args);
+    const client = createCommandClient({ flags, io });
+    const id = await resolveChosenNode(client, flags, args);
     try {
       await client.put('/v1/node/{id}/eligibility', { id }, { NodeID: id, Eligibility: eligibility });
     } catch (error) {

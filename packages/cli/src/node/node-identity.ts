@@ -1,8 +1,8 @@
 import { formatColumns } from '../format/columns.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { nodeIdOf } from './node-lookup.js';
+import { resolveNodeId } from './node-lookup.js';
 
 /** The claims of the JWT standard, which are shown first. */
 const REGISTERED = new Set(['aud', 'exp', 'iat', 'jti', 'nbf', 'sub']);
@@ -14,8 +14,8 @@ export const nodeIdentityGet = defineCommand({
   help: 'Shows the claims of the identity that the servers have signed for a node.',
   run: async ({ flags, args, io }) => {
     const given = onlyNode(args);
-    const client = clientOf({ flags, io });
-    const id = await nodeIdOf(client, given);
+    const client = createCommandClient({ flags, io });
+    const id = await resolveNodeId(client, given);
     const { Claims } = await withErrorPrefix('Error requesting node identity: ', () =>
       client.get('/v1/client/identity', { node_id: id }),
     );
@@ -34,8 +34,8 @@ export const nodeIdentityRenew = defineCommand({
   help: 'Makes a node ask the servers for a new identity. Does not wait for it.',
   run: async ({ flags, args, io }) => {
     const given = onlyNode(args);
-    const client = clientOf({ flags, io });
-    const id = await nodeIdOf(client, given);
+    const client = createCommandClient({ flags, io });
+    const id = await resolveNodeId(client, given);
     await withErrorPrefix('Error requesting node identity renewal: ', () =>
       client.put('/v1/client/identity/renew', { node_id: id }, { NodeID: id }),
     );

@@ -1,4 +1,4 @@
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -18,7 +18,7 @@ export const nodeIntroCreate = defineCommand({
     if (args.length > 0) throw new UsageError('This command takes no arguments');
     const body = { NodeName: flags['node-name'] ?? '', NodePool: flags['node-pool'] ?? '', TTL: flags.ttl || 0 };
     const reply = await withErrorPrefix('Error generating introduction token: ', () =>
-      clientOf({ flags, io }).put('/v1/acl/identity/client-introduction-token', {}, body),
+      createCommandClient({ flags, io }).put('/v1/acl/identity/client-introduction-token', {}, body),
     );
     io.writeOut(formatted(flags, reply) ?? `Successfully generated client introduction token:\n\n${reply.JWT}\n`);
     return 0;

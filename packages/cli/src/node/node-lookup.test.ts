@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { ApiClient } from '@steppe/api';
-import { findNode, nodeIdOf } from './node-lookup.js';
+import { findNode, resolveNodeId } from './node-lookup.js';
 
 const NODES = [
   ['aa11', 'web', 'down'],
@@ -37,7 +37,7 @@ test.each([
   ['a name of one character', 'a', 'ff77'],
   ['an ID before a name', 'db', 'db33'],
 ])('finds a node by %s', async (_, text, id) => {
-  expect(await nodeIdOf(client, text)).toBe(id);
+  expect(await resolveNodeId(client, text)).toBe(id);
 });
 
 test.each([
@@ -49,5 +49,5 @@ test.each([
 });
 
 test('one character is not a prefix', async () => {
-  await expect(nodeIdOf(client, 'd')).rejects.toThrow('Identifier must contain at least two characters.');
+  await expect(resolveNodeId(client, 'd')).rejects.toThrow('Identifier must contain at least two characters.');
 });

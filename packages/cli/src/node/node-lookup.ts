@@ -4,7 +4,7 @@ import { evenPrefix, TOO_SHORT } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
 
 /** Id of the node of the agent that receives the request. */
-export async function ownNodeId(client: ApiClient): Promise<string> {
+export async function fetchOwnNodeId(client: ApiClient): Promise<string> {
   let self: AgentSelf;
   try {
     self = await client.get('/v1/agent/self');
@@ -22,7 +22,7 @@ export async function ownNodeId(client: ApiClient): Promise<string> {
  * Nodes whose ID starts with a text or, if there are none, that have it as their name. IDs win, because nodes choose
  * their own names. A node that is down yields its name to one that is not, such as the same machine after a reinstallation.
  */
-export async function matchingNodes(
+export async function findMatchingNodes(
   client: ApiClient,
   text: string,
   query: RequestParameters = {},
@@ -40,7 +40,7 @@ export async function matchingNodes(
 }
 
 /** Names of nodes that start with a prefix. Names with characters that mean something to a shell are left out. */
-export async function nodeNames(
+export async function fetchNodeNames(
   client: ApiClient,
   { prefix, ...query }: { readonly prefix: string; readonly per_page?: number },
   options: RequestOptions,
@@ -57,7 +57,7 @@ export async function findNode(
   id: string,
   { isVerbose }: { readonly isVerbose: boolean },
 ): Promise<NodeListStub | string> {
-  const nodes = await matchingNodes(client, id);
+  const nodes = await findMatchingNodes(client, id);
   const [node] = nodes;
   // One character can be a name, but not a prefix.
   const canBePrefix = id.length > 1;
@@ -68,7 +68,7 @@ export async function findNode(
 }
 
 /** Full ID of a node given by ID, prefix or name; empty if `id` is empty. @throws an `Error` if there is no single match */
-export async function nodeIdOf(client: ApiClient, id: string): Promise<string> {
+export async function resolveNodeId(client: ApiClient, id: string): Promise<string> {
   if (id === '') return '';
   const found = await findNode(client, id, { isVerbose: false }).catch((error: unknown) => {
     throw new Error(`Error querying node info: ${errorMessage(error)}`, { cause: error });

@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { nodeIdOf } from './node-lookup.js';
+import { resolveNodeId } from './node-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -20,8 +20,8 @@ export const nodeMetaRead = defineCommand({
   takes: '',
   help: 'Shows the metadata of a node.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
-    const id = await nodeIdOf(client, flags['node-id'] ?? '');
+    const client = createCommandClient({ flags, io });
+    const id = await resolveNodeId(client, flags['node-id'] ?? '');
     const answer = await withErrorPrefix('Error reading dynamic node metadata: ', () =>
       client.get('/v1/client/metadata', id === '' ? {} : { node_id: id }),
     );
@@ -50,8 +50,8 @@ export const nodeMetaApply = defineCommand({
     const unset = (flags.unset ?? '').split(',').filter((key) => key !== '');
     if (unset.length + args.length === 0) throw new UsageError('Must specify -unset or at least 1 key=value pair');
     const changes = [...args.map(splitPair), ...unset.map((key) => [key, null] as const)];
-    const client = clientOf({ flags, io });
-    const id = await nodeIdOf(client, flags['node-id'] ?? '');
+    const client = createCommandClient({ flags, io });
+    const id = await resolveNodeId(client, flags['node-id'] ?? '');
     await withErrorPrefix('Error applying dynamic node metadata: ', () =>
       client.post('/v1/client/metadata', id === '' ? {} : { node_id: id }, {
         Meta: Object.fromEntries<string | null>(changes),

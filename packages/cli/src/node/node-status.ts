@@ -3,16 +3,16 @@ import { shellWord } from '@steppe/command-line';
 import { errorMessage } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { mapLimit } from '@steppe/runtime/internal';
-import { allocUsage } from '../alloc/alloc-usage.js';
+import { fetchAllocUsage } from '../alloc/alloc-usage.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { TOO_SHORT } from '../shared/id-lookup.js';
 import { pageOf } from '../shared/pagination.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
-import { findNode, ownNodeId } from './node-lookup.js';
+import { findNode, fetchOwnNodeId } from './node-lookup.js';
 import { nodeResources } from './node-resources.js';
 import { nodeTable } from './node-table.js';
 import { nodeUsage } from './node-usage.js';
@@ -45,9 +45,9 @@ export const nodeStatus = defineCommand({
     if (flags.quiet === true && (flags.verbose === true || flags.json === true)) {
       throw new UsageError('-quiet cannot be used with -verbose or -json');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     if (args[0] === undefined && flags.self !== true) return list(client, flags, io);
-    const id = flags.self === true ? await ownNodeId(client) : (args[0] ?? '');
+    const id = flags.self === true ? await fetchOwnNodeId(client) : (args[0] ?? '');
     if (id === '') throw new Error(TOO_SHORT);
     return show(client, id, flags, io);
   },
@@ -65,7 +65,7 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<number>
   else if (nodes.length === 0) io.writeOut('No nodes registered\n');
   else if (flags.quiet === true) io.writeOut(nodes.map(({ ID }) => `${ID}\n`).join(''));
   else {
-    const running = flags.allocs === true ? await runningOn(client, nodes) : undefined;
+    const running = flags.allocs === true ? await countRunningAllocs(client, nodes) : undefined;
     io.writeOut(`${nodeTable(nodes, { isVerbose: flags.verbose === true, withOs: flags.os === true, running })}\n`);
     if (nextToken !== undefined) {
       io.writeOut(`\nResults have been paginated. To get the next page run:\n\n${nextPage(flags, nextToken)}\n`);
@@ -75,10 +75,13 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<number>
 }
 
 /** Number of running allocations by node. */
-async function runningOn(client: ApiClient, nodes: readonly NodeListStub[]): Promise<ReadonlyMap<string, number>> {
+async function countRunningAllocs(
+  client: ApiClient,
+  nodes: readonly NodeListStub[],
+): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
   for (const { ID } of nodes) {
-    const allocs = await allocsOn(client, ID);
+    const allocs = await fetchNodeAllocs(client, ID);
     counts.set(ID, allocs.filter(isRunning).length);
   }
   return counts;
@@ -86,7 +89,7 @@ async function runningOn(client: ApiClient, nodes: readonly NodeListStub[]): Pro
 
 const isRunning = ({ ClientStatus }: Allocation): boolean => ClientStatus === 'running';
 
-const allocsOn = (client: ApiClient, id: string): Promise<readonly Allocation[]> =>
+const fetchNodeAllocs = (client: ApiClient, id: string): Promise<readonly Allocation[]> =>
   withErrorPrefix(
     'Error querying node allocations: ',
     async () => (await client.get('/v1/node/{id}/allocations', { id })) ?? [],
@@ -96,13 +99,13 @@ const allocsOn = (client: ApiClient, id: string): Promise<readonly Allocation[]>
 const CONCURRENCY = 8;
 
 /** Resource usage of each allocation. Failed requests are left out, and their number is printed to standard error. */
-async function usesOf(
+async function fetchUsages(
   client: ApiClient,
   allocs: readonly Allocation[],
   io: CliIo,
 ): Promise<readonly AllocResourceUsage[]> {
   // A request fails if the allocation has just ended, or the token has fewer permissions in its namespace.
-  const replies = await mapLimit(allocs, CONCURRENCY, (alloc) => allocUsage(client, alloc).catch(() => undefined));
+  const replies = await mapLimit(allocs, CONCURRENCY, (alloc) => fetchAllocUsage(client, alloc).catch(() => undefined));
   const uses = replies.filter((reply) => reply !== undefined);
   const missed = allocs.length - uses.length;
   if (missed > 0) io.writeError(`Couldn't retrieve stats of ${missed} of ${allocs.length} running allocations\n`);
@@ -141,9 +144,9 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
       io.writeOut(other);
       return 0;
     }
-    const allocs = await allocsOn(client, stub.ID);
+    const allocs = await fetchNodeAllocs(client, stub.ID);
     const running = allocs.filter(isRunning);
-    const uses = isShort ? [] : await usesOf(client, running, io);
+    const uses = isShort ? [] : await fetchUsages(client, running, io);
     const usage = isShort ? undefined : await retrieveStats(client.get('/v1/client/stats', { node_id: stub.ID }), io);
     const parts = [nodeDetails(node, { isVerbose, isShort, uptime: usage?.Uptime })];
     if (!isShort) parts.push(nodeResources(node, { running, uses }));

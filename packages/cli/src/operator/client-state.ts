@@ -16,7 +16,7 @@ export const clientState = defineCommand({
   run: ({ args, io }) => {
     const [directory] = args;
     if (directory === undefined) throw new UsageError('This command takes one argument: <data directory>');
-    const paths = recordsIn(directory);
+    const paths = listRecords(directory);
     const records = paths.flatMap((path): readonly unknown[] => {
       try {
         return [JSON.parse(readFileSync(path, 'utf8'))];
@@ -33,7 +33,7 @@ export const clientState = defineCommand({
 });
 
 /** @throws an `Error` naming the directory if it is not one of a client */
-function recordsIn(directory: string): readonly string[] {
+function listRecords(directory: string): readonly string[] {
   const problems: unknown[] = [];
   for (const place of PLACES) {
     const path = join(directory, place);

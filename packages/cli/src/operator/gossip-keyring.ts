@@ -3,7 +3,7 @@ import { deriveClientKey } from '@steppe/rpc/internal';
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 
 const KEYRING = '/v1/agent/keyring/{rest}';
 const KEY_BYTES = 32;
@@ -26,7 +26,7 @@ export const keyringClientKey = defineCommand({
   help: 'Prints the value of client.key for client agents. It is derived from the given gossip encryption key ("-" reads it from standard input), or else from all keys installed in the pool.',
   run: async ({ flags, args: [given], io }) => {
     const installed = async (): Promise<readonly string[]> =>
-      Object.keys((await clientOf({ flags, io }).get(KEYRING, { rest: 'list' })).Keys ?? {});
+      Object.keys((await createCommandClient({ flags, io }).get(KEYRING, { rest: 'list' })).Keys ?? {});
     const keys = given === undefined ? await withError(installed) : [given === '-' ? await text(io.input()) : given];
     if (keys.length === 0) throw new Error('The pool has no gossip encryption key');
     io.writeOut(`${keys.map((key) => clientKeyOf(key.trim())).join(',')}\n`);
@@ -40,7 +40,7 @@ export const keyringList = defineCommand({
   help: 'Lists the gossip encryption keys installed in the pool.',
   run: async ({ flags, io }) => {
     io.writeOut('Gathering installed encryption keys...\n');
-    const { Keys } = await withError(() => clientOf({ flags, io }).get(KEYRING, { rest: 'list' }));
+    const { Keys } = await withError(() => createCommandClient({ flags, io }).get(KEYRING, { rest: 'list' }));
     io.writeOut(['Key', ...Object.keys(Keys ?? {})].map((line) => `${line}\n`).join(''));
     return 0;
   },
@@ -66,7 +66,9 @@ export const keyringRotate = defineCommand({
   run: async ({ flags, args, io }) => {
     const key = args[0] ?? randomBytes(KEY_BYTES).toString('base64');
     io.writeOut('Rotating the gossip encryption key...\n');
-    const { NumNodes } = await withError(() => clientOf({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }));
+    const { NumNodes } = await withError(() =>
+      createCommandClient({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }),
+    );
     io.writeOut(`All ${NumNodes} members use the new key:\n${key}\n`);
     io.writeError(
       'Set server.encrypt to this key in the configuration of every server: a new server cannot join with the old one.\n',
@@ -88,7 +90,7 @@ function change(
       const [key] = args;
       if (key === undefined) throw new UsageError('This command takes one argument: <key>');
       io.writeOut(`${announce}\n`);
-      await withError(() => clientOf({ flags, io }).put(KEYRING, { rest: operation }, { Key: key }));
+      await withError(() => createCommandClient({ flags, io }).put(KEYRING, { rest: operation }, { Key: key }));
       return 0;
     },
   });

@@ -2,7 +2,7 @@ import type { ApiClient, OperatorHealthReply } from '@steppe/api';
 import { reportIn } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
@@ -28,7 +28,7 @@ export const autopilotGetConfig = defineCommand({
   help: 'Shows the autopilot configuration of the region.',
   run: async ({ flags, io }) => {
     const settings = await withErrorPrefix('Error querying Autopilot configuration: ', () =>
-      clientOf({ flags, io }).get(CONFIGURATION),
+      createCommandClient({ flags, io }).get(CONFIGURATION),
     );
     const lines = SETTINGS.map((name) => `${name} = ${settings[name]}\n`);
     io.writeOut(formatted(flags, settings) ?? lines.join(''));
@@ -72,7 +72,7 @@ export const autopilotSetConfig = defineCommand({
       DisableUpgradeMigration: flagValue(flags, 'disable-upgrade-migration'),
       EnableCustomUpgrades: flagValue(flags, 'enable-custom-upgrades'),
     }).filter(([, value]) => value !== undefined);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const now = await withErrorPrefix('Error querying for Autopilot configuration: ', () => client.get(CONFIGURATION));
     // Check-and-set, so that concurrent changes are not overwritten.
     const isUpdated = await withErrorPrefix('Error setting Autopilot configuration: ', () =>
@@ -116,14 +116,14 @@ export const autopilotHealth = defineCommand({
   help: 'Shows the health of the servers of the region. Exits with 1 if any is unhealthy.',
   run: async ({ flags, io }) => {
     const health = await withErrorPrefix('Error querying Autopilot configuration: ', () =>
-      healthOf(clientOf({ flags, io })),
+      fetchHealth(createCommandClient({ flags, io })),
     );
     io.writeOut(formatted(flags, health) ?? healthText(health));
     return health.Healthy ? 0 : 1;
   },
 });
 
-async function healthOf(client: ApiClient): Promise<OperatorHealthReply> {
+async function fetchHealth(client: ApiClient): Promise<OperatorHealthReply> {
   try {
     return await client.get('/v1/operator/autopilot/health');
   } catch (error) {

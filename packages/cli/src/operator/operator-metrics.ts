@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -16,7 +16,7 @@ export const operatorMetrics = defineCommand({
   takes: '',
   help: 'Prints the metrics of an agent.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const { format, pretty } = flags;
     await withErrorPrefix('Error getting metrics: ', async () => {
       if (format === undefined) {

@@ -1,6 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 
@@ -14,7 +14,7 @@ export const raftListPeers = defineCommand({
   run: async ({ flags, io }) => {
     const query = flags.stale === true ? { stale: true } : {};
     const { Servers } = await withErrorPrefix('Failed to retrieve raft configuration: ', () =>
-      clientOf({ flags, io }).get('/v1/operator/raft/configuration', query),
+      createCommandClient({ flags, io }).get('/v1/operator/raft/configuration', query),
     );
     const rows = Servers.toSorted((a, b) => (a.Node < b.Node ? -1 : 1)).map((server) => [
       server.Node,
@@ -43,7 +43,7 @@ export const raftRemovePeer = defineCommand({
     const id = flags['peer-id'] ?? '';
     if (id === '') throw new Error('Missing peer id required');
     await withErrorPrefix('Error removing peer: ', () =>
-      clientOf({ flags, io }).delete('/v1/operator/raft/peer', { id }),
+      createCommandClient({ flags, io }).delete('/v1/operator/raft/peer', { id }),
     );
     io.writeOut(`Removed peer with id ${goQuote(id)}\n`);
     return 0;
@@ -66,7 +66,7 @@ export const raftTransferLeadership = defineCommand({
       if (id !== '' && address !== '') throw new Error('cannot give both an address and id');
       if (id === '' && address === '') throw new Error('an address or id is required for the destination peer');
       const query = id === '' ? { address } : { id };
-      await clientOf({ flags, io }).put('/v1/operator/raft/transfer-leadership', query);
+      await createCommandClient({ flags, io }).put('/v1/operator/raft/transfer-leadership', query);
     });
     const chosen = id === '' ? `address ${goQuote(address)}` : `id ${goQuote(id)}`;
     io.writeOut(`Transferred leadership to peer with ${chosen}\n`);

@@ -1,14 +1,14 @@
 import type { ApiClient, SchedulerConfiguration } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const PATH = '/v1/operator/scheduler/configuration';
 
-async function settingsOf(client: ApiClient): Promise<SchedulerConfiguration> {
+async function fetchSettings(client: ApiClient): Promise<SchedulerConfiguration> {
   const reply = await withErrorPrefix('Error querying scheduler configuration: ', () => client.get(PATH));
   return reply.SchedulerConfig;
 }
@@ -18,7 +18,7 @@ export const schedulerGetConfig = defineCommand({
   takes: '',
   help: 'Shows the scheduler configuration of the region.',
   run: async ({ flags, io }) => {
-    const settings = await settingsOf(clientOf({ flags, io }));
+    const settings = await fetchSettings(createCommandClient({ flags, io }));
     const { PreemptionConfig: preemption } = settings;
     const table = formatKeyValues([
       ['Scheduler Algorithm', settings.SchedulerAlgorithm],
@@ -60,8 +60,8 @@ export const schedulerSetConfig = defineCommand({
   takes: '',
   help: 'Changes the scheduler configuration of the region. Other settings keep their values.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
-    const now = await settingsOf(client);
+    const client = createCommandClient({ flags, io });
+    const now = await fetchSettings(client);
     const settings = {
       ...now,
       ...given({

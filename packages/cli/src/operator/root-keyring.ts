@@ -1,7 +1,7 @@
 import type { ApiClient, RootKeyMeta } from '@steppe/api';
 import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { timeText } from '../variable/variable-output.js';
@@ -28,7 +28,7 @@ export const rootKeyList = defineCommand({
   takes: '',
   help: 'Lists the root keys, which encrypt variables and sign workload identities.',
   run: async ({ flags, io }) => {
-    io.writeOut(keyTable(await readKeys(clientOf({ flags, io })), flags.verbose === true));
+    io.writeOut(keyTable(await readKeys(createCommandClient({ flags, io })), flags.verbose === true));
     return 0;
   },
 });
@@ -53,7 +53,7 @@ export const rootKeyRotate = defineCommand({
       ...(flags.prepublish === undefined ? {} : { publish_time: timeAfter(flags.prepublish) }),
     };
     const { Key: key } = await withErrorPrefix('error: ', () =>
-      clientOf({ flags, io }).put('/v1/operator/keyring/rotate', query),
+      createCommandClient({ flags, io }).put('/v1/operator/keyring/rotate', query),
     );
     io.writeOut(keyTable([key], flags.verbose === true));
     return 0;
@@ -79,7 +79,7 @@ export const rootKeyRemove = defineCommand({
   run: async ({ flags, args, io }) => {
     const [given] = args;
     if (given === undefined) throw new UsageError('This command requires one argument: <key ID>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const found = (await readKeys(client)).map(({ KeyID }) => KeyID).filter((id) => id.startsWith(given));
     const [id] = found;
     if (id === undefined) throw new Error(`No encryption key(s) with prefix or ID ${goQuote(given)} found`);

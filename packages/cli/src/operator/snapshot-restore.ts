@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { fileArgument, openSnapshot } from './snapshot-file.js';
 
 export const snapshotRestore = defineCommand({
@@ -9,7 +9,7 @@ export const snapshotRestore = defineCommand({
   run: async ({ flags, args, io }) => {
     const snapshot = await openSnapshot(fileArgument(args));
     try {
-      await clientOf({ flags, io }).upload('/v1/operator/snapshot', {}, snapshot);
+      await createCommandClient({ flags, io }).upload('/v1/operator/snapshot', {}, snapshot);
     } catch (error) {
       throw new Error(`Failed to restore snapshot: ${errorMessage(error)}`, { cause: error });
     }

@@ -2,7 +2,7 @@ import type { ApiResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { replaceFile } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';
 
 export const snapshotSave = defineCommand({
@@ -14,9 +14,9 @@ export const snapshotSave = defineCommand({
     await requireNewFile(file);
     try {
       const query: Record<string, string> = flags.stale === true ? { stale: '' } : {};
-      const response = await clientOf({ flags, io }).download('/v1/operator/snapshot', query);
+      const response = await createCommandClient({ flags, io }).download('/v1/operator/snapshot', query);
       // The state contains secrets, so only the owner may read the file, which is the default.
-      await replaceFile(file, verifiedBody(response), { temporary: `${file}.tmp` });
+      await replaceFile(file, verifyBody(response), { temporary: `${file}.tmp` });
     } catch (error) {
       throw new Error(`Error getting snapshot from server: ${errorMessage(error)}`, { cause: error });
     }
@@ -26,7 +26,7 @@ export const snapshotSave = defineCommand({
 });
 
 /** Yields a snapshot and verifies its digest, so that an incomplete download is not mistaken for a snapshot. */
-async function* verifiedBody({ header, body }: ApiResponse): AsyncGenerator<Uint8Array> {
+async function* verifyBody({ header, body }: ApiResponse): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   for await (const chunk of body) {
     hash.update(chunk);

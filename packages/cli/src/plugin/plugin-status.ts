@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -27,7 +27,7 @@ export const pluginStatus = defineCommand({
       throw new UsageError(`Unsupported plugin type: ${flags.type}`);
     }
     const plugins = await withErrorPrefix('Error listing plugins: ', async () => {
-      const all = await clientOf({ flags, io }).get('/v1/plugins', { type: 'csi' });
+      const all = await createCommandClient({ flags, io }).get('/v1/plugins', { type: 'csi' });
       const matching = all.filter((plugin) => field(plugin, 'ID').startsWith(prefix));
       if (prefix !== '' && matching.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
       return matching;

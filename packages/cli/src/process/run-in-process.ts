@@ -28,7 +28,7 @@ export async function runInProcess({ loadAgentFactory, commands }: CliOptions): 
     isTerminal: process.stdout.isTTY,
     isInputTerminal: isatty(0),
     writeError: (text) => void process.stderr.write(text),
-    written,
+    written: flushOutput,
     onInterrupt: (callback) => {
       for (const signal of INTERRUPTS) process.on(signal, callback);
       return () => {
@@ -37,7 +37,7 @@ export async function runInProcess({ loadAgentFactory, commands }: CliOptions): 
     },
     onIdle: (callback) => void process.once('beforeExit', callback),
     input: () => process.stdin,
-    ...(isatty(0) && process.stdout.isTTY ? { terminal: terminalOf(process) } : {}),
+    ...(isatty(0) && process.stdout.isTTY ? { terminal: createTerminal(process) } : {}),
     openPage: async (url) => (await import('./open-page.js')).openPage(url),
     environment: process.env,
     runAgentCommand: async (args) => {
@@ -48,7 +48,7 @@ export async function runInProcess({ loadAgentFactory, commands }: CliOptions): 
   };
   const exitCode = await runCli(process.argv.slice(2), io, commands);
   // Exiting would discard output that pipes have not accepted yet.
-  await written();
+  await flushOutput();
   return exitCode;
 }
 
@@ -68,7 +68,7 @@ function enableRawMode(stdin: NodeJS.ReadStream): void {
   }
 }
 
-function terminalOf({ stdin, stdout }: Pick<NodeJS.Process, 'stdin' | 'stdout'>): UserTerminal {
+function createTerminal({ stdin, stdout }: Pick<NodeJS.Process, 'stdin' | 'stdout'>): UserTerminal {
   return {
     size: () => ({ height: stdout.rows, width: stdout.columns }),
     onResize: (callback) => {
@@ -79,6 +79,6 @@ function terminalOf({ stdin, stdout }: Pick<NodeJS.Process, 'stdin' | 'stdout'>)
   };
 }
 
-async function written(): Promise<void> {
+async function flushOutput(): Promise<void> {
   await Promise.all([process.stdout, process.stderr].map((out) => new Promise((resolve) => out.write('', resolve))));
 }

@@ -3,10 +3,10 @@ import { errorMessage, parseGoDuration } from '@steppe/domain';
 import type { ProfileFormat } from '@steppe/profiling';
 import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS } from '@steppe/profiling';
 import { readBody } from '../shared/read-body.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { profileTable } from '../format/profile-table.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';
-import { nodeIdOf } from '../node/node-lookup.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
 
 const TARGET_FLAGS = {
@@ -50,7 +50,7 @@ export const profileCpu = defineCommand({
     }
     const time: RequestParameters =
       since === undefined ? { seconds: secondsOf(flags) } : { since: durationOf('-since', since) };
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     return saveStacks('cpu', flags, io.writeOut, async (extra) =>
       download(client, 'profile', flags, { ...time, ...extra }),
     );
@@ -64,7 +64,7 @@ export const lookupProfile = (name: string) =>
     takes: '',
     help: `Saves the profile "${name}" of an agent and shows its top functions.`,
     run: async ({ flags, io }) => {
-      const client = clientOf({ flags, io });
+      const client = createCommandClient({ flags, io });
       return saveStacks(name, flags, io.writeOut, async (extra) => download(client, name, flags, extra));
     },
   });
@@ -76,7 +76,7 @@ export const profileTrace = defineCommand({
   run: async ({ flags, io }) => {
     const file = flags.o ?? datedName('steppe-trace', '.json');
     await requireNewFile(file);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     await saveProfile(file, await download(client, 'trace', flags, { seconds: secondsOf(flags) }));
     io.writeOut(`Trace written to ${file}\n`);
     return 0;
@@ -109,7 +109,7 @@ async function saveStacks(
 }
 
 async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
-  const nodeId = await nodeIdOf(client, target['node-id'] ?? '');
+  const nodeId = await resolveNodeId(client, target['node-id'] ?? '');
   try {
     const { body } = await client.download('/v1/agent/pprof/{rest}', {
       rest: name,

@@ -31,7 +31,7 @@ export const profileDiff = defineCommand({
     const table = growthTable(before, after, top);
     if (flags.o !== undefined || flags.format !== undefined) {
       const file = flags.o ?? datedName('steppe-diff', FILE_EXTENSIONS[format]);
-      await saveProfile(file, await differenceIn(format, before, after));
+      await saveProfile(file, await renderDifference(format, before, after));
       io.writeOut(`Difference written to ${file}\n`);
     }
     if (top > 0) io.writeOut(table);
@@ -45,7 +45,11 @@ function formatOf(text: string): DifferenceFormat {
   throw new UsageError(`-format must be one of ${FORMATS.join(', ')}, got "${text}"`);
 }
 
-async function differenceIn(format: DifferenceFormat, before: StackProfile, after: StackProfile): Promise<Uint8Array> {
+async function renderDifference(
+  format: DifferenceFormat,
+  before: StackProfile,
+  after: StackProfile,
+): Promise<Uint8Array> {
   if (format === 'html') return Buffer.from(flameGraphPage(after, 'difference', before));
   return (await formatProfile(profileDifference(before, after), format, 'difference')).bytes;
 }

@@ -1,7 +1,7 @@
 import type { JobScalingPolicy, ScalingPolicyListStub } from '@steppe/api';
 import { encodeJson, goQuote } from '@steppe/domain';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireById } from '../shared/id-lookup.js';
@@ -24,7 +24,7 @@ export const scalingPolicyList = defineCommand({
   run: async ({ flags, io }) => {
     const query = { job: flags.job, type: flags.type };
     const policies = await withErrorPrefix('Error listing scaling policies: ', () =>
-      clientOf({ flags, io }).get('/v1/scaling/policies', query),
+      createCommandClient({ flags, io }).get('/v1/scaling/policies', query),
     );
     const table = policies.length === 0 ? 'No policies found' : policyTable(policies, flags.verbose === true);
     io.writeOut(formatted(flags, policies) ?? `${table}\n`);
@@ -39,7 +39,7 @@ export const scalingPolicyInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <scaling policy>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const policy = await withErrorPrefix('Error querying scaling policy: ', async () => {
       const { ID, Target } = await requireById(prefix, {
         list: (start) => client.get('/v1/scaling/policies', { ...client.anyNamespace, prefix: start }),

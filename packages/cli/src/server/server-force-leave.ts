@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 
 export const serverForceLeave = defineCommand({
   flags: { ...CLIENT_FLAGS, prune: { kind: 'bool', usage: 'also remove the member from the list' } },
@@ -9,7 +9,7 @@ export const serverForceLeave = defineCommand({
   run: async ({ flags, args, io }) => {
     const [node] = args;
     if (node === undefined) throw new UsageError('This command takes one argument: <member name>');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isKnown = await isMember(client, node);
     try {
       await client.put('/v1/agent/force-leave', {

@@ -1,6 +1,6 @@
 import type { JoinResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 
 export const serverJoin = defineCommand({
   flags: CLIENT_FLAGS,
@@ -10,7 +10,7 @@ export const serverJoin = defineCommand({
     if (args.length === 0) throw new UsageError('This command takes at least one argument: <address>');
     let reply: JoinResponse;
     try {
-      reply = await clientOf({ flags, io }).put('/v1/agent/join', { address: args });
+      reply = await createCommandClient({ flags, io }).put('/v1/agent/join', { address: args });
     } catch (error) {
       throw new Error(`Error joining: ${errorMessage(error)}`, { cause: error });
     }

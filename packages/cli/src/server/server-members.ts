@@ -1,7 +1,7 @@
 import type { AgentMember, ApiClient } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { joinHostPort } from '@steppe/values/internal';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -23,14 +23,14 @@ export const serverMembers = defineCommand({
   takes: '',
   help: 'Lists the servers of the gossip pool as seen by the agent that receives the request.',
   run: async ({ flags, io }) => {
-    const client = clientOf({ flags, io });
-    const members = await membersOf(client);
+    const client = createCommandClient({ flags, io });
+    const members = await fetchMembers(client);
     if (members === undefined) {
       io.writeError("Agent doesn't know about server members\n");
       return 0;
     }
     await openUiIfRequested({ flags, io }, 'servers');
-    const leaders = await leadersOf(client, members);
+    const leaders = await fetchLeaders(client, members);
     const sorted = members.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
     const data = sorted.map((member) => ({
       ...member,
@@ -44,7 +44,7 @@ export const serverMembers = defineCommand({
     const isDetailed = flags.verbose === true || flags.detailed === true;
     const rows = isDetailed
       ? detailedRows(sorted, leaders)
-      : withRtts(standardRows(sorted, leaders), await rttsOf(client));
+      : withRtts(standardRows(sorted, leaders), await fetchRtts(client));
     io.writeOut(`${formatColumns(rows)}\n`);
     if (leaders.failures.length === 0) return 0;
     io.writeError(`\nError determining leaders: ${leaders.failures.join('\n')}\n`);
@@ -52,7 +52,7 @@ export const serverMembers = defineCommand({
   },
 });
 
-async function membersOf(client: ApiClient): Promise<readonly AgentMember[] | undefined> {
+async function fetchMembers(client: ApiClient): Promise<readonly AgentMember[] | undefined> {
   try {
     const reply = await client.get('/v1/agent/members');
     return reply?.Members ?? undefined;
@@ -62,7 +62,7 @@ async function membersOf(client: ApiClient): Promise<readonly AgentMember[] | un
 }
 
 /** Requests the leader of each region that still has members. */
-async function leadersOf(client: ApiClient, members: readonly AgentMember[]): Promise<Leaders> {
+async function fetchLeaders(client: ApiClient, members: readonly AgentMember[]): Promise<Leaders> {
   const regions = new Set(members.filter(({ Status }) => Status !== 'left').map(({ Tags }) => Tags?.['region'] ?? ''));
   const addresses = new Map<string, string>();
   const failures: string[] = [];
@@ -77,7 +77,7 @@ async function leadersOf(client: ApiClient, members: readonly AgentMember[]): Pr
 }
 
 /** Round-trip estimates by member name, formatted; empty if the agent does not provide them. */
-async function rttsOf(client: ApiClient): Promise<ReadonlyMap<string, string>> {
+async function fetchRtts(client: ApiClient): Promise<ReadonlyMap<string, string>> {
   try {
     const { Members } = await client.get('/v1/agent/gossip');
     return new Map(Members.map(({ Name, RTT }) => [Name, RTT === null ? '-' : `${(RTT / 1e6).toFixed(2)} ms`]));

@@ -1,6 +1,6 @@
 import type { GossipState } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -13,7 +13,7 @@ export const serverSuspicions = defineCommand({
     const [node] = args;
     let wire: GossipState;
     try {
-      wire = await clientOf({ flags, io }).get('/v1/agent/gossip', node === undefined ? {} : { node });
+      wire = await createCommandClient({ flags, io }).get('/v1/agent/gossip', node === undefined ? {} : { node });
     } catch (error) {
       throw new Error(`Error querying suspicions: ${errorMessage(error)}`, { cause: error });
     }

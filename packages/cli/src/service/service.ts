@@ -1,7 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/domain';
 import { joinHostPort } from '@steppe/values/internal';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -19,7 +19,7 @@ export const serviceList = defineCommand({
   help: 'Lists the services that tasks have registered, with their tags.',
   run: async ({ flags, io }) => {
     const namespaces = await withErrorPrefix('Error listing service registrations: ', () =>
-      clientOf({ flags, io }).get('/v1/services', { healthy: false }),
+      createCommandClient({ flags, io }).get('/v1/services', { healthy: false }),
     );
     const text = formatted(flags, namespaces);
     if (text !== undefined || namespaces.length === 0) {
@@ -54,7 +54,7 @@ export const serviceInfo = defineCommand({
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<service_name>');
     const { value, nextToken } = await withErrorPrefix('Error listing service registrations: ', () =>
-      clientOf({ flags, io }).page('/v1/service/{path}', {
+      createCommandClient({ flags, io }).page('/v1/service/{path}', {
         path: name,
         healthy: flags.healthy === true,
         ...pageOf(flags),
@@ -99,7 +99,7 @@ export const serviceDelete = defineCommand({
       throw new UsageError('This command takes two arguments: <service_name> and <service_id>');
     }
     await withErrorPrefix('Error deleting service registration: ', () =>
-      clientOf({ flags, io }).delete('/v1/service/{path}', { path: `${name}/${id}` }),
+      createCommandClient({ flags, io }).delete('/v1/service/{path}', { path: `${name}/${id}` }),
     );
     io.writeOut('Successfully deleted service registration\n');
     return 0;

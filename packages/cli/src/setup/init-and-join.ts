@@ -1,11 +1,11 @@
 import { findEtcd } from '@steppe/etcd-members/internal';
 import type { SetupHost } from '@steppe/setup/internal';
-import { INIT_FLAGS, initCluster, JOIN_COMMAND, joinCluster, processHost } from '@steppe/setup/internal';
+import { INIT_FLAGS, initCluster, JOIN_COMMAND, joinCluster, createProcessHost } from '@steppe/setup/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 
 const hostOf = ({ environment, writeOut, writeError, input }: CliIo): SetupHost =>
-  processHost({
+  createProcessHost({
     environment,
     writeOut,
     writeError,

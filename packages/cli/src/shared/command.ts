@@ -103,5 +103,5 @@ function savedFor(address: string, environment: CliIo['environment']): SavedConn
 }
 
 /** API client for the connection options of the flags and the environment. */
-export const clientOf = (connecting: ConnectionSource): ApiClient =>
+export const createCommandClient = (connecting: ConnectionSource): ApiClient =>
   createClient({ ...connectionOf(connecting), retries: 0 }, connecting.io.environment);

@@ -2,7 +2,7 @@ import type { CliIo } from './cli-io.js';
 import { Prompter } from './prompter.js';
 
 /** Asks the user a yes/no question; every other answer means no. */
-export async function confirmed(io: CliIo, question: string): Promise<boolean> {
+export async function confirm(io: CliIo, question: string): Promise<boolean> {
   io.writeOut(`${question} [y/N] `);
   const prompter = new Prompter(io);
   const isConfirmed = isYes(await prompter.next());

@@ -6,7 +6,7 @@ const isAboutObject = (code: string): boolean => /^(?:JOIN_TOKEN|NODE|SERVER|REG
  * Sends a request to a route that Nomad and older agents lack, and explains their reply.
  * @param feature - such as `join tokens`
  */
-export async function steppeOnly<T>(feature: string, send: () => Promise<T>): Promise<T> {
+export async function sendSteppeOnly<T>(feature: string, send: () => Promise<T>): Promise<T> {
   try {
     return await send();
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 import { OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -27,7 +27,7 @@ export const status = (kinds: readonly ObjectKind[]): Command =>
         loadStatus === undefined ? [] : [{ ...kind, loadStatus }],
       );
       const { kind, name } = await withErrorPrefix('Error querying: ', () =>
-        resolveByPrefix(clientOf(invocation), id, supported),
+        resolveByPrefix(createCommandClient(invocation), id, supported),
       );
       return (await kind.loadStatus()).run({ ...invocation, args: [name] });
     },

@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { findJob } from '../job/job-lookup.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
@@ -26,7 +26,7 @@ export const ui = (kinds: readonly ObjectKind[]): Command =>
     takes: '[<id or prefix>]',
     help: 'Opens the web UI of an agent in a browser, optionally at a job, an allocation or a node.',
     run: async ({ flags, args, io }) => {
-      const client = clientOf({ flags, io });
+      const client = createCommandClient({ flags, io });
       const [id] = args;
       let page = uiUrl({ flags, io });
       if (id !== undefined) {

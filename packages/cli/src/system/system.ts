@@ -1,4 +1,4 @@
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 
 export const systemGc = defineCommand({
@@ -7,7 +7,7 @@ export const systemGc = defineCommand({
   help: 'Runs garbage collection now. Servers also run it periodically.',
   run: async ({ flags, io }) => {
     await withErrorPrefix('Error running system garbage-collection: ', () =>
-      clientOf({ flags, io }).put('/v1/system/gc'),
+      createCommandClient({ flags, io }).put('/v1/system/gc'),
     );
     return 0;
   },
@@ -19,7 +19,7 @@ export const systemReconcileSummaries = defineCommand({
   help: 'Reconciles the summaries of all jobs.',
   run: async ({ flags, io }) => {
     await withErrorPrefix('Error running system summary reconciliation: ', () =>
-      clientOf({ flags, io }).put('/v1/system/reconcile/summaries'),
+      createCommandClient({ flags, io }).put('/v1/system/reconcile/summaries'),
     );
     return 0;
   },

@@ -8,7 +8,7 @@ import { UsageError } from '../shared/command.js';
 const DAY_MS = 86_400_000;
 
 /** A new key for a certificate. */
-export const newKey = (): KeyObject => createPrivateKey(createKey());
+export const generateKey = (): KeyObject => createPrivateKey(createKey());
 
 /** The validity period of a certificate. @throws UsageError for less than a day */
 export function daysFrom(

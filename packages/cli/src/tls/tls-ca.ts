@@ -3,7 +3,7 @@ import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { daysFrom, newKey, rejectExisting, writeKey, writeCertificate } from './certificate-files.js';
+import { daysFrom, generateKey, rejectExisting, writeKey, writeCertificate } from './certificate-files.js';
 import { certificateRows, readCertificate } from './tls-info.js';
 
 const DEFAULT_DOMAIN = 'nomad';
@@ -64,7 +64,7 @@ export const tlsCaCreate = defineCommand({
     const [file, keyFile] = [`${domain}-agent-ca.pem`, `${domain}-agent-ca-key.pem`];
     rejectExisting('CA certificate', file);
     rejectExisting('CA key', keyFile);
-    const key = newKey();
+    const key = generateKey();
     const serialNumber = newSerialNumber();
     // Distinguishes CAs with the same name.
     const commonName = `${name.commonName} ${BigInt(`0x${serialNumber.toString('hex')}`)}`;

@@ -5,7 +5,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
-import { daysFrom, newKey, rejectExisting, writeCertificate, writeKey } from './certificate-files.js';
+import { daysFrom, generateKey, rejectExisting, writeCertificate, writeKey } from './certificate-files.js';
 import { parseFile } from './tls-info.js';
 
 const DEFAULT_DAYS = 365;
@@ -57,7 +57,7 @@ export const tlsCertCreate = defineCommand({
     const authorityKey = await readKey(caKeyFile, authority, io);
     if (role === 'server') io.writeError(WARNING);
     io.writeOut(`==> Using CA file ${caFile} and CA key ${caKeyFile}\n`);
-    const key = newKey();
+    const key = generateKey();
     const name = `${role}.${region}.${domain}`;
     const dnsNames = [...(flags['additional-dnsname'] ?? []), name, 'localhost'];
     const needed = `server.${region}.nomad`;

@@ -1,8 +1,8 @@
 import { formatTime } from '../format/time.js';
-import { nodeIdOf } from '../node/node-lookup.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { resolveNodeId } from '../node/node-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { steppeOnly } from '../shared/steppe-only.js';
+import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 export const tlsCertRenew = defineCommand({
   flags: {
@@ -16,13 +16,13 @@ export const tlsCertRenew = defineCommand({
     const { 'node-id': node, 'server-id': server } = flags;
     if (node !== undefined && server !== undefined) throw new UsageError('Give either -node-id or -server-id');
     if (node === '' || server === '') throw new UsageError('-node-id and -server-id must not be empty');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const query = {
-      ...(node === undefined ? {} : { node_id: await nodeIdOf(client, node) }),
+      ...(node === undefined ? {} : { node_id: await resolveNodeId(client, node) }),
       ...(server === undefined ? {} : { server_id: server }),
     };
     const { ExpirationTime: expires } = await withErrorPrefix('Error renewing certificate: ', () =>
-      steppeOnly('renewal', () => client.put('/v1/agent/tls/renew', query)),
+      sendSteppeOnly('renewal', () => client.put('/v1/agent/tls/renew', query)),
     );
     io.writeOut(`Certificate renewed; it expires at ${formatTime(expires)}\n`);
     return 0;

@@ -33,7 +33,7 @@ const isReference = (argument: string | undefined): argument is string =>
  * left out.
  * @throws an `Error` for an unreadable specification, and for arguments that are neither
  */
-export async function describedVariable(
+export async function readVariableSpecification(
   args: readonly string[],
   format: SpecificationFormat | undefined,
   io: CliIo,
@@ -46,7 +46,7 @@ export async function describedVariable(
   const file = hasFile ? await readSpecification(reference, format, input) : {};
   const items = new Map(Object.entries(file.Items ?? {}));
   for (const argument of hasFile ? afterPath.slice(1) : afterPath) {
-    const [key, value] = await itemOf(argument, input);
+    const [key, value] = await readItem(argument, input);
     if (value === '') items.delete(key);
     else items.set(key, value);
   }
@@ -87,7 +87,7 @@ function formatOf(path: string): SpecificationFormat {
 }
 
 /** `key=value`, where the value may be `@file` or `-` for standard input; `\@` escapes a leading at sign. */
-async function itemOf(argument: string, input: SingleInput): Promise<readonly [key: string, value: string]> {
+async function readItem(argument: string, input: SingleInput): Promise<readonly [key: string, value: string]> {
   const split = argument.indexOf('=');
   const key = argument.slice(0, split);
   return withErrorPrefix(

@@ -4,14 +4,14 @@ import { SystemClock } from '@steppe/runtime';
 import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { HeldLock, LockSettings } from './held-lock.js';
 import { tryLock } from './held-lock.js';
 import { GuardedCommand } from './lock-guard.js';
 import type { CommandExit } from './lock-guard-program.js';
 import { machineMonotonic } from './lock-guard-program.js';
-import { describedVariable, requirePath } from './variable-input.js';
+import { readVariableSpecification, requirePath } from './variable-input.js';
 
 /** The guard compares deadlines with its own reading of this clock. */
 const CLOCK: LockSettings['clock'] = {
@@ -59,13 +59,13 @@ export const varLock = defineCommand({
     const command = args.slice(described);
     // Nomad's text, although two arguments suffice.
     if (command.length === 0) throw new UsageError(`Not enough arguments (expected >2, got ${args.length})`);
-    const { Path = '', Items, Namespace } = await describedVariable(args.slice(0, described), undefined, io);
+    const { Path = '', Items, Namespace } = await readVariableSpecification(args.slice(0, described), undefined, io);
     const log = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const namespace = flags.namespace ?? Namespace;
     const target = { path: requirePath(Path), namespace };
     const maxRetry = flags['max-retry'] ?? Number.POSITIVE_INFINITY;
     if (maxRetry < 0) throw new UsageError(`-max-retry must not be negative, got ${maxRetry}`);
-    const settings = { client: clientOf({ flags, io }), clock: CLOCK, target, maxRetry };
+    const settings = { client: createCommandClient({ flags, io }), clock: CLOCK, target, maxRetry };
     const backoffMs = backoffOf(flags.backoff, flags.ttl);
     if (flags.backoff !== undefined && backoffMs <= 0)
       throw new UsageError(`-backoff must be positive, got ${flags.backoff}`);
@@ -80,7 +80,7 @@ export const varLock = defineCommand({
       const body = { Path, ...(Items === undefined ? {} : { Items }), Lock: lock };
       log(`Locking ${goQuote(Path)}`);
       const waitMs = flags['early-return'] === true ? undefined : backoffMs;
-      const held = await withErrorPrefix('Lock error: ', () => lockOf(settings, body, waitMs, interrupts));
+      const held = await withErrorPrefix('Lock error: ', () => acquireLock(settings, body, waitMs, interrupts));
       if (held === undefined) {
         const cause = first.signal.aborted ? 'Interrupted' : 'The lock is already held';
         io.writeError(`${cause}; the command did not run\n`);
@@ -116,7 +116,7 @@ function backoffOf(backoff: string | undefined, ttl = '15s'): number {
 }
 
 /** Waits for the lock. @param backoffMs - time between two attempts; `undefined` to try only once */
-async function lockOf(
+async function acquireLock(
   settings: LockSettings,
   body: VariableInput,
   backoffMs: number | undefined,

@@ -2,7 +2,7 @@ import type { ApiClient, Variable } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
@@ -10,7 +10,7 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { describedVariable, inputFormat, requirePath } from './variable-input.js';
+import { readVariableSpecification, inputFormat, requirePath } from './variable-input.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
 
@@ -37,7 +37,7 @@ export const varGet = defineCommand({
   run: async ({ flags, args, io }) => {
     const path = requireArgument(args, '<path>');
     const format = outputFormat(flags, io, VARIABLE_FORMATS, 'table');
-    const variable = await readVariable(clientOf({ flags, io }), path);
+    const variable = await readVariable(createCommandClient({ flags, io }), path);
     await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(variable));
     if (flags.item === undefined) {
       const text = variableText(variable, format, flags.template);
@@ -75,7 +75,7 @@ export const varList = defineCommand({
   help: 'Lists variables, without their items.',
   run: async ({ flags, args, io }) => {
     const format = outputFormat(flags, io, ['go-template', 'json', 'table', 'terse'], 'table');
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const page = await withErrorPrefix('Error retrieving vars: ', () =>
       client.page('/v1/vars', { prefix: args[0], ...pageOf(flags) }),
     );
@@ -123,7 +123,7 @@ export const varPut = defineCommand({
     const input = inputFormat(flags.in);
     if (args.length === 0) throw new UsageError('Not enough arguments (expected >1, got 0)');
     const log = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
-    const { ModifyIndex = 0, ...variable } = await describedVariable(args, input, io);
+    const { ModifyIndex = 0, ...variable } = await readVariableSpecification(args, input, io);
     if (args.length === 1 && args[0] === variable.Path) throw new UsageError('Must supply data');
     const { Path = '', Items = {} } = variable;
     const checkIndex = flags.force === true ? undefined : (checkIndexOf(flags['check-index']) ?? ModifyIndex);
@@ -132,7 +132,7 @@ export const varPut = defineCommand({
     const namespace = flags.namespace ?? variable.Namespace;
     const key = { path: requirePath(Path), namespace, cas: checkIndex };
     const written = await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
-      clientOf({ flags, io }).put(VARIABLE, key, { Path, Items }),
+      createCommandClient({ flags, io }).put(VARIABLE, key, { Path, Items }),
     );
     await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(written));
     const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
@@ -151,7 +151,7 @@ export const varPurge = defineCommand({
     const path = requireArgument(args, '<path>');
     const checkIndex = checkIndexOf(flags['check-index']);
     await withConflicts('Error purging variable: ', { path, checkIndex }, () =>
-      clientOf({ flags, io }).delete(VARIABLE, { path, cas: checkIndex }),
+      createCommandClient({ flags, io }).delete(VARIABLE, { path, cas: checkIndex }),
     );
     io.writeOut(`Successfully purged variable ${goQuote(path)}!\n`);
     return 0;

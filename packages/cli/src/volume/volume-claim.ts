@@ -1,8 +1,8 @@
 import type { ApiClient, TaskGroupHostVolumeClaim } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { confirmed } from '../shared/confirm.js';
+import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -29,7 +29,9 @@ export const volumeClaimList = defineCommand({
       volume_name: flags['volume-name'] ?? '',
       prefix: args[0] ?? '',
     };
-    const claims = await withErrorPrefix('Error listing claims: ', () => clientOf({ flags, io }).get(PATH, filters));
+    const claims = await withErrorPrefix('Error listing claims: ', () =>
+      createCommandClient({ flags, io }).get(PATH, filters),
+    );
     const none = 'No task group host volume claims found';
     const table = claims.length === 0 ? none : claimTable(claims, flags.verbose === true);
     io.writeOut(formatted(flags, claims) ?? `${table}\n`);
@@ -47,10 +49,10 @@ export const volumeClaimDelete = defineCommand({
     if (flags.y !== true && !(io.isTerminal && io.isInputTerminal === true)) {
       throw new Error('This command requires -y option when running in non-interactive mode');
     }
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const id = await withErrorPrefix('Error deleting claim: ', () => claimId(client, given));
     const question = `Are you sure you want to delete task group host volume claim ${id}?`;
-    if (flags.y !== true && !(await confirmed(io, question))) return 0;
+    if (flags.y !== true && !(await confirm(io, question))) return 0;
     await withErrorPrefix('Error deleting claim: ', () => client.delete('/v1/volumes/claim/{id}', { id }));
     io.writeOut(`Task group host volume claim ${id} successfully deleted\n`);
     return 0;

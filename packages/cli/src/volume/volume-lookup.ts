@@ -38,7 +38,7 @@ export const findVolume = (client: ApiClient, prefix: string): Promise<HostVolum
   });
 
 /** Full ID and namespace of a volume. A full ID is not looked up, because the caller may not be allowed to list volumes. */
-export async function volumeKey(
+export async function resolveVolumeKey(
   client: ApiClient,
   id: string,
 ): Promise<{ readonly id: string; readonly namespace?: string }> {

@@ -1,17 +1,17 @@
 import type { ApiClient, HostVolume } from '@steppe/api';
 import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import type { Command } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import { nodeIdOf } from '../node/node-lookup.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readNamed } from '../shared/spec-file.js';
-import { findVolume, volumeKey, volumeTable } from './volume-lookup.js';
+import { findVolume, resolveVolumeKey, volumeTable } from './volume-lookup.js';
 
 const VOLUME = '/v1/volume/host/{id}';
 
@@ -35,11 +35,11 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
         return DYNAMIC_VOLUME_WIRE.encode(volume);
       };
       const given = await readNamed(file, { isJson: flags.json === true, what: 'volume', parseHcl }, io);
-      const client = clientOf({ flags, io });
+      const client = createCommandClient({ flags, io });
       const { Volume: volume } = await withErrorPrefix(
         `Error ${what === 'create' ? 'creating' : 'registering'} volume: `,
         async () => {
-          const known = flags.id === undefined ? {} : { ID: (await volumeKey(client, flags.id)).id };
+          const known = flags.id === undefined ? {} : { ID: (await resolveVolumeKey(client, flags.id)).id };
           return client.put(
             what === 'create' ? '/v1/volume/host/create' : '/v1/volume/host/register',
             {},
@@ -85,9 +85,9 @@ export const volumeDelete = defineCommand({
     const [given] = args;
     if (given === undefined) throw new UsageError('This command takes one argument: <vol id>');
     const force = flags.force === true ? { force: true } : {};
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const id = await withErrorPrefix('Error deleting volume: ', async () => {
-      const volume = await volumeKey(client, given);
+      const volume = await resolveVolumeKey(client, given);
       await client.delete(VOLUME, { ...volume, ...force });
       return volume.id;
     });
@@ -109,7 +109,7 @@ export const volumeStatus = defineCommand({
   takes: '[<volume id or prefix>]',
   help: 'Lists host volumes, or shows one and the allocations that use it.',
   run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     const isVerbose = flags.verbose === true;
     const { type } = flags;
     if (type !== undefined && type !== 'host' && type !== 'csi') throw new UsageError(`No such volume type "${type}"`);
@@ -117,7 +117,7 @@ export const volumeStatus = defineCommand({
     if (given === undefined || type === 'csi') {
       const volumes = await withErrorPrefix('Error querying volumes: ', async () => {
         const selected = {
-          ...(flags.node === undefined ? {} : { node_id: await nodeIdOf(client, flags.node) }),
+          ...(flags.node === undefined ? {} : { node_id: await resolveNodeId(client, flags.node) }),
           ...(flags['node-pool'] === undefined ? {} : { node_pool: flags['node-pool'] }),
         };
         return client.get('/v1/volumes', { type: type ?? 'host', prefix: given ?? '', ...selected });

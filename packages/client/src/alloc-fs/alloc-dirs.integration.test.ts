@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 
 const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
-const modeOf = (path: string): number => statSync(path).mode & 0o777;
+const readMode = (path: string): number => statSync(path).mode & 0o777;
 
 describe('allocation directories', () => {
   test('use the same layout as Nomad, with secrets readable only by their owner', async () => {
@@ -31,11 +31,11 @@ describe('allocation directories', () => {
     for (const path of ['alloc/logs', 'alloc/data', 'alloc/tmp', 'web/local', 'web/tmp', 'db/local', 'db/secrets']) {
       expect(statSync(join(directory, allocId(1), path)).isDirectory()).toBe(true);
     }
-    expect(modeOf(directories.task(allocId(1), 'web').secrets)).toBe(0o700);
+    expect(readMode(directories.task(allocId(1), 'web').secrets)).toBe(0o700);
     await directories.writeToken(allocId(1), 'web', 'secrets/nomad_token', 'first');
     await directories.writeToken(allocId(1), 'web', 'secrets/nomad_token', 'jwt');
     const token = join(directories.task(allocId(1), 'web').secrets, 'nomad_token');
-    expect([readFileSync(token, 'utf8'), modeOf(token)]).toEqual(['jwt', 0o600]);
+    expect([readFileSync(token, 'utf8'), readMode(token)]).toEqual(['jwt', 0o600]);
     await directories.remove(allocId(1));
     expect(existsSync(join(directory, allocId(1)))).toBe(false);
   });
@@ -72,9 +72,9 @@ describe('allocation directories', () => {
     const directories = new DiskAllocDirs(join(above, 'alloc'), { above: [data, above, join(directory, 'elsewhere')] });
     await directories.make(allocId(1), ['web']);
     await directories.share(allocId(1));
-    expect([data, above, directories.root(allocId(1))].map(modeOf)).toEqual([0o711, 0o711, 0o755]);
+    expect([data, above, directories.root(allocId(1))].map(readMode)).toEqual([0o711, 0o711, 0o755]);
     const { logs, shared, secrets } = directories.task(allocId(1), 'web');
-    expect([join(shared, 'data'), join(shared, 'tmp'), logs, secrets].map(modeOf)).toEqual([
+    expect([join(shared, 'data'), join(shared, 'tmp'), logs, secrets].map(readMode)).toEqual([
       0o777, 0o777, 0o777, 0o700,
     ]);
   });
@@ -84,14 +84,14 @@ describe('allocation directories', () => {
     await directories.make(allocId(1), ['web', 'db']);
     await directories.open(allocId(1), ['web'], { isPrivate: true });
     const { root, local, secrets, shared } = directories.task(allocId(1), 'web');
-    expect([shared, join(shared, 'data'), local, secrets].map(modeOf)).toEqual(Array(4).fill(0o777));
-    expect([directories.root(allocId(1)), root].map(modeOf)).toEqual([0o700, 0o700]);
-    expect(modeOf(directories.task(allocId(1), 'db').secrets)).toBe(0o700);
+    expect([shared, join(shared, 'data'), local, secrets].map(readMode)).toEqual(Array(4).fill(0o777));
+    expect([directories.root(allocId(1)), root].map(readMode)).toEqual([0o700, 0o700]);
+    expect(readMode(directories.task(allocId(1), 'db').secrets)).toBe(0o700);
     await directories.writeToken(allocId(1), 'web', 'secrets/nomad_token', 'jwt');
-    expect(modeOf(join(secrets, 'nomad_token'))).toBe(0o644);
+    expect(readMode(join(secrets, 'nomad_token'))).toBe(0o644);
     // An agent that starts again must not lock out a running container.
     await directories.make(allocId(1), ['web']);
-    expect(modeOf(secrets)).toBe(0o777);
+    expect(readMode(secrets)).toBe(0o777);
   });
 
   testAsRoot('a token belongs to whom the secrets of its task belong to', async () => {

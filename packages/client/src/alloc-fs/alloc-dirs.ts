@@ -222,7 +222,7 @@ export class DiskAllocDirs implements AllocDirs {
   }
 
   remove(allocId: string): Promise<void> {
-    return this.disks.whileRemoving(allocId, () => this.#remove(allocId));
+    return this.disks.runRemoval(allocId, () => this.#remove(allocId));
   }
 
   async #remove(allocId: string): Promise<void> {

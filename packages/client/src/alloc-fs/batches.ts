@@ -37,7 +37,7 @@ export class Batches<Item> {
   /** Ends the wait for more items. Resolves when all batches are done. */
   async flush(): Promise<void> {
     this.#open?.hurry.abort();
-    await this.#runs.drained();
+    await this.#runs.waitUntilDrained();
   }
 
   async #runAfter(collected: Promise<void>, items: readonly Item[]): Promise<unknown> {

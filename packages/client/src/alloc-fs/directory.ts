@@ -70,7 +70,7 @@ export class Entry {
   get pinnedPath(): string {
     if (!HAS_DESCRIPTOR_PATHS) return this.shownPath;
     if (this.#descriptor === undefined) throw new Error(`${this.shownPath} is closed`);
-    return `/proc/${ownPid()}/fd/${this.#descriptor}`;
+    return `/proc/${readOwnPid()}/fd/${this.#descriptor}`;
   }
 
   /** Whether changing it could change a file elsewhere: a symlink, or a file with several hard links. */
@@ -277,4 +277,4 @@ const isPromise = (value: unknown): value is Promise<unknown> =>
 
 let pidInProc: string | undefined;
 /** Differs from `process.pid` if `/proc` belongs to another PID namespace. */
-const ownPid = (): string => (pidInProc ??= readlinkSync('/proc/self'));
+const readOwnPid = (): string => (pidInProc ??= readlinkSync('/proc/self'));

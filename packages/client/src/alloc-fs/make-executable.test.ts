@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 
 const at = (path: string): string => join(base, path);
-const modeOf = (path: string): number => statSync(at(path)).mode & 0o7777;
+const readMode = (path: string): number => statSync(at(path)).mode & 0o7777;
 
 function create(path: string, mode = 0o644): void {
   mkdirSync(dirname(at(path)), { recursive: true });
@@ -31,14 +31,14 @@ test.each([
 ])('%s with the mode %s ends with %s', (path, before, after) => {
   create(path, Number.parseInt(before, 8));
   makeExecutable(at('a/web'), at(path));
-  expect(modeOf(path).toString(8)).toBe(after);
+  expect(readMode(path).toString(8)).toBe(after);
 });
 
 test('follows a symlink within the directories of the task', () => {
   create('a/web/local/v2/tool');
   symlinkSync('v2', at('a/web/local/current'));
   makeExecutable(at('a/web'), at('a/web/local/current/tool'));
-  expect(modeOf('a/web/local/v2/tool')).toBe(0o755);
+  expect(readMode('a/web/local/v2/tool')).toBe(0o755);
 });
 
 test.each(['node/file', 'a/other/local/file'])('no link reaches %s', (target) => {
@@ -48,5 +48,5 @@ test.each(['node/file', 'a/other/local/file'])('no link reaches %s', (target) =>
   for (const name of ['absolute', 'relative/file', 'missing']) makeExecutable(at('a/web'), at(`a/web/local/${name}`));
   linkSync(at(target), at('a/web/local/hard'));
   makeExecutable(at('a/web'), at('a/web/local/hard'));
-  expect(modeOf(target)).toBe(0o644);
+  expect(readMode(target)).toBe(0o644);
 });

@@ -22,9 +22,9 @@ export async function removeTree(parent: Directory, name: EntryName): Promise<vo
     if (attempts === ATTEMPTS) {
       throw systemError('ENOTEMPTY', `a program keeps writing to ${parent.shownPath}/${name.toString()}`);
     }
-    await inDirectory(parent, name, async (top) => {
+    await withDirectory(parent, name, async (top) => {
       const removal: Removal = { top, hoisted: [], slices: new Slices() };
-      await empty(top, 0, removal);
+      await emptyDirectory(top, 0, removal);
       for (let next = removal.hoisted.pop(); next !== undefined; next = removal.hoisted.pop()) {
         await removeEntry(top, next, 0, removal);
       }
@@ -32,15 +32,15 @@ export async function removeTree(parent: Directory, name: EntryName): Promise<vo
   }
 }
 
-async function empty(directory: Directory, depth: number, removal: Removal): Promise<void> {
+async function emptyDirectory(directory: Directory, depth: number, removal: Removal): Promise<void> {
   for (const name of directory.names()) await removeEntry(directory, name, depth, removal);
 }
 
 async function removeEntry(parent: Directory, name: EntryName, depth: number, removal: Removal): Promise<void> {
   await removal.slices.step();
   if (await removeLeaf(parent, name)) return;
-  await inDirectory(parent, name, async (directory) => {
-    if (depth < MAX_OPEN) return empty(directory, depth + 1, removal);
+  await withDirectory(parent, name, async (directory) => {
+    if (depth < MAX_OPEN) return emptyDirectory(directory, depth + 1, removal);
     const hoisted = randomUUID();
     ifPresent(() => parent.rename(name, removal.top, hoisted));
     removal.hoisted.push(hoisted);
@@ -62,7 +62,7 @@ async function removeLeaf(parent: Directory, name: EntryName): Promise<boolean> 
   }
 }
 
-async function inDirectory(
+async function withDirectory(
   parent: Directory,
   name: EntryName,
   action: (directory: Directory) => Promise<void>,

@@ -25,7 +25,7 @@ export class AcknowledgementWaits {
     });
   }
 
-  acknowledged(): void {
+  handleAcknowledged(): void {
     for (const [settle, isMet] of this.#waits) if (isMet()) settle();
   }
 

@@ -13,7 +13,7 @@ import type { EngineForwarding } from '../networks/engine-forwarding.js';
 import type { NetworkWatch } from '../networks/network-watch.js';
 import type { TaskNameServer } from '../networks/task-name-server.js';
 import type { Resolver } from '../drivers/resolver-settings.js';
-import { resolverFor } from '../drivers/resolver-settings.js';
+import { chooseResolver } from '../drivers/resolver-settings.js';
 import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
 import { interpolateForGroup } from '../interpolation/group-scope.js';
 
@@ -106,7 +106,7 @@ export class AllocNetwork {
     };
     const engineGateway = bridgesOf(networks.bridge).ofEngine.gateway;
     const request = { wanted, mode: this.#mode, network: this.#network, engineGateway, abilities, nameServer };
-    const resolver = await resolverFor(request, { read, list: networks.list });
+    const resolver = await chooseResolver(request, { read, list: networks.list });
     if (resolver.isUnreachable === true && !this.#hasWarnedOfDns) {
       this.#hasWarnedOfDns = true;
       logger.warn('no name server of the node can be reached from the network of a task', {

@@ -27,7 +27,7 @@ import { groupOf, TaskStarts } from './task-starts.js';
 export interface NodeDeps extends ValidationHookDeps {
   /** Contributed hooks, in order; default: none. */
   readonly hooks?: readonly AllocationHook[];
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   readonly networks: NodeNetworks;
   /** Reads files of the node. */
   readonly read: TextReader;

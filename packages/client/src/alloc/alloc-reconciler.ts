@@ -20,7 +20,7 @@ export interface AllocReconcilerDeps {
   readonly reporter: AllocReporter;
   readonly leftovers: Leftovers;
   readonly handovers: Pick<Handovers, 'ended'>;
-  readonly folders: Pick<AllocDirs, 'root'>;
+  readonly directories: Pick<AllocDirs, 'root'>;
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   readonly node: () => NodeRegistration;
   readonly createRunner: (assigned: AssignedAllocation, record?: AllocRecord) => AllocRunner;
@@ -166,10 +166,10 @@ export class AllocReconciler {
 
   /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
   #stopUnlisted(runner: AllocRunner): void {
-    const { folders, isRetained, logger } = this.#deps;
+    const { directories, isRetained, logger } = this.#deps;
     if (!isRetained(runner.id)) void this.#stopAndRemove(runner);
     else if (!isServerTerminal(runner.assigned.allocation)) {
-      const fields = { alloc_id: runner.id, directory: folders.root(runner.id) };
+      const fields = { alloc_id: runner.id, directory: directories.root(runner.id) };
       logger.warn('stopping an allocation that the restored state does not have; its data is kept', fields);
       runner.update(asOrphan(runner.assigned));
     } else if (!runner.isTerminal) {

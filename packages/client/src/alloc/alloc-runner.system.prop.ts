@@ -216,7 +216,7 @@ class World {
         drivers: new Map([['fake', host.driver(agent, invariants)]]),
         hooks: [invariants],
         boot: { id: `${host.boot}`, startedAtMs: 0 },
-        folders: new MemoryAllocDirs(),
+        directories: new MemoryAllocDirs(),
         handovers: { receive: (_, { signal }) => abortable(agent.latency(), signal) },
         networks: { ...NO_NETWORKS, own: host.networks(agent) },
         read: textFiles({}),

@@ -9,10 +9,10 @@ import type { AllocRecord } from './alloc-record.js';
 
 describe('one task', () => {
   test('takes the allocation from pending to running to complete', async () => {
-    const { driver, events, folders, runner, start, statuses, clock, message } = create({ type: 'batch' });
+    const { driver, events, directories, runner, start, statuses, clock, message } = create({ type: 'batch' });
     await start();
     expect([driver.history, runner.report.clientDescription]).toEqual([['start main@0'], 'Tasks are running']);
-    expect(folders.folders.has(ALLOC_ID)).toBe(true);
+    expect(directories.directories.has(ALLOC_ID)).toBe(true);
     await clock.advance(1_000);
     driver.end('main', GOOD_END);
     await runner.ended;
@@ -85,7 +85,7 @@ describe('one task', () => {
   test('gives a container its own view of the directories, and only its own variables', async () => {
     const abilities = { fileSystem: 'own', groupNetwork: true, hostname: true, environment: 'own' } as const;
     const config = { volume: '${NOMAD_TASK_DIR}/x' };
-    const { driver, folders, runner, start } = create({ tasks: [exampleTask('main', { config, user: '1000' })] });
+    const { driver, directories, runner, start } = create({ tasks: [exampleTask('main', { config, user: '1000' })] });
     Object.assign(driver, { abilities });
     await start();
     const started = driver.tasks.get('main')?.start;
@@ -96,7 +96,7 @@ describe('one task', () => {
     });
     expect(started?.env).not.toHaveProperty('PATH');
     expect(started?.config).toEqual({ volume: '/local/x' });
-    expect([folders.shared, folders.opened]).toEqual([[], [`main of ${runner.id}, private`]]);
+    expect([directories.shared, directories.opened]).toEqual([[], [`main of ${runner.id}, private`]]);
   });
 
   test('fails at once if its driver cannot mount its volumes', async () => {
@@ -338,9 +338,9 @@ test.each([
   ['', []],
   ['nobody', [ALLOC_ID]],
 ])('shares directories with other users only if a task sets a user: %j', async (user, shared) => {
-  const { folders, start } = create({ tasks: [exampleTask('main'), exampleTask('other', { user })] });
+  const { directories, start } = create({ tasks: [exampleTask('main'), exampleTask('other', { user })] });
   await start();
-  expect(folders.shared).toEqual(shared);
+  expect(directories.shared).toEqual(shared);
 });
 
 test('records the notes of a driver about a start as task events', async () => {
@@ -359,7 +359,7 @@ describe('identity tokens', () => {
   const signed = (task: string, name = 'default') => ({ task, identity: name, token: `jwt-of-${task}-${name}` });
 
   test('are only in the environment variables and files that the task requests', async () => {
-    const { driver, folders, logger, runner, start } = create({
+    const { driver, directories, logger, runner, start } = create({
       tasks: [
         exampleTask('both', {
           identity: identity({ env: true, file: true }),
@@ -378,7 +378,7 @@ describe('identity tokens', () => {
     expect([env?.['NOMAD_TOKEN'], env?.['NOMAD_TOKEN_vault']]).toEqual(['jwt-of-both-default', 'jwt-of-both-vault']);
     expect(env).not.toHaveProperty('NOMAD_TOKEN_aws');
     expect(driver.tasks.get('none')?.start.env).not.toHaveProperty('NOMAD_TOKEN');
-    expect(Object.fromEntries(folders.tokens)).toEqual({
+    expect(Object.fromEntries(directories.tokens)).toEqual({
       [`${ALLOC_ID}/both/secrets/nomad_token`]: 'jwt-of-both-default',
       [`${ALLOC_ID}/both/secrets/nomad_vault.jwt`]: 'jwt-of-both-vault',
       [`${ALLOC_ID}/both/local/aws.jwt`]: 'jwt-of-both-aws',
@@ -388,14 +388,14 @@ describe('identity tokens', () => {
   });
 
   test('that arrive with a change are written to the file of a running task', async () => {
-    const { clock, folders, runner, start } = create({
+    const { clock, directories, runner, start } = create({
       tasks: [exampleTask('main', { identity: identity({ file: true }) })],
       identities: [signed('main')],
     });
     await start();
     runner.update({ ...runner.assigned, identities: [{ ...signed('main'), token: 'second' }] });
     await clock.advance(0);
-    expect([...folders.tokens.values()]).toEqual(['second']);
+    expect([...directories.tokens.values()]).toEqual(['second']);
   });
 
   /** Runs one task whose token is valid for one minute. */
@@ -406,14 +406,14 @@ describe('identity tokens', () => {
     });
 
   test('are renewed after half of their lifetime, without affecting a task that has no change mode', async () => {
-    const { clock, driver, events, folders, runner, signer, start } = minute({ file: true });
+    const { clock, driver, events, directories, runner, signer, start } = minute({ file: true });
     await start();
     await clock.advance(29_999);
     expect(signer.asked).toEqual([]);
     await clock.advance(1);
-    expect([...folders.tokens.values()]).toEqual(['renewed-1']);
+    expect([...directories.tokens.values()]).toEqual(['renewed-1']);
     await clock.advance(30_000);
-    expect([...folders.tokens.values()]).toEqual(['renewed-2']);
+    expect([...directories.tokens.values()]).toEqual(['renewed-2']);
     expect(signer.asked).toEqual(['main/default', 'main/default']);
     expect([driver.history, events()]).toEqual([['start main@0'], ['Received', 'Task Setup', 'Started']]);
     await runner.stop();
@@ -441,7 +441,7 @@ describe('identity tokens', () => {
   });
 
   test('are renewed again for an ended task that a restart of all tasks runs again', async () => {
-    const { clock, driver, folders, runner, signer, start } = create({
+    const { clock, driver, directories, runner, signer, start } = create({
       tasks: [
         exampleTask('init', { ...hook('prestart'), identity: identity({ ttlMs: 60_000, file: true }) }),
         exampleTask('main'),
@@ -455,19 +455,22 @@ describe('identity tokens', () => {
     await runner.restart({ task: '', allTasks: true });
     await clock.advance(0);
     expect(signer.asked).toEqual(['init/default']);
-    expect([...folders.tokens.values()]).toEqual(['renewed-1']);
+    expect([...directories.tokens.values()]).toEqual(['renewed-1']);
     await runner.stop();
   });
 
   test('signal the task on renewal if configured, after the file has been replaced', async () => {
-    const { clock, driver, events, folders, message, runner, start } = minute({
+    const { clock, driver, events, directories, message, runner, start } = minute({
       file: true,
       changeMode: 'signal',
       changeSignal: 'SIGHUP',
     });
     await start();
     await clock.advance(30_000);
-    expect([driver.history.at(-1), [...folders.tokens.values()]]).toEqual(['signal main SIGHUP@30000', ['renewed-1']]);
+    expect([driver.history.at(-1), [...directories.tokens.values()]]).toEqual([
+      'signal main SIGHUP@30000',
+      ['renewed-1'],
+    ]);
     expect([events()?.at(-1), message()]).toEqual([
       'Signaling',
       'Task being sent signal SIGHUP: Identity[default]: new token acquired',
@@ -476,7 +479,7 @@ describe('identity tokens', () => {
   });
 
   test('that are renewed while a task is starting reach it as soon as it runs', async () => {
-    const { clock, driver, folders, runner, start } = minute({
+    const { clock, driver, directories, runner, start } = minute({
       file: true,
       env: true,
       changeMode: 'signal',
@@ -485,10 +488,10 @@ describe('identity tokens', () => {
     driver.onStart = () => new Promise((resolve) => clock.setTimer(40_000, resolve));
     await start();
     await clock.advance(39_999);
-    expect([driver.history, [...folders.tokens.values()]]).toEqual([['start main@0'], ['jwt-of-main-default']]);
+    expect([driver.history, [...directories.tokens.values()]]).toEqual([['start main@0'], ['jwt-of-main-default']]);
     await clock.advance(1);
     expect(driver.history).toEqual(['start main@0', 'signal main SIGHUP@40000']);
-    expect([...folders.tokens.values()]).toEqual(['renewed-1']);
+    expect([...directories.tokens.values()]).toEqual(['renewed-1']);
     await runner.stop();
   });
 
@@ -543,32 +546,32 @@ describe('identity tokens', () => {
   });
 
   test('are requested with growing delays while the servers are unreachable, and delivered afterwards', async () => {
-    const { clock, driver, folders, logger, runner, signer, start } = minute({ file: true });
+    const { clock, driver, directories, logger, runner, signer, start } = minute({ file: true });
     await start();
     signer.failure = 'no servers';
     await clock.advance(30_000 + 1_000 + 2_000 + 4_000);
     expect(signer.asked).toHaveLength(4);
     signer.failure = undefined;
     await clock.advance(7_999);
-    expect([...folders.tokens.values()]).toEqual(['jwt-of-main-default']);
+    expect([...directories.tokens.values()]).toEqual(['jwt-of-main-default']);
     await clock.advance(1);
-    expect([...folders.tokens.values()]).toEqual(['renewed-1']);
+    expect([...directories.tokens.values()]).toEqual(['renewed-1']);
     expect(driver.history).toEqual(['start main@0']);
     expect(JSON.stringify(logger.lines)).not.toContain('jwt');
     await runner.stop();
   });
 
   test('are requested again if their file cannot be written, without notifying the task', async () => {
-    const { clock, driver, folders, runner, start } = minute({
+    const { clock, driver, directories, runner, start } = minute({
       file: true,
       changeMode: 'signal',
       changeSignal: 'SIGHUP',
     });
     await start();
-    folders.tokenFailure = 'disk full';
+    directories.tokenFailure = 'disk full';
     await clock.advance(30_000);
     expect(driver.history).toEqual(['start main@0']);
-    folders.tokenFailure = undefined;
+    directories.tokenFailure = undefined;
     await clock.advance(1_000);
     expect(driver.history.slice(1)).toEqual(['signal main SIGHUP@31000']);
     await runner.stop();
@@ -607,7 +610,7 @@ describe('identity tokens', () => {
     await clock.advance(0);
     // The token that the task has is due for renewal by now, so the task is notified of the new one at once.
     expect(driver.history.at(-1)).toBe('signal main SIGHUP@80000');
-    expect([...after.folders.tokens.values()]).toEqual(['renewed-1']);
+    expect([...after.directories.tokens.values()]).toEqual(['renewed-1']);
     await after.runner.stop();
   });
 

@@ -246,7 +246,7 @@ export class AllocRunner {
   }
 
   /** After {@link detach}: resolves when no call of a hook is in progress, and all hooks have been released. */
-  released(): Promise<void> {
+  waitUntilReleased(): Promise<void> {
     return this.#parts.hooks.settled();
   }
 
@@ -290,8 +290,8 @@ export class AllocRunner {
   }
 
   /** The driver settings of a task, as far as they are known before its hooks have run. */
-  earlyConfig(task: string): Promise<Readonly<Record<string, unknown>>> {
-    return this.#parts.starts.earlyConfig(task);
+  resolveEarlyConfig(task: string): Promise<Readonly<Record<string, unknown>>> {
+    return this.#parts.starts.resolveEarlyConfig(task);
   }
 
   /** Records an event for the named task; default: for all tasks. */

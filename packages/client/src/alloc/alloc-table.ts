@@ -9,7 +9,7 @@ import { RecordWriter } from './record-writer.js';
 
 export interface AllocTableDeps {
   readonly store: AllocStore;
-  readonly folders: Pick<AllocDirs, 'remove'>;
+  readonly directories: Pick<AllocDirs, 'remove'>;
   readonly reporter: Pick<AllocReporter, 'digest' | 'forget'>;
   readonly region?: Pick<RegionGuard, 'release'> | undefined;
   readonly clock: Clock;
@@ -133,13 +133,13 @@ export class AllocTable {
   async remove(runner: AllocRunner): Promise<void> {
     const entry = this.#entries.get(runner.id);
     if (entry?.runner !== runner) return;
-    const { folders, logger, region, reporter, store } = this.#deps;
+    const { directories, logger, region, reporter, store } = this.#deps;
     this.#entries.delete(runner.id);
     reporter.forget(runner.id);
     try {
       // Waits for a save in progress, which would otherwise create the record again.
       await entry.writer.close();
-      await folders.remove(runner.id);
+      await directories.remove(runner.id);
       await store.remove(runner.id);
       region?.release(runner.id);
       logger.info('allocation removed', { alloc_id: runner.id });

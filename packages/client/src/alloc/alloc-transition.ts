@@ -118,14 +118,14 @@ function handle(step: Step, input: AllocInput): void {
       step.effects.push({ kind: 'detach' });
       break;
     case 'failed':
-      if (phase.kind === input.during) failed(step, input.event);
+      if (phase.kind === input.during) handleFailed(step, input.event);
       break;
     default:
-      completed(step, input.kind);
+      handleCompleted(step, input.kind);
   }
 }
 
-function completed(step: Step, result: AllocInput['kind']): void {
+function handleCompleted(step: Step, result: AllocInput['kind']): void {
   const { phase } = step;
   if (phase.kind === 'waiting' && result === 'admitted') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (phase.kind === 'preparing' && result === 'prepared') recover(step, { isPrepared: true });
@@ -144,7 +144,7 @@ function completed(step: Step, result: AllocInput['kind']): void {
 function advance(step: Step): void {
   const { phase, stop, unfinishedRestart } = step.machine;
   if (phase.kind === 'halting') advanceHalt(step);
-  else if (phase.kind === 'recovering' && step.isRecovered) recovered(step, phase.isPrepared);
+  else if (phase.kind === 'recovering' && step.isRecovered) handleRecovered(step, phase.isPrepared);
   else if (phase.kind === 'delaying' && (stop?.noShutdownDelay === true || !step.hasProcesses)) stopTasks(step);
   else if (stop !== undefined) advanceStop(step, stop);
   else if (phase.kind === 'running' && unfinishedRestart !== undefined) {
@@ -154,7 +154,7 @@ function advance(step: Step): void {
   else if (phase.kind === 'restarting') advanceRestart(step, phase.restart, phase.tasks);
 }
 
-function failed(step: Step, cause: UntimedEvent): void {
+function handleFailed(step: Step, cause: UntimedEvent): void {
   // A failed hook is no reason to kill running tasks.
   if (step.isRecovered && !step.hasProcesses && step.machine.stop === undefined) {
     orderStop(step, { cause, isFailure: true, noShutdownDelay: true, poststop: 'skip' });
@@ -174,7 +174,7 @@ function recover(step: Step, { isPrepared }: { readonly isPrepared: boolean }): 
   else if (step.machine.isRebooted) step.effects.push({ kind: 'setTimer', ms: SLOW_RECOVERY_MS });
 }
 
-function recovered(step: Step, isPrepared: boolean): void {
+function handleRecovered(step: Step, isPrepared: boolean): void {
   const isStartingOver = !step.hasProcesses && step.machine.stop === undefined;
   if (isStartingOver && step.machine.isRebooted) {
     // The reboot may have wiped the results of these tasks, such as files in `secrets`.

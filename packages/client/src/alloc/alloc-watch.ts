@@ -111,7 +111,7 @@ export class AllocWatch {
   async #apply(reply: AllocationIndexes, round: AbortSignal): Promise<number> {
     const { allocations, random, region } = this.#deps;
     const ids = allocations.outdated(reply.allocs);
-    const changed = await this.#changed(ids, reply, round);
+    const changed = await this.#fetchChanged(ids, reply, round);
     // The state may have been replaced in the meantime.
     round.throwIfAborted();
     region?.advance(reply.allocs);
@@ -146,7 +146,7 @@ export class AllocWatch {
   }
 
   /** Takes the allocations from the reply, and fetches those that it lacks. */
-  async #changed(
+  async #fetchChanged(
     ids: readonly string[],
     { allocs, changed = [] }: AllocationIndexes,
     signal: AbortSignal,

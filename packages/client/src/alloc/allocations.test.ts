@@ -19,7 +19,7 @@ const create = ({
   clock = new SimClock(),
   driver = new FakeTaskDriver({ clock }),
   store = new MemoryAllocStore(),
-  folders = new MemoryAllocDirs(),
+  directories = new MemoryAllocDirs(),
   maxAllocs = 50,
   hooks = [] as readonly AllocationHook[],
 } = {}) => {
@@ -30,7 +30,7 @@ const create = ({
     {
       drivers: new Map([['fake', driver]]),
       hooks,
-      folders,
+      directories,
       networks: NO_NETWORKS,
       read: textFiles({}),
       store,
@@ -63,7 +63,7 @@ const create = ({
     allocations.contact({ isHeartbeat: true, isReconnect: false });
     await clock.advance(0);
   };
-  return { allocations, begin, clock, driver, folders, reports, servers, statuses, store, sync };
+  return { allocations, begin, clock, driver, directories, reports, servers, statuses, store, sync };
 };
 
 const stopped = ({ allocation, ...rest }: AssignedAllocation): AssignedAllocation => ({
@@ -94,14 +94,14 @@ describe('allocations from the servers', () => {
   });
 
   test('are stopped and removed when the servers have deleted them', async () => {
-    const { allocations, begin, clock, driver, folders, store, sync } = create();
+    const { allocations, begin, clock, driver, directories, store, sync } = create();
     driver.stopsAfterMs = 1_000;
     await begin();
     await sync(exampleAlloc());
     await sync();
     expect(driver.history.at(-1)).toBe('stop main default 5000@0');
     await clock.advance(1_000);
-    expect([allocations.list(), folders.folders.size, store.records.size]).toEqual([[], 0, 0]);
+    expect([allocations.list(), directories.directories.size, store.records.size]).toEqual([[], 0, 0]);
     expect(() => allocations.get(allocId(1))).toThrow('Unknown allocation');
   });
 
@@ -220,7 +220,7 @@ describe('allocations from the servers', () => {
   });
 
   test('are removed when there are too many, starting with the oldest that have ended', async () => {
-    const { allocations, begin, clock, driver, folders, sync } = create({ maxAllocs: 2 });
+    const { allocations, begin, clock, driver, directories, sync } = create({ maxAllocs: 2 });
     await begin();
     const all = [1, 2, 3].map((n) => exampleAlloc({ id: allocId(n), type: 'batch' }));
     for (let n = 1; n <= 3; n += 1) {
@@ -230,7 +230,7 @@ describe('allocations from the servers', () => {
     }
     await clock.advance(100_000);
     expect(allocations.list().map(({ id }) => id)).not.toContain(allocId(1));
-    expect([allocations.list().length, folders.folders.has(allocId(1))]).toEqual([2, false]);
+    expect([allocations.list().length, directories.directories.has(allocId(1))]).toEqual([2, false]);
     expect(await sync(...all)).toEqual([]);
   });
 });
@@ -252,10 +252,10 @@ describe('ended allocations', () => {
   };
 
   test('can be removed individually and do not run again', async () => {
-    const { all, allocations, folders, ids, store, sync } = await ended();
+    const { all, allocations, directories, ids, store, sync } = await ended();
     await allocations.collect(allocId(2));
     expect(ids()).toEqual([allocId(1), allocId(3)]);
-    expect([folders.folders.has(allocId(2)), store.records.has(allocId(2))]).toEqual([false, false]);
+    expect([directories.directories.has(allocId(2)), store.records.has(allocId(2))]).toEqual([false, false]);
     expect(await sync(...all)).toEqual([]);
   });
 
@@ -438,8 +438,8 @@ describe('an allocation without a record', () => {
   test('is reported as ended only when its leftover tasks have', async () => {
     const clock = new SimClock();
     const driver = Object.assign(new FakeTaskDriver({ clock }), { clear: () => sleep(clock, 5_000) });
-    const { begin, folders, reports, sync } = create({ clock, driver });
-    folders.folders.add(allocId(1));
+    const { begin, directories, reports, sync } = create({ clock, driver });
+    directories.directories.add(allocId(1));
     await begin();
     await sync(stopped(exampleAlloc()));
     await clock.advance(4_000);

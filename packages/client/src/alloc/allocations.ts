@@ -81,7 +81,7 @@ export class Allocations implements WatchedAllocations {
   constructor(options: AllocationsOptions, deps: AllocationsDeps) {
     this.#options = options;
     this.#deps = deps;
-    const reporter = new AllocReporter({ ...deps, onAcknowledged: (ids) => this.#acknowledged(ids) });
+    const reporter = new AllocReporter({ ...deps, onAcknowledged: (ids) => this.#handleAcknowledged(ids) });
     const table = new AllocTable({ ...deps, reporter });
     const runners = (): readonly AllocRunner[] => table.runners();
     const isRetained = (id: string): boolean => deps.region?.isRetained(id) === true;
@@ -95,7 +95,7 @@ export class Allocations implements WatchedAllocations {
     this.handovers = new Handovers({
       ...deps,
       local: (id) => table.get(id),
-      disks: deps.folders.disks,
+      disks: deps.directories.disks,
       servers: deps.diskServers,
       isSuspended,
       onRelease: () => this.#collectExcess(),
@@ -266,14 +266,14 @@ export class Allocations implements WatchedAllocations {
     await Promise.all(all.map((runner) => runner.detach()));
     await Promise.all([sweeping, ...writers.map((writer) => writer.save())]);
     await Promise.all(writers.map((writer) => writer.close()));
-    await this.#released(all);
+    await this.#waitUntilReleased(all);
   }
 
   /** A hook that was interrupted holds its sockets and timers until its call has settled. */
-  async #released(runners: readonly AllocRunner[]): Promise<void> {
+  async #waitUntilReleased(runners: readonly AllocRunner[]): Promise<void> {
     const { clock, logger } = this.#deps;
     await raceDeadline({ clock, timeoutMs: RELEASE_TIMEOUT_MS }, () =>
-      Promise.all(runners.map((runner) => runner.released())),
+      Promise.all(runners.map((runner) => runner.waitUntilReleased())),
     ).catch(() => logger.warn('a hook is still running, although its task has been released'));
   }
 
@@ -284,7 +284,7 @@ export class Allocations implements WatchedAllocations {
       {
         ...this.#deps,
         handovers: this.handovers,
-        onChange: (runner) => this.#changed(runner),
+        onChange: (runner) => this.#handleChanged(runner),
         isShuttingDown: () => this.#isShuttingDown,
         reported: (runner, timeoutMs) =>
           this.#waits.until(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
@@ -292,7 +292,7 @@ export class Allocations implements WatchedAllocations {
     );
   }
 
-  #changed(runner: AllocRunner): Promise<void> {
+  #handleChanged(runner: AllocRunner): Promise<void> {
     if (!this.#table.isCurrent(runner)) return Promise.resolve();
     this.#collector.changed(runner);
     this.#deferredStops?.changed(runner);
@@ -308,12 +308,12 @@ export class Allocations implements WatchedAllocations {
   }
 
   /** Saves nothing: an agent that is killed before the next change only repeats these reports. */
-  #acknowledged(ids: readonly string[]): void {
+  #handleAcknowledged(ids: readonly string[]): void {
     for (const id of ids) {
       const runner = this.#table.get(id);
       if (runner !== undefined) this.#collector.changed(runner);
     }
-    this.#waits.acknowledged();
+    this.#waits.handleAcknowledged();
     this.#collectExcess();
   }
 

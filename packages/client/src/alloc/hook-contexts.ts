@@ -19,7 +19,7 @@ export interface HookContextsDeps {
   readonly isRestored: boolean;
   readonly assigned: () => AssignedAllocation;
   readonly node: () => NodeRegistration;
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   readonly network: AllocNetwork;
   readonly starts: TaskStarts;
   readonly tasks: readonly TaskRunner[];
@@ -108,7 +108,7 @@ export class HookContexts {
   }
 
   #taskContext(runner: TaskRunner): TaskHookContext {
-    const { allocId, assigned, folders, redaction, request, rollingRestart, signIdentities, starts, tokenOf } =
+    const { allocId, assigned, directories, redaction, request, rollingRestart, signIdentities, starts, tokenOf } =
       this.#deps;
     const { name } = runner;
     const restart = async (cause: UntimedEvent): Promise<void> => {
@@ -120,7 +120,7 @@ export class HookContexts {
       name,
       task: () => runner.task,
       state: () => runner.state,
-      folders: () => folders.task(allocId, name),
+      folders: () => directories.task(allocId, name),
       folderNames: () => starts.folderNames(runner.task, allocId),
       environment: () => starts.environment(name),
       interpolate: (text) => this.#interpolation.forTask(name, text, runner.running?.network),
@@ -134,7 +134,7 @@ export class HookContexts {
       execute: async (command) => {
         const task = runner.requireRunning();
         if (task.execute !== undefined) {
-          const env = await starts.environmentWithTokens(name);
+          const env = await starts.buildEnvironmentWithTokens(name);
           return task.execute(env === undefined ? command : { ...command, env });
         }
         const { driver } = runner.task;

@@ -19,7 +19,7 @@ import { taskMounts } from '../volumes/volume-mounts.js';
 export interface TaskStartsDeps {
   readonly assigned: () => AssignedAllocation;
   readonly drivers: ReadonlyMap<string, TaskDriver>;
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   readonly network: AllocNetwork;
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
@@ -59,24 +59,24 @@ export class TaskStarts {
    * The environment for commands in a task that was recovered before the servers had sent its tokens; `undefined` for
    * other tasks.
    */
-  async environmentWithTokens(name: string): Promise<Variables | undefined> {
+  async buildEnvironmentWithTokens(name: string): Promise<Variables | undefined> {
     const fromHooks = this.#withoutTokens.get(name);
     if (fromHooks === undefined) return undefined;
     // A token file that cannot be written must not fail commands and checks. The identity hook logs that.
-    const built = await this.#environmentOf(name, fromHooks).catch(() => undefined);
+    const built = await this.#buildEnvironment(name, fromHooks).catch(() => undefined);
     return built?.env;
   }
 
   /** Values for the variables of the group that depend on the agent. */
   placement(): Pick<GroupInput, 'allocDir' | 'parentCgroup'> {
-    const { assigned, folders, parentCgroup } = this.#deps;
-    return { allocDir: folders.root(assigned().allocation.id), parentCgroup };
+    const { assigned, directories, parentCgroup } = this.#deps;
+    return { allocDir: directories.root(assigned().allocation.id), parentCgroup };
   }
 
   /** Paths of a task's directories as the task sees them. */
   folderNames(task: Task, allocId: string): Pick<TaskFolders, 'shared' | 'local' | 'secrets'> {
     const isContained = this.abilities(task).fileSystem === 'own';
-    return isContained ? DIRECTORIES_IN_CONTAINER : this.#deps.folders.task(allocId, task.name);
+    return isContained ? DIRECTORIES_IN_CONTAINER : this.#deps.directories.task(allocId, task.name);
   }
 
   abilities({ driver }: Task): DriverAbilities {
@@ -85,12 +85,12 @@ export class TaskStarts {
 
   /** @param added - variables that replace those of the job */
   async build(name: string, added: Variables = {}, references: Variables = {}): Promise<TaskStart> {
-    const { assigned, folders: disk, network, node } = this.#deps;
+    const { assigned, directories: disk, network, node } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
     const directories = disk.task(allocation.id, name);
     const abilities = this.abilities(task);
-    const { env, config } = await this.#environmentOf(name, { added, references });
+    const { env, config } = await this.#buildEnvironment(name, { added, references });
     const lacksTokens = identitiesOf(task).some((each) => each.env && !Object.hasOwn(env, tokenVariable(each)));
     if (lacksTokens) this.#withoutTokens.set(name, { added, references });
     else this.#withoutTokens.delete(name);
@@ -140,15 +140,19 @@ export class TaskStarts {
   }
 
   /** The driver settings of a task before its hooks have run. References to what they provide stay in the text. */
-  async earlyConfig(name: string): Promise<TaskEnvironment['config']> {
+  async resolveEarlyConfig(name: string): Promise<TaskEnvironment['config']> {
     const { task } = taskOf(this.#deps.assigned(), name);
     // A template may replace any variable of the job.
     const replaceable = task.templates.some(({ env }) => env) ? Object.keys(task.env) : [];
     const added = Object.fromEntries(replaceable.map((variable) => [variable, `\${${variable}}`]));
-    return (await this.#environmentOf(name, { added, references: {} }, async () => ({}))).config;
+    return (await this.#buildEnvironment(name, { added, references: {} }, async () => ({}))).config;
   }
 
-  async #environmentOf(name: string, fromHooks: HookVariables, tokens = this.#deps.tokens): Promise<TaskEnvironment> {
+  async #buildEnvironment(
+    name: string,
+    fromHooks: HookVariables,
+    tokens = this.#deps.tokens,
+  ): Promise<TaskEnvironment> {
     const { assigned, host, network, node, parentCgroup } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
@@ -159,7 +163,7 @@ export class TaskStarts {
       group,
       task,
       node: node(),
-      folders: this.folderNames(task, allocation.id),
+      directories: this.folderNames(task, allocation.id),
       groupAddress: network.current?.address ?? '',
       host: this.abilities(task).environment === 'own' ? {} : host,
       parentCgroup,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The content of a file; empty if the kernel does not have it, or the cgroup is gone. */
-export function textOf(path: string): string {
+export function readCgroupFile(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
@@ -11,7 +11,7 @@ export function textOf(path: string): string {
 }
 
 /** The entries of a file that lists controllers or pids. */
-export const wordsOf = (path: string): readonly string[] => textOf(path).match(/\S+/g) ?? [];
+export const wordsOf = (path: string): readonly string[] => readCgroupFile(path).match(/\S+/g) ?? [];
 
 /** @returns whether the kernel has the file and accepted the text */
 export function isWritten(path: string, text: string): boolean {
@@ -25,7 +25,7 @@ export function isWritten(path: string, text: string): boolean {
 }
 
 /** The cgroups directly below one; none if it is gone. */
-export function childrenOf(directory: string): readonly string[] {
+export function listChildren(directory: string): readonly string[] {
   try {
     return readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
@@ -37,6 +37,6 @@ export function childrenOf(directory: string): readonly string[] {
 
 /** A cgroup and all below it, children first. */
 export const subtreeOf = (directory: string): readonly string[] => [
-  ...childrenOf(directory).flatMap(subtreeOf),
+  ...listChildren(directory).flatMap(subtreeOf),
   directory,
 ];

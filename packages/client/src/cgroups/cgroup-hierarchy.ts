@@ -14,7 +14,7 @@ const CONTROLLERS_V1 = ['freezer', 'cpu', 'memory'];
 const CONTROLLERS_V2 = ['cpu', 'memory'];
 
 /** The cgroup version that has the controllers; `undefined` without cgroups. A hybrid system has them in version 1. */
-export function cgroupVersion(root = ROOT): 1 | 2 | undefined {
+export function findCgroupVersion(root = ROOT): 1 | 2 | undefined {
   if (existsSync(join(root, 'cgroup.controllers'))) return 2;
   return existsSync(join(root, 'memory')) ? 1 : undefined;
 }
@@ -32,8 +32,8 @@ export function prepareCgroups({
   readonly parent?: string | undefined;
   readonly logger?: Logger;
 } = {}): CgroupHierarchy {
-  const version = cgroupVersion(root);
-  if (version === undefined) throw new Error(missingCgroups(root));
+  const version = findCgroupVersion(root);
+  if (version === undefined) throw new Error(explainMissingCgroups(root));
   try {
     const cores = version === 1 ? prepareControllers(root, parent) : prepareUnified(root, parent, logger);
     return { version, root, parent, cores };
@@ -42,7 +42,7 @@ export function prepareCgroups({
   }
 }
 
-const missingCgroups = (root: string): string =>
+const explainMissingCgroups = (root: string): string =>
   existsSync(join(root, 'cpu')) ? missingController('memory', root) : `this system has no cgroups in ${root}`;
 
 const missingController = (name: string, root: string): string =>

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cgroupVersion, prepareCgroups } from './cgroup-hierarchy.js';
+import { findCgroupVersion, prepareCgroups } from './cgroup-hierarchy.js';
 import type { TaskStart } from '../drivers/task-driver.js';
 import type { CgroupPlan, TaskLimits } from './cgroup-plan.js';
 import { cgroupPlan } from './cgroup-plan.js';
@@ -80,9 +80,9 @@ describe('limits', () => {
 
 describe('a simulated system', () => {
   test('uses version 1 if both versions are mounted', () => {
-    expect(cgroupVersion(root)).toBeUndefined();
+    expect(findCgroupVersion(root)).toBeUndefined();
     for (const directory of ['memory', 'unified']) mkdirSync(join(root, directory));
-    expect(cgroupVersion(root)).toBe(1);
+    expect(findCgroupVersion(root)).toBe(1);
   });
 
   test('passes the controllers of version 2 on to the groups of tasks', () => {
@@ -208,7 +208,7 @@ const { problem, cores: realCores } = new TaskCgroups({ parent: TEST_GROUP }, { 
 const testWithCgroups = skipUnless(test, problem === undefined, 'needs root and cgroups');
 const canMount = problem === undefined && spawnSync('unshare', ['--mount', 'true']).status === 0;
 const testWithMounts = skipUnless(test, canMount, 'needs root and cgroups');
-const testWithVersion2 = skipUnless(test, canMount && cgroupVersion() === 2, 'needs root and cgroup v2');
+const testWithVersion2 = skipUnless(test, canMount && findCgroupVersion() === 2, 'needs root and cgroup v2');
 const testWithCores = skipUnless(test, realCores.length > 1, 'needs root and the cpuset controller with two cores');
 
 describe('real cgroups', () => {
@@ -269,7 +269,7 @@ describe('real cgroups', () => {
   }
 
   testWithMounts('name a read-only mount as the cause', () => {
-    const mount = cgroupVersion() === 1 ? '/sys/fs/cgroup/freezer' : '/sys/fs/cgroup';
+    const mount = findCgroupVersion() === 1 ? '/sys/fs/cgroup/freezer' : '/sys/fs/cgroup';
     expect(prepareAfter(`mount -o remount,bind,ro ${mount}; exec "$@"`)).toContain('is mounted read-only');
   });
 

@@ -3,7 +3,7 @@
 import { PROCESSES } from '@steppe/runtime';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWritten, textOf, wordsOf } from './cgroup-files.js';
+import { isWritten, readCgroupFile, wordsOf } from './cgroup-files.js';
 
 /** Where the processes of the container go. */
 const LEAF = 'init';
@@ -47,7 +47,7 @@ export function enableInRoot(root: string, controllers: string): string | undefi
     throw new Error(`${root} cannot have both processes and limits below it, and they cannot be moved: ${reason}`);
   }
   // `cpu` alone can be enabled beside processes, as earlier releases did. No process can enter a child then.
-  if (textOf(join(root, 'cgroup.type')).trim() === 'domain threaded') isWritten(control, '-cpu');
+  if (readCgroupFile(join(root, 'cgroup.type')).trim() === 'domain threaded') isWritten(control, '-cpu');
   const leaf = join(root, LEAF);
   unless('EEXIST', () => mkdirSync(leaf));
   for (let round = 1; ; round += 1) {
@@ -64,15 +64,16 @@ export function enableInRoot(root: string, controllers: string): string | undefi
 
 /** Programs such as Node.js size their heap by the limit of their own cgroup. The machine's root has none. */
 function copyLimit(root: string): void {
-  const limit = textOf(join(root, 'memory.max'));
+  const limit = readCgroupFile(join(root, 'memory.max'));
   if (limit !== '') isWritten(join(root, LEAF, 'memory.max'), limit);
 }
 
 function ownerFacts(root: string): Omit<RootFacts, 'pids'> {
-  const cgroupOf = (name: string): string => /^0::(.*)$/m.exec(textOf(join(PROCESSES, name, 'cgroup')))?.[1] ?? '';
+  const cgroupOf = (name: string): string =>
+    /^0::(.*)$/m.exec(readCgroupFile(join(PROCESSES, name, 'cgroup')))?.[1] ?? '';
   return {
     isOwnNamespace: wordsOf(join(root, cgroupOf('self'), 'cgroup.procs')).includes(`${process.pid}`),
-    init: { name: textOf(join(PROCESSES, '1', 'comm')).trim(), cgroup: cgroupOf('1') },
+    init: { name: readCgroupFile(join(PROCESSES, '1', 'comm')).trim(), cgroup: cgroupOf('1') },
   };
 }
 

@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
-import { childrenOf, isWritten, textOf } from './cgroup-files.js';
+import { listChildren, isWritten, readCgroupFile } from './cgroup-files.js';
 
 /** `memory.low` of a cgroup in bytes; 0 without a limited one. */
-export const protectionOf = (directory: string): number => Number(textOf(join(directory, 'memory.low'))) || 0;
+export const protectionOf = (directory: string): number => Number(readCgroupFile(join(directory, 'memory.low'))) || 0;
 
 /**
  * Gives a slice of tasks and its parent the sum of the protection below them, because `memory.low` of a cgroup counts
@@ -11,7 +11,7 @@ export const protectionOf = (directory: string): number => Number(textOf(join(di
  */
 export function sumUpProtection(slice: string): void {
   for (const directory of [slice, dirname(slice)]) {
-    const bytes = childrenOf(directory).reduce((sum, child) => sum + protectionOf(child), 0);
+    const bytes = listChildren(directory).reduce((sum, child) => sum + protectionOf(child), 0);
     isWritten(join(directory, 'memory.low'), `${bytes}`);
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isWritten, subtreeOf, textOf } from './cgroup-files.js';
+import { isWritten, subtreeOf, readCgroupFile } from './cgroup-files.js';
 import type { CgroupPlan } from './cgroup-plan.js';
 import { protectionOf, sumUpProtection } from './memory-protection.js';
 
@@ -65,7 +65,8 @@ export async function endCgroup(plan: CgroupPlan, clock: Clock): Promise<boolean
 }
 
 function oomKills(directory: string): number {
-  const counters = textOf(join(directory, 'memory.events')) + textOf(join(directory, 'memory.oom_control'));
+  const counters =
+    readCgroupFile(join(directory, 'memory.events')) + readCgroupFile(join(directory, 'memory.oom_control'));
   return Number(/^oom_kill (\d+)$/m.exec(counters)?.[1] ?? 0);
 }
 
@@ -90,7 +91,7 @@ function killAll({ version, folders: [first = ''] }: CgroupPlan, cgroups: readon
 
 /** Pids in a cgroup. 0 stands for processes in another PID namespace. */
 export const processesIn = (directory: string): readonly number[] =>
-  textOf(join(directory, 'cgroup.procs'))
+  readCgroupFile(join(directory, 'cgroup.procs'))
     .split('\n')
     .map(Number)
     .filter((pid) => pid > 1);

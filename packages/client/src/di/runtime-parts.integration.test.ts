@@ -35,8 +35,8 @@ async function start(container: Container) {
 describe('rebinding a part of the runtime', () => {
   test('NodeIdentity: the node registers with it, and stores no identity of its own', async () => {
     const root = createTempDirectory();
-    const stateFolder = join(root, 'client');
-    const { beat, container, link } = exampleContainer({ stateFolder });
+    const stateDirectory = join(root, 'client');
+    const { beat, container, link } = exampleContainer({ stateFolder: stateDirectory });
     const id = '7c1d0b9e-0000-4000-8000-000000000001';
     const secret = new Secret('7c1d0b9e-0000-4000-8000-000000000002');
     container.rebind(NodeIdentity).toConstantValue({ id, secret });
@@ -44,7 +44,7 @@ describe('rebinding a part of the runtime', () => {
     await beat;
     expect(link.registrations[0]?.registration.id).toBe(id);
     expect(link.registrations[0]?.secret).toBe(secret);
-    expect(readdirSync(stateFolder)).toEqual([]);
+    expect(readdirSync(stateDirectory)).toEqual([]);
   });
 
   test('HostResolver: the node calls the address that it returns', async () => {

@@ -1,6 +1,6 @@
 import { encodeJson } from '@steppe/domain';
 import { clientError } from '../errors.js';
-import { textOf } from './setting-text.js';
+import { settingText } from './setting-text.js';
 
 /**
  * Reads a task's driver settings and rejects unknown ones. Numbers and booleans are accepted as strings, as in the job
@@ -27,7 +27,7 @@ export class DriverConfig {
   /** @param fallback - without it, the setting is required */
   text(name: string, fallback?: string): string {
     const value = this.#values[name] ?? fallback;
-    const text = textOf(value);
+    const text = settingText(value);
     if (text !== undefined && (text !== '' || fallback === '')) return text;
     throw this.#invalid(name, 'must be a string', value);
   }
@@ -35,7 +35,7 @@ export class DriverConfig {
   texts(name: string): readonly string[] {
     const value = this.#values[name] ?? [];
     // A null argument becomes an empty one, so that later arguments keep their positions.
-    const texts = Array.isArray(value) ? value.map((item) => textOf(item ?? '')) : [undefined];
+    const texts = Array.isArray(value) ? value.map((item) => settingText(item ?? '')) : [undefined];
     if (texts.every((text) => text !== undefined)) return texts;
     throw this.#invalid(name, 'must be a list of strings', value);
   }

@@ -26,13 +26,13 @@ const node = new NodeDriver({
   },
 });
 
-let folder: string;
+let directory: string;
 const running: RunningTask[] = [];
 /** All tests share one supervisor. */
 const root = createTempDirectory();
 beforeEach(() => {
-  folder = createTempDirectory(root);
-  for (const name of ['task', 'logs']) mkdirSync(join(folder, name));
+  directory = createTempDirectory(root);
+  for (const name of ['task', 'logs']) mkdirSync(join(directory, name));
 });
 afterEach(async () => {
   await Promise.all(running.splice(0).map((task) => task.stop({ signal: 'SIGKILL', timeoutMs: 0 })));
@@ -46,8 +46,8 @@ const startOf = (config: object, changes: Partial<TaskStart> = {}): TaskStart =>
   env: { GREETING: 'hello', NOMAD_TASK_NAME: 'main', NOMAD_ALLOC_INDEX: '3' },
   user: '',
   resources: RESOURCES,
-  taskFolder: join(folder, 'task'),
-  logFolder: join(folder, 'logs'),
+  taskFolder: join(directory, 'task'),
+  logFolder: join(directory, 'logs'),
   logs: { maxFiles: 2, maxFileSizeMb: 1, disabled: false },
   ...changes,
 });
@@ -58,20 +58,21 @@ async function start(driver: TaskDriver, config: object, changes: Partial<TaskSt
   return task;
 }
 
-const log = (type: string, number = 0): string => readFileSync(join(folder, 'logs', `main.${type}.${number}`), 'utf8');
+const log = (type: string, number = 0): string =>
+  readFileSync(join(directory, 'logs', `main.${type}.${number}`), 'utf8');
 const pause = (): Promise<void> =>
   new Promise((resolve) => {
     setTimeout(resolve, 5);
   });
 const supervisorPid = (): number => {
   const { supervisor } = JSON.parse(
-    readFileSync(join(recordsDirectory(join(folder, 'task')), 'run.json'), 'utf8'),
+    readFileSync(join(recordsDirectory(join(directory, 'task')), 'run.json'), 'utf8'),
   ) as RunRecord;
   return supervisor.pid;
 };
 /** Waits for a file that a task writes when it is ready. */
 async function written(name: string): Promise<string> {
-  const file = join(folder, 'task', name);
+  const file = join(directory, 'task', name);
   for (;;) {
     if (existsSync(file) && readFileSync(file, 'utf8') !== '') return readFileSync(file, 'utf8');
     await pause();
@@ -86,7 +87,7 @@ describe('raw_exec', () => {
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({
       create: () => rawExec,
-      folder,
+      folder: directory,
       tasks: {
         waiting: shell('sleep 100'),
         ending: shell('true'),
@@ -101,7 +102,7 @@ describe('raw_exec', () => {
     process.env['AGENT_SECRET'] = 'not for tasks';
     const task = await start(rawExec, shell('echo "$GREETING${AGENT_SECRET}"; pwd; echo problem >&2; exit 3'));
     expect(await task.exit).toEqual({ exitCode: 3, signal: 0, oomKilled: false, reason: '' });
-    expect(log('stdout')).toBe(`hello\n${join(folder, 'task')}\n`);
+    expect(log('stdout')).toBe(`hello\n${join(directory, 'task')}\n`);
     expect(log('stderr')).toBe('problem\n');
   });
 
@@ -132,11 +133,11 @@ describe('raw_exec', () => {
     const task = await start(rawExec, shell(main));
     await written('child-ready');
     for (const signal of ['HUP', 'SIGHUP']) {
-      rmSync(join(folder, 'task', 'heard'), { force: true });
+      rmSync(join(directory, 'task', 'heard'), { force: true });
       await task.signal(signal);
       await written('heard');
     }
-    expect(existsSync(join(folder, 'task', 'child-heard'))).toBe(false);
+    expect(existsSync(join(directory, 'task', 'child-heard'))).toBe(false);
     await task.stop({ signal: 'SIGKILL', timeoutMs: 1_000 });
   });
 
@@ -149,12 +150,12 @@ describe('raw_exec', () => {
     await first.detach();
     const handle = JSON.parse(JSON.stringify(first.handle)) as typeof first.handle;
     const again = await rawExec.recover(handle, startOf({}));
-    writeFileSync(join(folder, 'task', 'go'), 'go');
+    writeFileSync(join(directory, 'task', 'go'), 'go');
     expect(await again?.exit).toMatchObject({ exitCode: 4 });
     const later = await rawExec.recover(handle, startOf({}));
     expect(await later?.exit).toMatchObject({ exitCode: 4 });
     expect(log('stdout')).toBe('done\n');
-    rmSync(recordsDirectory(join(folder, 'task')), { recursive: true });
+    rmSync(recordsDirectory(join(directory, 'task')), { recursive: true });
     expect(await rawExec.recover(handle, startOf({}))).toBeUndefined();
   });
 
@@ -164,7 +165,7 @@ describe('raw_exec', () => {
     await written('ready');
     const killed = supervisorPid();
     process.kill(killed, 'SIGKILL');
-    writeFileSync(join(folder, 'task', 'go'), 'go');
+    writeFileSync(join(directory, 'task', 'go'), 'go');
     expect(await task.exit).toEqual({ exitCode: 6, signal: 0, oomKilled: false, reason: '' });
     expect(log('stdout')).toBe('before\nafter\n');
     // The task is not started again, and no process of it is left.
@@ -176,8 +177,9 @@ describe('raw_exec', () => {
     await written('ready');
     const supervisor = supervisorPid();
     process.kill(supervisor, 'SIGSTOP');
-    writeFileSync(join(folder, 'task', 'go'), 'go');
-    while (!readFileSync(join(recordsDirectory(join(folder, 'task')), 'exit'), 'utf8').includes('ended')) await pause();
+    writeFileSync(join(directory, 'task', 'go'), 'go');
+    while (!readFileSync(join(recordsDirectory(join(directory, 'task')), 'exit'), 'utf8').includes('ended'))
+      await pause();
     process.kill(supervisor, 'SIGKILL');
     const again = await rawExec.recover(task.handle, startOf({}));
     expect(await again?.exit).toMatchObject({ exitCode: 6 });
@@ -189,7 +191,7 @@ describe('raw_exec', () => {
     const [first, second] = await Promise.all([start(rawExec, config, unknown), start(rawExec, config, unknown)]);
     expect(second.handle).toEqual(first.handle);
     expect((await rawExec.find(startOf({}, unknown)))?.handle).toEqual(first.handle);
-    writeFileSync(join(folder, 'task', 'go'), 'go');
+    writeFileSync(join(directory, 'task', 'go'), 'go');
     await Promise.all([first.exit, second.exit]);
     const third = await start(rawExec, config, unknown);
     expect(await third.exit).toMatchObject({ exitCode: 2 });
@@ -216,14 +218,14 @@ describe('raw_exec', () => {
 
   test('is ended when the directory of a deleted allocation is cleared', async () => {
     const task = await start(rawExec, shell('exec sleep 100'));
-    await rawExec.clear(join(folder, 'task'));
+    await rawExec.clear(join(directory, 'task'));
     expect(await task.exit).toMatchObject({ signal: 2 });
   });
 
   test('limits the size of the logs', async () => {
     const task = await start(rawExec, shell('head -c 2621440 /dev/zero | tr "\\0" x; echo end'));
     await task.exit;
-    expect(existsSync(join(folder, 'logs', 'main.stdout.0'))).toBe(false);
+    expect(existsSync(join(directory, 'logs', 'main.stdout.0'))).toBe(false);
     expect(log('stdout', 1)).toHaveLength(1_048_576);
     expect(log('stdout', 2).slice(-4)).toBe('end\n');
   });
@@ -263,7 +265,7 @@ describe('raw_exec', () => {
       oom_score_adj: 900,
     });
     expect(readFileSync(`/proc/${supervisorPid()}/oom_score_adj`, 'utf8')).toBe(own);
-    writeFileSync(join(folder, 'task', 'go'), 'go');
+    writeFileSync(join(directory, 'task', 'go'), 'go');
     await task.exit;
     expect(log('stdout')).toBe('900\n');
   });
@@ -297,7 +299,7 @@ describe('raw_exec', () => {
 
 describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
   const module = (name: string, text: string): string => {
-    const file = join(folder, `${name}.mjs`);
+    const file = join(directory, `${name}.mjs`);
     writeFileSync(file, text);
     return file;
   };
@@ -314,7 +316,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
   });
 
   test('aborts the signal of the module when the task is stopped', async () => {
-    const ready = JSON.stringify(join(folder, 'task', 'ready'));
+    const ready = JSON.stringify(join(directory, 'task', 'ready'));
     const task = await run(`import { writeFileSync } from 'node:fs';
       export default ({ signal }) => new Promise((resolve) => {
         const timer = setInterval(() => undefined, 1000);
@@ -356,7 +358,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
   });
 
   test('logs a missing module to stderr', async () => {
-    const task = await start(node, { module: join(folder, 'none.mjs'), isolation });
+    const task = await start(node, { module: join(directory, 'none.mjs'), isolation });
     expect(await task.exit).toMatchObject({ exitCode: 1 });
     expect(log('stderr')).toContain('none.mjs');
   });
@@ -373,8 +375,8 @@ test.each<[object, string]>([
 });
 
 test('the node driver forwards all signals to processes, but only terminating ones to threads', async () => {
-  const ready = JSON.stringify(join(folder, 'task', 'ready'));
-  const file = join(folder, 'listens.mjs');
+  const ready = JSON.stringify(join(directory, 'task', 'ready'));
+  const file = join(directory, 'listens.mjs');
   writeFileSync(
     file,
     `import { writeFileSync } from 'node:fs';
@@ -391,7 +393,7 @@ test('the node driver forwards all signals to processes, but only terminating on
   expect(await process.exit).toMatchObject({ exitCode: 5 });
   expect(log('stdout')).toBe('hup\n');
 
-  rmSync(join(folder, 'task', 'ready'));
+  rmSync(join(directory, 'task', 'ready'));
   const thread = await start(node, { module: file, isolation: 'thread' });
   await written('ready');
   await expect(thread.signal('SIGHUP')).rejects.toMatchObject({
@@ -403,7 +405,7 @@ test('the node driver forwards all signals to processes, but only terminating on
 });
 
 test.each(DRIVER_CONFORMANCE)('node: $title', ({ run }) => {
-  const module = join(folder, 'module.mjs');
+  const module = join(directory, 'module.mjs');
   writeFileSync(
     module,
     `export default ({ args: [what], signal }) => {
@@ -414,7 +416,7 @@ test.each(DRIVER_CONFORMANCE)('node: $title', ({ run }) => {
   );
   return run({
     create: () => node,
-    folder,
+    folder: directory,
     tasks: {
       waiting: { module, args: ['wait'] },
       ending: { module, args: ['end'] },

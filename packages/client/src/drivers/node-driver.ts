@@ -15,7 +15,7 @@ import { driverProgram } from './program.js';
 import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
 import { processAbilities } from './raw-exec-driver.js';
-import { networkLauncher, processNetwork } from './resolver-file.js';
+import { networkLauncher, prepareProcessNetwork } from './resolver-file.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
@@ -96,7 +96,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         JSON.stringify(task),
       ],
       env: start.env,
-      network: await processNetwork(start),
+      network: await prepareProcessNetwork(start),
       cgroup,
       heartbeatMs: task.heartbeatMs,
     };
@@ -116,7 +116,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
   }
 
   protected async commandPlace(task: TaskStart): Promise<ExecContext> {
-    const network = await processNetwork(task);
+    const network = await prepareProcessNetwork(task);
     return { launcher: network === undefined ? [] : networkLauncher(network), env: task.env, folder: task.taskFolder };
   }
 }

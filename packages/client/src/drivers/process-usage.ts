@@ -25,7 +25,7 @@ export function usageOfGroup(
     pids.push(member.pid);
     userMs += member.userMs;
     systemMs += member.systemMs;
-    memoryBytes += residentBytes(member.pid, processes);
+    memoryBytes += readResidentBytes(member.pid, processes);
   }
   return { memoryBytes, userMs, systemMs, pids };
 }
@@ -41,7 +41,7 @@ function groupsIn(processes: string): ReadonlyMap<number, readonly Member[]> {
   const known = scans.get(processes);
   if (known !== undefined) return known;
   const groups = new Map<number, Member[]>();
-  for (const pid of allIn(processes)) {
+  for (const pid of listPids(processes)) {
     const fields = statOf(pid, processes);
     if (fields === undefined) continue;
     const group = Number(fields[GROUP]);
@@ -60,7 +60,7 @@ const USER = 11;
 const SYSTEM = 12;
 
 /** Reads `status` instead of `stat`, which counts in pages of a size that depends on the machine. */
-function residentBytes(pid: number, processes: string): number {
+function readResidentBytes(pid: number, processes: string): number {
   try {
     const status = readFileSync(join(processes, `${pid}`, 'status'), 'utf8');
     return Number(/^VmRSS:\s*(\d+) kB$/m.exec(status)?.[1] ?? 0) * KIB;
@@ -69,7 +69,7 @@ function residentBytes(pid: number, processes: string): number {
   }
 }
 
-function allIn(processes: string): readonly number[] {
+function listPids(processes: string): readonly number[] {
   try {
     return readdirSync(processes)
       .filter((name) => /^\d+$/.test(name))

@@ -39,19 +39,19 @@ export function requireOwnUser(task: Asked, config: DriverConfig): void {
  * Returns the user to run a task as; `undefined` for the agent's own user. Rejects with DRIVER_CONFIG_INVALID if the
  * user does not exist or is denied on this node, or if the agent may not start processes as other users.
  */
-export async function processUser(
+export async function resolveProcessUser(
   task: Asked,
   config: DriverConfig,
   denied: DeniedIds = { users: '', groups: '' },
 ): Promise<ProcessUser | undefined> {
-  const user = await userOf(task, config);
+  const user = await resolveTaskUser(task, config);
   const own = { uid: process.getuid?.() ?? Number.NaN, groups: process.getgroups?.() ?? [] };
   const problem = deniedIdOf(user ?? own, denied);
   if (problem !== undefined) throw config.refusedUser(problem);
   return user;
 }
 
-async function userOf(task: Asked, config: DriverConfig): Promise<ProcessUser | undefined> {
+async function resolveTaskUser(task: Asked, config: DriverConfig): Promise<ProcessUser | undefined> {
   if (isOwnUser(task)) return undefined;
   const name = JSON.stringify(task.user);
   if (process.getuid?.() !== 0) {
@@ -82,7 +82,11 @@ const lookups = new Map<string, Promise<ProcessUser | undefined>>();
 
 async function lookUp(user: string): Promise<ProcessUser | undefined> {
   try {
-    const [[uid], [gid], groups] = await Promise.all([ids('-u', user), ids('-g', user), ids('-G', user)]);
+    const [[uid], [gid], groups] = await Promise.all([
+      lookUpIds('-u', user),
+      lookUpIds('-g', user),
+      lookUpIds('-G', user),
+    ]);
     return uid === undefined || gid === undefined ? undefined : { uid, gid, groups };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return undefined;
@@ -90,7 +94,7 @@ async function lookUp(user: string): Promise<ProcessUser | undefined> {
   }
 }
 
-async function ids(which: string, user: string): Promise<readonly number[]> {
+async function lookUpIds(which: string, user: string): Promise<readonly number[]> {
   const { stdout } = await promisify(execFile)('id', [which, '--', user], { env: withoutServiceVariables() });
   return stdout.trim().split(/\s+/).map(Number);
 }

@@ -12,12 +12,12 @@ import { withoutVariables } from './denied-variables.js';
 import { DriverConfig } from './driver-config.js';
 import { findCommand } from './find-command.js';
 import { ProcessDriver } from './process-driver.js';
-import { processUser } from './process-user.js';
+import { resolveProcessUser } from './process-user.js';
 import { driverProgram } from './program.js';
 import type { DriverAbilities } from './alloc-context.js';
 import { PLAIN_DRIVER } from './alloc-context.js';
 import { userSwitch } from '../host/system-tools.js';
-import { networkLauncher, processNetwork } from './resolver-file.js';
+import { networkLauncher, prepareProcessNetwork } from './resolver-file.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { SupervisorDeps } from './supervisor/supervisor-client.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
@@ -92,8 +92,8 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
       env: this.#environment(task, config),
       folder: workDir(config) || task.taskFolder,
       oomScoreAdj: config.count('oom_score_adj', { max: MAX_OOM_SCORE }),
-      user: await processUser(task, config, denied),
-      network: await processNetwork(task),
+      user: await resolveProcessUser(task, config, denied),
+      network: await prepareProcessNetwork(task),
       cgroup: limitsOf(this.#cgroups, task),
       heartbeatMs: 0,
       notes: CGROUP_SETTINGS.filter((name) => config.has(name)).map((name) => `Started without ${name}: not supported`),
@@ -104,8 +104,8 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
 
   protected async commandPlace(task: TaskStart): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
-    const user = await processUser(task, config, this.#options.deniedIds);
-    const network = await processNetwork(task);
+    const user = await resolveProcessUser(task, config, this.#options.deniedIds);
+    const network = await prepareProcessNetwork(task);
     return {
       launcher: [
         ...(network === undefined ? [] : networkLauncher(network)),

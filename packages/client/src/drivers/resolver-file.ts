@@ -29,7 +29,10 @@ export async function writeResolverFile(taskDir: string, dns: DnsSettings): Prom
 }
 
 /** `undefined` for the node's network. */
-export async function processNetwork({ surroundings, taskFolder }: TaskStart): Promise<ProcessNetwork | undefined> {
+export async function prepareProcessNetwork({
+  surroundings,
+  taskFolder,
+}: TaskStart): Promise<ProcessNetwork | undefined> {
   const { network, fallbackDns } = surroundings ?? {};
   if (network === undefined || fallbackDns === undefined) return network;
   return { ...network, resolverFile: await writeResolverFile(taskFolder, fallbackDns) };

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { textFiles } from '../testing/text-files.js';
 import { PLAIN_DRIVER } from './alloc-context.js';
 import type { ResolverRequest } from './resolver-settings.js';
-import { resolverFor } from './resolver-settings.js';
+import { chooseResolver } from './resolver-settings.js';
 
 const EXEC = { ...PLAIN_DRIVER, fileSystem: 'own' } as const;
 const CONTAINER = { ...EXEC, environment: 'own' } as const;
@@ -12,7 +12,7 @@ const RESOLVED = { ...STUB, '/run/systemd/resolve/resolv.conf': 'nameserver fe80
 const HELD = { namespace: '/proc/7/ns/net', containerId: 'c', address: '172.26.64.2', hostname: '' };
 
 const resolve = (files: Record<string, string>, request: Partial<ResolverRequest> = {}) =>
-  resolverFor(
+  chooseResolver(
     {
       wanted: undefined,
       mode: 'bridge',

@@ -2,7 +2,7 @@ import type { TextReader } from '../host/text-reader.js';
 import { isReachable, readResolvConf } from '../networks/resolv-conf.js';
 import type { TaskNameServer } from '../networks/task-name-server.js';
 import type { NodeFiles } from '../networks/upstream-servers.js';
-import { upstreamServers } from '../networks/upstream-servers.js';
+import { findUpstreamServers } from '../networks/upstream-servers.js';
 import type { AllocContext, DnsSettings, DriverAbilities, GroupNetwork } from './alloc-context.js';
 
 /** The resolver ignores further servers. */
@@ -27,12 +27,12 @@ export interface Resolver extends Pick<AllocContext, 'dns' | 'fallbackDns' | 'ag
 }
 
 /** The resolver settings of a task. One with a network of its own uses the agent's server, unless its job names others. */
-export async function resolverFor(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
+export async function chooseResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
   const { wanted, mode, abilities, nameServer } = request;
   const isContainer = abilities.environment === 'own';
   const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
   const address = isIsolated && (wanted?.servers.length ?? 0) === 0 ? await nameServer?.address() : undefined;
-  const resolver = await ordinaryResolver(request, files);
+  const resolver = await completeResolver(request, files);
   if (address === undefined) return resolver;
   // It is the only server: musl asks all at once, and would take the NXDOMAIN of another for a service.
   const own = { ...(resolver.dns ?? (await readResolvConf('/etc/resolv.conf', files.read))), servers: [address] };
@@ -42,7 +42,7 @@ export async function resolverFor(request: ResolverRequest, files: NodeFiles): P
 }
 
 /** Completes the resolver settings of a group with those of the node, replacing servers that a task cannot reach. */
-async function ordinaryResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
+async function completeResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
   const { read } = files;
   const { wanted, mode, abilities } = request;
   const takesBlock = wanted !== undefined && abilities.fileSystem === 'own';
@@ -54,11 +54,11 @@ async function ordinaryResolver(request: ResolverRequest, files: NodeFiles): Pro
   // A container has a network of its own by default, even if its group has none.
   const isContainer = abilities.environment === 'own';
   const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
-  const engine = await engineResolver(request, read);
+  const engine = await findEngineResolver(request, read);
   if (isContainer && !takesBlock && engine !== 'none') return {};
   let servers = firstFilled(wanted?.servers, isIsolated ? ofNode.servers.filter(isReachable) : ofNode.servers);
   if (servers.length === 0 && isIsolated) {
-    servers = firstFilled(await upstreamServers(ofNode.servers, files), typeof engine === 'string' ? [] : engine);
+    servers = firstFilled(await findUpstreamServers(ofNode.servers, files), typeof engine === 'string' ? [] : engine);
   }
   const settings = {
     // Another task of the group may serve DNS on a loopback address.
@@ -74,7 +74,7 @@ async function ordinaryResolver(request: ResolverRequest, files: NodeFiles): Pro
 }
 
 /** The servers that an engine runs for the group's network. They ask the node's resolver, whatever its address. */
-async function engineResolver(
+async function findEngineResolver(
   { network, engineGateway }: ResolverRequest,
   read: TextReader,
 ): Promise<readonly string[] | 'none' | 'unknown'> {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { textOf } from './setting-text.js';
+import { settingText } from './setting-text.js';
 
 test.each<[unknown, string | undefined]>([
   ['-p', '-p'],
@@ -12,4 +12,4 @@ test.each<[unknown, string | undefined]>([
   [12_345_678_901_234_567_890n, '12345678901234567890'],
   [null, undefined],
   [['a'], undefined],
-])('%p is %p', (value, text) => expect(textOf(value)).toBe(text));
+])('%p is %p', (value, text) => expect(settingText(value)).toBe(text));

@@ -8,7 +8,7 @@ function numberText(value: number): string {
 }
 
 /** Converts a string, number or boolean to a string as the job language does; `undefined` for anything else. */
-export function textOf(value: unknown): string | undefined {
+export function settingText(value: unknown): string | undefined {
   switch (typeof value) {
     case 'string':
       return value;

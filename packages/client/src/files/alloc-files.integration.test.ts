@@ -35,7 +35,7 @@ const create = () => {
   return { clock, files: new AllocFiles(root, { tasks: ['web'] }, { clock }) };
 };
 
-async function textOf(chunks: AsyncIterable<Buffer>): Promise<string> {
+async function readText(chunks: AsyncIterable<Buffer>): Promise<string> {
   const all: Buffer[] = [];
   for await (const chunk of chunks) all.push(chunk);
   return Buffer.concat(all).toString();
@@ -60,11 +60,11 @@ describe('allocation files', () => {
 
   test('are read completely or in part', async () => {
     const { files } = create();
-    expect(await textOf(files.read('web/local/page'))).toBe('hello world');
-    expect(await textOf(files.read('web/local/page', { offset: 6, limit: 3 }))).toBe('wor');
-    expect(await textOf(files.read('web/local/page', { offset: 60 }))).toBe('');
+    expect(await readText(files.read('web/local/page'))).toBe('hello world');
+    expect(await readText(files.read('web/local/page', { offset: 6, limit: 3 }))).toBe('wor');
+    expect(await readText(files.read('web/local/page', { offset: 60 }))).toBe('');
     writeFileSync(join(root, 'alloc/data/big'), Buffer.alloc(200_000, 'x'));
-    expect(await textOf(files.read('alloc/data/big'))).toHaveLength(200_000);
+    expect(await readText(files.read('alloc/data/big'))).toHaveLength(200_000);
   });
 
   test.each([
@@ -88,12 +88,12 @@ describe('allocation files', () => {
     symlinkSync('../secrets/nomad_token', join(root, 'web/local/in'));
     spawnSync('mkfifo', [join(root, 'web/local/pipe')]);
     const refusal = { code: 'CLIENT_FILE_REFUSED', message: expect.stringContaining(message) };
-    await expect(textOf(files.read(path))).rejects.toMatchObject(refusal);
+    await expect(readText(files.read(path))).rejects.toMatchObject(refusal);
   });
 
   test('report missing files and paths that are not directories', async () => {
     const { files } = create();
-    await expect(textOf(files.read('web/nothing'))).rejects.toMatchObject({ code: 'CLIENT_FILE_NOT_FOUND' });
+    await expect(readText(files.read('web/nothing'))).rejects.toMatchObject({ code: 'CLIENT_FILE_NOT_FOUND' });
     await expect(files.list('web/local/page')).rejects.toMatchObject({
       code: 'CLIENT_FILE_NOT_FOUND',
       message: 'not a directory: "web/local/page"',
@@ -105,7 +105,7 @@ describe('allocation files', () => {
     [{ offset: -1 }, 'offset must be a non-negative integer, got -1'],
     [{ limit: 1.5 }, 'limit must be a non-negative integer, got 1.5'],
   ])('reject the range %j', async (range, message) => {
-    await expect(textOf(create().files.read('web/local/page', range))).rejects.toThrow(message);
+    await expect(readText(create().files.read('web/local/page', range))).rejects.toThrow(message);
   });
 });
 

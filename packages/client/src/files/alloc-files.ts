@@ -13,9 +13,9 @@ import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
-import { BINARY, contentTypeOf, SNIFFED_BYTES } from './content-type.js';
+import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
 import type { FileFrame } from './file-frames.js';
-import { eventFrame, fileFrames } from './file-frames.js';
+import { eventFrame, readFileFrames } from './file-frames.js';
 import { LogReader } from './log-reader.js';
 import type { LogQuery } from './log-reader.js';
 
@@ -71,7 +71,7 @@ export class AllocFiles {
 
   /** Lists a directory, sorted by name. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async list(path: string): Promise<readonly AllocFile[]> {
-    return this.#inDirectory(path, async (directory) => {
+    return this.#withDirectory(path, async (directory) => {
       const names = await listNames(directory, MAX_ENTRIES + 1);
       if (names.length > MAX_ENTRIES) {
         throw refused(path, `the directory has more than ${MAX_ENTRIES} entries: ${JSON.stringify(path)}`);
@@ -92,7 +92,7 @@ export class AllocFiles {
     const { entry, names } = this.#resolve(path);
     entry.close();
     const name = names.at(-1) ?? '';
-    const contentType = entry.stats.isFile() ? await contentTypeOf(name, () => this.#start(path)) : BINARY;
+    const contentType = entry.stats.isFile() ? await detectContentType(name, () => this.#start(path)) : BINARY;
     return { ...describeFile(name, entry.stats), contentType };
   }
 
@@ -151,7 +151,7 @@ export class AllocFiles {
         isGone = !(await this.#isAt(path, file));
         return isGone ? 'last' : 'wait';
       };
-      const end = yield* fileFrames(file, { path, position, atEnd, signal }, { clock: this.#clock });
+      const end = yield* readFileFrames(file, { path, position, atEnd, signal }, { clock: this.#clock });
       if (isGone) yield eventFrame(path, end, 'file deleted');
     } finally {
       await file.close();
@@ -167,21 +167,21 @@ export class AllocFiles {
     const { task, offset = 0 } = query;
     assertCount('offset', offset);
     if (!this.hasTask(task)) throw taskUnknown(task);
-    const folder = join(SHARED_DIR, 'logs');
+    const logsPath = join(SHARED_DIR, 'logs');
     const reader = new LogReader(
       {
         names: async () => {
           try {
-            return await this.#inDirectory(folder, (directory) => listNames(directory, MAX_ENTRIES));
+            return await this.#withDirectory(logsPath, (directory) => listNames(directory, MAX_ENTRIES));
           } catch (error) {
             // The allocation has not been set up yet.
             if ((error as ClientError).code === 'CLIENT_FILE_NOT_FOUND') return [];
             throw error;
           }
         },
-        open: (name) => this.#open(join(folder, name)),
+        open: (name) => this.#open(join(logsPath, name)),
       },
-      { clock: this.#clock, folder },
+      { clock: this.#clock, directory: logsPath },
     );
     return reader.frames(query, { signal });
   }
@@ -212,7 +212,7 @@ export class AllocFiles {
     return this.#with(path, openRegular);
   }
 
-  async #inDirectory<T>(path: string, action: (directory: Directory) => Promise<T>): Promise<T> {
+  async #withDirectory<T>(path: string, action: (directory: Directory) => Promise<T>): Promise<T> {
     return this.#with(path, async (entry) => {
       if (entry instanceof Directory) return action(entry);
       throw systemError('ENOTDIR', `${entry.shownPath} is not a directory`);

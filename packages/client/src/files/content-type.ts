@@ -9,7 +9,7 @@ export const SNIFFED_BYTES = 512;
  * Finds the media type of a file by the extension of its name, or else by its first bytes.
  * @param start - reads the first {@link SNIFFED_BYTES}
  */
-export async function contentTypeOf(name: string, start: () => Promise<Uint8Array>): Promise<string> {
+export async function detectContentType(name: string, start: () => Promise<Uint8Array>): Promise<string> {
   const type = loadMediaTypes().lookup(name) || sniffed(await start());
   return type.startsWith('text/') ? `${type}; charset=utf-8` : type;
 }

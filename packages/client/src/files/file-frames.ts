@@ -43,7 +43,7 @@ export const eventFrame = (file: string, offset: number, fileEvent: FileFrame['f
  * Reads an open file to its end, and starts again from the beginning when the file is truncated. @returns the end
  * position
  */
-export async function* fileFrames(
+export async function* readFileFrames(
   file: FileHandle,
   { path, position: from, atEnd, signal }: FileFramesOptions,
   { clock }: { readonly clock: Clock },

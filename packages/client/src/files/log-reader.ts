@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FileFrame } from './file-frames.js';
-import { eventFrame, fileFrames, isOver, waitForMore } from './file-frames.js';
+import { eventFrame, readFileFrames, isOver, waitForMore } from './file-frames.js';
 
 export interface LogQuery {
   readonly task: string;
@@ -30,8 +30,8 @@ export class LogReader {
   readonly #clock: Clock;
   readonly #path: string;
 
-  /** @param deps - `folder`: directory path shown in frames */
-  constructor(directory: LogDir, { clock, folder: path }: { readonly clock: Clock; readonly folder: string }) {
+  /** @param deps - `directory`: the path shown in frames */
+  constructor(directory: LogDir, { clock, directory: path }: { readonly clock: Clock; readonly directory: string }) {
     this.#directory = directory;
     this.#clock = clock;
     this.#path = path;
@@ -45,7 +45,7 @@ export class LogReader {
     const prefix = `${query.task}.${query.type}.`;
     let { number, position } = await this.#begin(prefix, query);
     while (!isOver(signal)) {
-      const next = await this.#next(prefix, number);
+      const next = await this.#findNextNumber(prefix, number);
       if (next === undefined) {
         if (!follow || !(await waitForMore(this.#clock, signal))) return;
         continue;
@@ -53,7 +53,7 @@ export class LogReader {
       const file = await this.#openIfExists(prefix + next);
       if (file !== undefined) {
         const from = next === number ? position : 0;
-        if (yield* this.#file(file, { prefix, number: next, position: from, follow, signal })) return;
+        if (yield* this.#readFile(file, { prefix, number: next, position: from, follow, signal })) return;
       }
       position = 0;
       number = next + 1;
@@ -64,7 +64,7 @@ export class LogReader {
    * Reads one file to its end; when following, until the next file exists. @returns whether it was deleted without a
    * successor
    */
-  async *#file(
+  async *#readFile(
     file: FileHandle,
     {
       prefix,
@@ -78,7 +78,7 @@ export class LogReader {
       const path = join(this.#path, prefix + number);
       let isGone = false;
       const atEnd = async () => {
-        const numbers = await this.#numbers(prefix);
+        const numbers = await this.#listNumbers(prefix);
         // Once the next file exists, this one is complete.
         if (numbers.some((each) => each > number)) return 'last';
         if (!follow) return 'stop';
@@ -86,7 +86,7 @@ export class LogReader {
         isGone = !numbers.includes(number);
         return isGone ? 'last' : 'wait';
       };
-      const end = yield* fileFrames(file, { path, position, atEnd, signal }, { clock: this.#clock });
+      const end = yield* readFileFrames(file, { path, position, atEnd, signal }, { clock: this.#clock });
       if (isGone) yield eventFrame(path, end, 'file deleted');
       return isGone;
     } finally {
@@ -99,11 +99,11 @@ export class LogReader {
     prefix: string,
     { offset = 0, origin = 'start' }: LogQuery,
   ): Promise<{ readonly number: number; readonly position: number }> {
-    const numbers = await this.#numbers(prefix);
+    const numbers = await this.#listNumbers(prefix);
     if (origin === 'end' && offset === 0) return { number: numbers.at(-1) ?? 0, position: 0 };
     const sizes: number[] = [];
     // One at a time, because a task can create more files than the agent may open.
-    for (const number of numbers) sizes.push(await this.#size(prefix + number));
+    for (const number of numbers) sizes.push(await this.#readSize(prefix + number));
     const total = sizes.reduce((sum, size) => sum + size, 0);
     let left = origin === 'start' ? offset : Math.max(0, total - offset);
     for (const [i, number] of numbers.entries()) {
@@ -115,7 +115,7 @@ export class LogReader {
     return { number: 0, position: 0 };
   }
 
-  async #size(name: string): Promise<number> {
+  async #readSize(name: string): Promise<number> {
     const file = await this.#openIfExists(name);
     if (file === undefined) return 0;
     try {
@@ -136,11 +136,11 @@ export class LogReader {
   }
 
   /** The lowest existing file number that is at least `number`. */
-  async #next(prefix: string, number: number): Promise<number | undefined> {
-    return (await this.#numbers(prefix)).find((each) => each >= number);
+  async #findNextNumber(prefix: string, number: number): Promise<number | undefined> {
+    return (await this.#listNumbers(prefix)).find((each) => each >= number);
   }
 
-  async #numbers(prefix: string): Promise<readonly number[]> {
+  async #listNumbers(prefix: string): Promise<readonly number[]> {
     return (await this.#directory.names())
       .filter((name) => name.startsWith(prefix) && /^\d{1,9}$/.test(name.slice(prefix.length)))
       .map((name) => Number(name.slice(prefix.length)))

@@ -22,7 +22,7 @@ export const BUILT_IN_FINGERPRINTERS = {
     new CpuFingerprinter({ totalComputeMhz: cpuTotalCompute, usableCores, reserved }, { cgroups }),
   memory: ({ memoryTotalMb = 0 }) => new MemoryFingerprinter({ memoryTotalMb }),
   storage: ({ storageFolder, diskTotalMb = 0, diskFreeMb = 0 }) =>
-    new StorageFingerprinter({ folder: storageFolder, diskTotalMb, diskFreeMb }),
+    new StorageFingerprinter({ directory: storageFolder, diskTotalMb, diskFreeMb }),
   bridge: ({ bridge = {} }) => new BridgeFingerprinter(bridge),
   network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [], prefersIpv6 = false }) =>
     new NetworkFingerprinter({ interfaceName: networkInterface, speedMbits: networkSpeed, hostNetworks, prefersIpv6 }),

@@ -57,7 +57,7 @@ export class CpuFingerprinter implements Fingerprinter {
 
   async fingerprint(): Promise<Fingerprint> {
     const processors = this.#processors();
-    const { speeds, warnings } = await this.#speeds(processors);
+    const { speeds, warnings } = await this.#readSpeeds(processors);
     const frequency = Math.max(0, ...speeds);
     const measured = speeds.reduce((sum, speed) => sum + speed, 0);
     const { totalComputeMhz = 0, reserved = {} } = this.#options;
@@ -90,12 +90,14 @@ export class CpuFingerprinter implements Fingerprinter {
   }
 
   /** MHz of each processor; 0 if the kernel reports none and the total is configured. */
-  async #speeds(
+  async #readSpeeds(
     processors: readonly Processor[],
   ): Promise<{ readonly speeds: readonly number[]; readonly warnings?: readonly string[] }> {
     const current = parseCpuSpeeds((await unlessAbsent(this.#read('/proc/cpuinfo'))) ?? '');
     const speeds = await Promise.all(
-      processors.map(async ({ speed }, index) => (await this.#highestMhz(index)) ?? (speed || (current[index] ?? 0))),
+      processors.map(
+        async ({ speed }, index) => (await this.#readHighestMhz(index)) ?? (speed || (current[index] ?? 0)),
+      ),
     );
     const known = speeds.filter((speed) => speed > 0);
     if (known.length > 0) return { speeds: speeds.map((speed) => speed || Math.min(...known)) };
@@ -119,7 +121,7 @@ export class CpuFingerprinter implements Fingerprinter {
   }
 
   /** The file does not exist on machines without frequency scaling. */
-  async #highestMhz(processor: number): Promise<number | undefined> {
+  async #readHighestMhz(processor: number): Promise<number | undefined> {
     const path = `/sys/devices/system/cpu/cpu${processor}/cpufreq/cpuinfo_max_freq`;
     const kilohertz = Number(await unlessUnsupported(this.#read(path)));
     return kilohertz > 0 ? kilohertz / 1_000 : undefined;

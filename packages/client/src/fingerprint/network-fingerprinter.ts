@@ -55,7 +55,7 @@ export class NetworkFingerprinter implements Fingerprinter {
 
   async fingerprint(): Promise<Fingerprint> {
     const interfaces = this.#interfaces();
-    const device = this.#interfaceName || (await this.#automatic(interfaces));
+    const device = this.#interfaceName || (await this.#chooseInterface(interfaces));
     const addresses = usableAddresses(interfaces[device], this.#prefersIpv6);
     const [first] = addresses;
     if (first === undefined) {
@@ -64,7 +64,7 @@ export class NetworkFingerprinter implements Fingerprinter {
         device === '' ? 'no network interface has an address' : `network interface "${device}" has no address`,
       );
     }
-    const mbits = await this.#mbits(device);
+    const mbits = await this.#readMbits(device);
     return {
       attributes: { 'unique.network.ip-address': first.address },
       resources: {
@@ -91,7 +91,7 @@ export class NetworkFingerprinter implements Fingerprinter {
           mode: 'host',
           device,
           macAddress: known[0]?.mac ?? '',
-          speedMbits: await this.#mbits(device),
+          speedMbits: await this.#readMbits(device),
           addresses: addressesWithAliases(device, usableAddresses(known, this.#prefersIpv6), options),
         };
       }),
@@ -99,7 +99,7 @@ export class NetworkFingerprinter implements Fingerprinter {
     return found.filter(({ addresses }) => addresses.length > 0);
   }
 
-  async #automatic(interfaces: Interfaces): Promise<string> {
+  async #chooseInterface(interfaces: Interfaces): Promise<string> {
     const routed = defaultRouteDevice((await unlessAbsent(this.#read('/proc/net/route'))) ?? '');
     if (routed !== undefined && (interfaces[routed] ?? []).length > 0) return routed;
     const found = Object.entries(interfaces).find(([, addresses]) => addresses?.some(({ internal }) => !internal));
@@ -107,7 +107,7 @@ export class NetworkFingerprinter implements Fingerprinter {
     return found?.[0] ?? Object.keys(interfaces)[0] ?? '';
   }
 
-  async #mbits(device: string): Promise<number> {
+  async #readMbits(device: string): Promise<number> {
     if (this.#speedMbits > 0) return this.#speedMbits;
     try {
       // For virtual or unplugged interfaces the kernel reports -1 or nothing.

@@ -26,10 +26,10 @@ export class OsFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const text = (await this.#text(PATHS[0])) ?? (await this.#text(PATHS[1])) ?? '';
+    const text = (await this.#readText(PATHS[0])) ?? (await this.#readText(PATHS[1])) ?? '';
     const { ID = process.platform, VERSION_ID } = parseOsRelease(text);
-    const version = (await this.#pointRelease(ID)) ?? VERSION_ID;
-    const cgroups = await this.#cgroupsVersion();
+    const version = (await this.#readPointRelease(ID)) ?? VERSION_ID;
+    const cgroups = await this.#readCgroupsVersion();
     return {
       attributes: {
         'os.name': ID,
@@ -40,19 +40,19 @@ export class OsFingerprinter implements Fingerprinter {
   }
 
   /** `undefined` if there is none, as in Debian's testing release. */
-  async #pointRelease(id: string): Promise<string | undefined> {
+  async #readPointRelease(id: string): Promise<string | undefined> {
     const path = POINT_RELEASES[id];
-    const text = path === undefined ? '' : ((await this.#text(path)) ?? '');
+    const text = path === undefined ? '' : ((await this.#readText(path)) ?? '');
     return /(?:^|release )(\d+(?:\.\d+)+)/.exec(text)?.[1];
   }
 
-  async #cgroupsVersion(): Promise<string | undefined> {
-    const mounts = parseMounts((await this.#text('/proc/self/mounts')) ?? '');
+  async #readCgroupsVersion(): Promise<string | undefined> {
+    const mounts = parseMounts((await this.#readText('/proc/self/mounts')) ?? '');
     if (mounts.some(({ type }) => type === 'cgroup')) return '1';
     return mounts.some(({ type }) => type === 'cgroup2') ? '2' : undefined;
   }
 
-  #text(path: string): Promise<string | undefined> {
+  #readText(path: string): Promise<string | undefined> {
     return unlessAbsent(this.#read(path));
   }
 }

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { mountOf, parseMounts } from '../host/mount-table.js';
-import { nearestExisting } from '../host/nearest-existing.js';
+import { findNearestExisting } from '../host/nearest-existing.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { readText } from '../host/text-reader.js';
 import type { TextReader } from '../host/text-reader.js';
@@ -11,7 +11,7 @@ const MAX_PENDING = 2;
 
 export interface StorageFingerprinterOptions {
   /** Directory whose file system is measured. If it does not exist, its nearest existing parent is used. */
-  readonly folder: string;
+  readonly directory: string;
   /** Mebibytes; default 0: measured. */
   readonly diskTotalMb?: number;
   /** Mebibytes; default 0: measured. Never more than the total. */
@@ -34,21 +34,22 @@ export class StorageFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    if (this.#pending === MAX_PENDING) throw new Error(`the file system of ${this.#options.folder} does not respond`);
+    if (this.#pending === MAX_PENDING)
+      throw new Error(`the file system of ${this.#options.directory} does not respond`);
     this.#pending += 1;
     return this.#measure().finally(() => (this.#pending -= 1));
   }
 
   async #measure(): Promise<Fingerprint> {
     const { diskTotalMb = 0, diskFreeMb = 0 } = this.#options;
-    const directory = await nearestExisting(this.#options.folder);
+    const directory = await findNearestExisting(this.#options.directory);
     const { bsize, blocks, bavail } = await statfs(directory, { bigint: true });
     const total = diskTotalMb > 0 ? BigInt(diskTotalMb) * MEBIBYTE : blocks * bsize;
     const measuredFree = diskFreeMb > 0 ? BigInt(diskFreeMb) * MEBIBYTE : bavail * bsize;
     const free = measuredFree < total ? measuredFree : total;
     return {
       attributes: {
-        'unique.storage.volume': (await this.#deviceOf(directory)) ?? directory,
+        'unique.storage.volume': (await this.#findDevice(directory)) ?? directory,
         'unique.storage.bytestotal': `${total}`,
         'unique.storage.bytesfree': `${free}`,
       },
@@ -56,7 +57,7 @@ export class StorageFingerprinter implements Fingerprinter {
     };
   }
 
-  async #deviceOf(directory: string): Promise<string | undefined> {
+  async #findDevice(directory: string): Promise<string | undefined> {
     try {
       return mountOf(directory, parseMounts(await this.#read('/proc/self/mounts')))?.device;
     } catch {

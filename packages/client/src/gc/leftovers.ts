@@ -6,7 +6,7 @@ import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 
 export interface LeftoversDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   /** Removes the networks of all allocations that have no runner, except these. */
   readonly removeNetworks: (except: readonly string[]) => Promise<void>;
   /** Whether the allocation has a runner. */
@@ -34,9 +34,9 @@ export class Leftovers {
   }
 
   async load(): Promise<void> {
-    const { folders, hasRunner } = this.#deps;
+    const { directories, hasRunner } = this.#deps;
     // The sweep reports a directory that cannot be listed.
-    for (const { allocId } of await folders.list().catch(() => [])) if (!hasRunner(allocId)) this.#ids.add(allocId);
+    for (const { allocId } of await directories.list().catch(() => [])) if (!hasRunner(allocId)) this.#ids.add(allocId);
   }
 
   /** Cleans up in the background, unless that has been done. */
@@ -53,19 +53,19 @@ export class Leftovers {
 
   /** Stops the tasks of one allocation. Never rejects: the sweep retries, and reports a failure. */
   async stopTasks(id: string): Promise<void> {
-    const found = (await this.#deps.folders.list().catch(() => [])).find(({ allocId }) => allocId === id);
+    const found = (await this.#deps.directories.list().catch(() => [])).find(({ allocId }) => allocId === id);
     await this.#clear(found?.tasks ?? []).catch(() => undefined);
   }
 
   async remove(id: string): Promise<void> {
-    await this.#sweeps.drained();
-    await this.#deps.folders.remove(id);
+    await this.#sweeps.waitUntilDrained();
+    await this.#deps.directories.remove(id);
     this.#ids.delete(id);
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#sweeps.drained();
+    await this.#sweeps.waitUntilDrained();
   }
 
   async #clear(tasks: readonly string[]): Promise<void> {
@@ -73,10 +73,10 @@ export class Leftovers {
   }
 
   async #sweep(actionFor: (id: string) => LeftoverAction): Promise<void> {
-    const { folders, hasRunner, logger, removeNetworks } = this.#deps;
+    const { directories, hasRunner, logger, removeNetworks } = this.#deps;
     try {
       await removeNetworks(this.ids.filter((id) => actionFor(id) === 'keep'));
-      for (const { allocId, tasks } of await folders.list()) {
+      for (const { allocId, tasks } of await directories.list()) {
         if (this.#isStopped) return;
         const action = hasRunner(allocId) ? 'keep' : actionFor(allocId);
         if (action === 'keep') continue;
@@ -85,7 +85,7 @@ export class Leftovers {
           logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
           continue;
         }
-        await folders.remove(allocId);
+        await directories.remove(allocId);
         this.#ids.delete(allocId);
         logger.info('allocation without a record cleaned up', { alloc_id: allocId });
       }

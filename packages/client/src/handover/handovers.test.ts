@@ -88,7 +88,7 @@ describe('a replacement', () => {
 
   test.each<[string, () => unknown]>([
     ['its node is down', () => cluster.down.add('a')],
-    ['it has been garbage-collected', () => cluster.folders('a').remove(first.id)],
+    ['it has been garbage-collected', () => cluster.directories('a').remove(first.id)],
     ['not yours', () => (cluster.faults = { read: failing(failure('HANDOVER_REFUSED', 'not yours')) })],
     ['connection lost', () => (cluster.faults = { read: failing(new Error('connection lost')) })],
     [
@@ -189,7 +189,7 @@ describe('after a restore of the servers', () => {
   test('a revived allocation says that its disk is gone', async () => {
     const second = await replaceOn('a', 'second');
     second.end();
-    await cluster.folders('a').remove(second.id);
+    await cluster.directories('a').remove(second.id);
     const revived = cluster.revive(first);
     for (const _ of [1, 2]) await cluster.setUp(revived);
     expect(messages(revived)).toEqual(['Starting without previous data: it has been garbage-collected']);
@@ -222,7 +222,7 @@ describe('the node of a predecessor', () => {
     const chunks = upload();
     await chunks.next();
     expect(cluster.agent('a').retains(first)).toBe(true);
-    await cluster.folders('a').remove(first.id);
+    await cluster.directories('a').remove(first.id);
     await expect(buffer(chunks)).rejects.toThrow('garbage-collected during the transfer');
     expect(cluster.agent('a').retains(first)).toBe(false);
   });

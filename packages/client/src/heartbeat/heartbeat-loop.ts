@@ -149,7 +149,7 @@ export class HeartbeatLoop {
       if (signal.aborted) return 0;
       // In the background, so that it does not delay the next try of the known servers.
       void this.#searchServers(signal);
-      return this.#failed(error);
+      return this.#handleFailure(error);
     }
   }
 
@@ -236,7 +236,7 @@ export class HeartbeatLoop {
     }
   }
 
-  #failed(error: unknown): number {
+  #handleFailure(error: unknown): number {
     const { delays, logger, metrics } = this.#deps;
     this.#failures += 1;
     this.#lastFailure = errorMessage(error);

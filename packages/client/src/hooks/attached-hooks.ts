@@ -78,7 +78,7 @@ export class AttachedHooks {
   stopping(): Promise<void> {
     return this.#queue.run(async () => {
       this.#prepared = undefined;
-      await this.#each(this.#slots, (hook) => hook.stopping?.());
+      await this.#callEach(this.#slots, (hook) => hook.stopping?.());
     });
   }
 
@@ -90,8 +90,8 @@ export class AttachedHooks {
   ended(): Promise<void> {
     this.#isReleased = true;
     return this.#queue.run(async () => {
-      await this.#each(this.#slots, (hook) => hook.ended?.());
-      await this.#each(this.#slots.toReversed(), (hook) => hook.tearDown?.());
+      await this.#callEach(this.#slots, (hook) => hook.ended?.());
+      await this.#callEach(this.#slots.toReversed(), (hook) => hook.tearDown?.());
     });
   }
 
@@ -105,7 +105,10 @@ export class AttachedHooks {
 
   /** Resolves when the calls so far have settled, including those for tasks. */
   async settled(): Promise<void> {
-    await Promise.all([this.#queue.drained(), ...Array.from(this.#tasks.values(), (hooks) => hooks.settled())]);
+    await Promise.all([
+      this.#queue.waitUntilDrained(),
+      ...Array.from(this.#tasks.values(), (hooks) => hooks.settled()),
+    ]);
   }
 
   report(): Partial<AllocReport> {
@@ -162,7 +165,7 @@ export class AttachedHooks {
     for (const slot of slots) if (!signal.aborted) await attributeFailure(slot, (hook) => hook.prepare?.());
   }
 
-  async #each(slots: readonly Slot[], call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
+  async #callEach(slots: readonly Slot[], call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
     for (const slot of slots) {
       try {
         if (slot.hook !== undefined) await call(slot.hook);

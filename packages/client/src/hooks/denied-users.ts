@@ -29,14 +29,14 @@ export class DeniedUsers {
     // Containers take `user:group`, and run as root if the user is left out.
     const name = user.split(':', 1).join('') || '0';
     if (this.#users.has(name)) return true;
-    this.#uids ??= Promise.all([...this.#users].map(uidOf));
-    const [uid, denied] = await Promise.all([uidOf(name), this.#uids]);
+    this.#uids ??= Promise.all([...this.#users].map(findUid));
+    const [uid, denied] = await Promise.all([findUid(name), this.#uids]);
     return uid !== undefined && denied.includes(uid);
   }
 }
 
 /** `undefined` for a user that does not exist on the node. */
-async function uidOf(user: string): Promise<number | undefined> {
+async function findUid(user: string): Promise<number | undefined> {
   if (user === 'root') return 0;
   if (/^\s*[+-]?\d+$/.test(user)) return Number(user) || 0;
   return (await findUser(user).catch(() => undefined))?.uid;

@@ -9,7 +9,7 @@ import type { AttachedHook, AllocHookContext, TaskStartContext } from './allocat
 import { hookFailure } from './hook-failure.js';
 
 export interface DirectoriesHookDeps {
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   readonly abilities: (task: Task) => DriverAbilities;
 }
 
@@ -24,7 +24,7 @@ export class DirectoriesHook implements AttachedHook {
   }
 
   async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
-    const { folders } = this.#deps;
+    const { directories } = this.#deps;
     const { id } = this.#allocation;
     const contexts = this.#allocation.tasks();
     const taskStates = Object.fromEntries(contexts.map((task) => [task.name, task.state()]));
@@ -34,9 +34,9 @@ export class DirectoriesHook implements AttachedHook {
     const secretsMb = tasks.map(({ resources }) => resources?.secretsMb ?? 0);
     const withPrivate = tasks.filter(({ vault }) => vault !== undefined).map(({ name }) => name);
     try {
-      await folders.make(id, names, secretsMb, withPrivate);
+      await directories.make(id, names, secretsMb, withPrivate);
       // The disk of an allocation that is ending stays where its successor looks for it.
-      if (!signal.aborted) folders.disks?.install(id, names);
+      if (!signal.aborted) directories.disks?.install(id, names);
       await this.#admitUsers(tasks);
     } catch (error) {
       throw directoryFailure(error);
@@ -45,26 +45,26 @@ export class DirectoriesHook implements AttachedHook {
 
   async tearDown(): Promise<void> {
     // Nothing waits for the unmount, and removing the allocation tries again.
-    this.#deps.folders.discardSecrets?.(this.#allocation.id).catch(() => undefined);
+    this.#deps.directories.discardSecrets?.(this.#allocation.id).catch(() => undefined);
   }
 
   /** Gives tasks that run as other users access to their directories. */
   async #admitUsers(tasks: readonly Task[]): Promise<void> {
-    const { abilities, folders } = this.#deps;
+    const { abilities, directories } = this.#deps;
     const { id } = this.#allocation;
     const isContained = (task: Task): boolean => abilities(task).fileSystem === 'own';
     const contained = tasks.filter(isContained);
     const isShared = tasks.some((task) => task.user !== '' && !isContained(task));
-    if (isShared) await folders.share(id);
+    if (isShared) await directories.share(id);
     if (contained.length === 0) return;
     const names = contained.map(({ name }) => name);
-    await folders.open(id, names, { isPrivate: !isShared });
+    await directories.open(id, names, { isPrivate: !isShared });
     for (const task of contained) {
       const { defaultUser } = abilities(task);
       if (defaultUser === undefined || process.getuid?.() !== 0) continue;
       // The driver reports a user who cannot be found.
       const user = await findUser(task.user || defaultUser).catch(() => undefined);
-      if (user !== undefined) await folders.handOver?.(id, task.name, user);
+      if (user !== undefined) await directories.handOver?.(id, task.name, user);
     }
   }
 }

@@ -18,7 +18,7 @@ export type SignIdentities = (
 export interface IdentityHookDeps {
   readonly assigned: () => AssignedAllocation;
   readonly signIdentities: SignIdentities;
-  readonly folders: AllocDirs;
+  readonly directories: AllocDirs;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -156,7 +156,7 @@ export class IdentityHook implements AttachedHook {
       for (const identity of inFiles) {
         const token = this.tokens.of(task.name, identity.name);
         if (token === undefined) continue;
-        await this.#deps.folders.writeToken(this.#allocId, task.name, tokenFile(identity), token);
+        await this.#deps.directories.writeToken(this.#allocId, task.name, tokenFile(identity), token);
       }
     });
   }

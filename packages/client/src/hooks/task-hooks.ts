@@ -80,7 +80,7 @@ export class TaskHooks {
   resume(start: TaskStartContext): Promise<Variables> {
     return this.#queue.run(async () => {
       let added: Variables = {};
-      await this.#each(async (hook, slot) => {
+      await this.#callEach(async (hook, slot) => {
         slot.stage = 'prepared';
         added = { ...added, ...(await hook.resume?.({ ...start, env: { ...start.env, ...added } })) };
       });
@@ -92,7 +92,7 @@ export class TaskHooks {
   started(): Promise<void> {
     this.#isStarted = true;
     return this.#queue.run(() =>
-      this.#each(async (hook, slot) => {
+      this.#callEach(async (hook, slot) => {
         const { stage } = slot;
         if (stage === 'started') return;
         slot.stage = 'started';
@@ -112,7 +112,7 @@ export class TaskHooks {
     if (!this.#isStarted) return Promise.resolve();
     this.#isStarted = false;
     return this.#queue.run(() =>
-      this.#each(async (hook, slot) => {
+      this.#callEach(async (hook, slot) => {
         if (slot.stage !== 'started') return;
         slot.stage = 'idle';
         await hook.stopping?.();
@@ -130,7 +130,7 @@ export class TaskHooks {
 
   /** Resolves when the calls so far have settled. */
   settled(): Promise<void> {
-    return this.#queue.drained();
+    return this.#queue.waitUntilDrained();
   }
 
   async #untilFailure(signal: AbortSignal, call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
@@ -144,7 +144,7 @@ export class TaskHooks {
     }
   }
 
-  async #each(call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
+  async #callEach(call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
     for (const slot of this.#slots) {
       try {
         if (slot.hook !== undefined) await call(slot.hook, slot);

@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { textFiles } from '../testing/text-files.js';
-import { fileSystemOf, mountedFileSystems } from './file-systems.js';
+import { findFileSystem, mountedFileSystems } from './file-systems.js';
 
 const MOUNTS = ['proc /proc proc rw 0 0', 'disk / ext4 rw 0 0', 'gone /not/there ext4 rw 0 0', ''].join('\n');
 const read = textFiles({ '/proc/self/mounts': MOUNTS });
@@ -20,7 +20,7 @@ test('lists only the root without a mount table', async () => {
 
 test('finds the file system of a directory that need not exist yet, with used and available space', async () => {
   const { bsize, blocks } = await statfs('/');
-  const usage = await fileSystemOf('/not/yet', { read });
+  const usage = await findFileSystem('/not/yet', { read });
   expect(usage).toMatchObject({ device: 'disk', mountpoint: '/', sizeBytes: blocks * bsize });
   expect(usage.usedBytes + usage.availableBytes).toBeLessThanOrEqual(usage.sizeBytes);
   expect(usage.usedPercent).toBeCloseTo((100 * usage.usedBytes) / (usage.usedBytes + usage.availableBytes));
@@ -29,5 +29,5 @@ test('finds the file system of a directory that need not exist yet, with used an
 });
 
 test('reads the file systems of this machine', async () => {
-  expect((await fileSystemOf(join(tmpdir(), 'not', 'yet', 'there'))).sizeBytes).toBeGreaterThan(0);
+  expect((await findFileSystem(join(tmpdir(), 'not', 'yet', 'there'))).sizeBytes).toBeGreaterThan(0);
 });

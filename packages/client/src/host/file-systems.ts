@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import type { Mount } from './mount-table.js';
 import { mountOf, parseMounts } from './mount-table.js';
-import { nearestExisting } from './nearest-existing.js';
+import { findNearestExisting } from './nearest-existing.js';
 import { readText } from './text-reader.js';
 import type { TextReader } from './text-reader.js';
 
@@ -57,24 +57,24 @@ interface Reading {
  * the root.
  */
 export async function mountedFileSystems({ read = readText }: Reading = {}): Promise<readonly FileSystemUsage[]> {
-  const mounts = await mountsOf(read);
+  const mounts = await readMounts(read);
   const real = new Map(mounts.filter(({ type }) => !PSEUDO_TYPES.has(type)).map((mount) => [mount.mountpoint, mount]));
   const asked = mounts.length === 0 ? [ROOT] : [...real.values()];
-  const usages = await Promise.all(asked.map((mount) => usageOf(mount).catch(() => undefined)));
+  const usages = await Promise.all(asked.map((mount) => readUsage(mount).catch(() => undefined)));
   return usages.filter((usage) => usage !== undefined && usage.sizeBytes > 0) as readonly FileSystemUsage[];
 }
 
 /** The file system of a directory, which need not exist yet. Rejects with file system errors. */
-export async function fileSystemOf(directory: string, { read = readText }: Reading = {}): Promise<FileSystemUsage> {
-  const existing = await nearestExisting(directory);
-  return usageOf(mountOf(existing, await mountsOf(read)) ?? { ...ROOT, mountpoint: existing });
+export async function findFileSystem(directory: string, { read = readText }: Reading = {}): Promise<FileSystemUsage> {
+  const existing = await findNearestExisting(directory);
+  return readUsage(mountOf(existing, await readMounts(read)) ?? { ...ROOT, mountpoint: existing });
 }
 
 const ROOT: Mount = { device: '', mountpoint: '/', type: '' };
 
-const mountsOf = (read: TextReader): Promise<readonly Mount[]> => read(MOUNT_TABLE).then(parseMounts, () => []);
+const readMounts = (read: TextReader): Promise<readonly Mount[]> => read(MOUNT_TABLE).then(parseMounts, () => []);
 
-async function usageOf({ device, mountpoint }: Mount): Promise<FileSystemUsage> {
+async function readUsage({ device, mountpoint }: Mount): Promise<FileSystemUsage> {
   const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(mountpoint);
   const usedBytes = (blocks - bfree) * bsize;
   const availableBytes = bavail * bsize;

@@ -8,7 +8,7 @@ test('reports the resource usage of this machine, including the MHz in use', asy
   const idle = { user: 0, nice: 0, sys: 0, irq: 0, idle: 0 };
   let worked = 0;
   const processors = () => [{ times: { ...idle, user: worked } }, { times: { ...idle, idle: worked } }];
-  const meter = new HostMeterImpl({ allocFolder: tmpdir() }, { clock, processors });
+  const meter = new HostMeterImpl({ allocDirectory: tmpdir() }, { clock, processors });
   worked = 1_000;
   await clock.advance(1_000);
   const usage = await meter.read({ cpuShares: 4_000 });

@@ -2,7 +2,7 @@ import { uptime } from 'node:os';
 import type { CpuLoad, CpuMeterDeps } from './cpu-load.js';
 import { busyShare, CpuMeter } from './cpu-load.js';
 import type { FileSystemUsage } from './file-systems.js';
-import { fileSystemOf, mountedFileSystems } from './file-systems.js';
+import { findFileSystem, mountedFileSystems } from './file-systems.js';
 import type { MemoryUsage } from './memory-usage.js';
 import { readMemoryUsage } from './memory-usage.js';
 
@@ -30,7 +30,7 @@ export interface HostMeter {
 }
 
 export interface HostMeterOptions {
-  readonly allocFolder: string;
+  readonly allocDirectory: string;
 }
 
 /** Reads resource usage from the operating system. */
@@ -60,6 +60,6 @@ export class HostMeterImpl implements HostMeter {
   }
 
   allocDisk(): Promise<FileSystemUsage> {
-    return fileSystemOf(this.#options.allocFolder);
+    return findFileSystem(this.#options.allocDirectory);
   }
 }

@@ -41,7 +41,7 @@ export class IntroductionToken {
 
   /** Reads the file anew. Never throws. @returns `undefined` if there is no token */
   read(): string | undefined {
-    this.#latest = this.#current();
+    this.#latest = this.#readCurrent();
     return this.#latest;
   }
 
@@ -49,11 +49,11 @@ export class IntroductionToken {
   watch(onChange: () => void): Timer | undefined {
     if (this.#file === undefined) return undefined;
     return this.#deps.clock.setTicker(POLL_MS, () => {
-      if (this.#current() !== this.#latest) onChange();
+      if (this.#readCurrent() !== this.#latest) onChange();
     });
   }
 
-  #current(): string | undefined {
+  #readCurrent(): string | undefined {
     const file = this.#file;
     if (file === undefined) return this.#configured || undefined;
     try {

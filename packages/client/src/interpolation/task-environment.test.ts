@@ -23,7 +23,7 @@ const environment = (
     group,
     task: canonical,
     node: EXAMPLE_NODE,
-    folders: new DiskAllocDirs('/allocs').task(allocation.id, 'main'),
+    directories: new DiskAllocDirs('/allocs').task(allocation.id, 'main'),
     groupAddress,
     tokens: token === undefined ? {} : { NOMAD_TOKEN: token },
     host: { PATH: '/bin', HOME: '/root' },

@@ -11,7 +11,7 @@ import { processVariables } from './variable-names.js';
 export interface TaskEnvironmentInput extends GroupInput {
   readonly task: Task;
   /** As the task sees them. */
-  readonly folders: Pick<TaskFolders, 'shared' | 'local' | 'secrets'>;
+  readonly directories: Pick<TaskFolders, 'shared' | 'local' | 'secrets'>;
   /** Signed identity tokens that the task wants in its environment, by variable name. */
   readonly tokens: Readonly<Record<string, string>>;
   /** Part of the agent's environment that tasks may see. */
@@ -37,7 +37,7 @@ export const TOKEN_VARIABLE = 'NOMAD_TOKEN';
  * (which also see the variables of templates).
  */
 export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
-  const { job, group, task, folders, tokens, host, added = {}, references } = input;
+  const { job, group, task, directories, tokens, host, added = {}, references } = input;
   const budget = new InterpolationBudget();
   const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
   const written = {
@@ -51,29 +51,29 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   // Labels such as `a-b` and `a_b` share a name in the process, but not in references.
   const scope = scopeOf(input, { ...known, ...written, ...tokens, ...references });
   const own = Object.entries(task.env).map(([name, value]) => [name, interpolateText(value, scope, budget)] as const);
-  const env = { ...known, ...Object.fromEntries(own), ...added, ...tokens, ...directoryVariables(folders) };
+  const env = { ...known, ...Object.fromEntries(own), ...added, ...tokens, ...directoryVariables(directories) };
   // A token in driver settings would show up in logs and process lists.
   const open = Object.entries(env).filter(([name]) => name !== TOKEN_VARIABLE && !Object.hasOwn(tokens, name));
   const config = interpolateConfig(task.config, scopeOf(input, { ...Object.fromEntries(open), ...references }), budget);
   return { env, config: config as TaskEnvironment['config'] };
 }
 
-function taskVariables({ allocation, task, folders, tokens }: TaskEnvironmentInput): Variables {
+function taskVariables({ allocation, task, directories, tokens }: TaskEnvironmentInput): Variables {
   const { cores, cpuShares } = allocation.allocatedResources?.tasks[task.name]?.cpu ?? {};
   const { cpu = 0, memoryMb = 0, memoryMaxMb = 0 } = task.resources ?? {};
   return {
-    ...directoryVariables(folders),
+    ...directoryVariables(directories),
     NOMAD_TASK_NAME: task.name,
     NOMAD_CPU_LIMIT: `${cores === undefined ? cpu : cpuShares}`,
     ...(cores === undefined ? {} : { NOMAD_CPU_CORES: coresText(cores) }),
     NOMAD_MEMORY_LIMIT: `${memoryMb}`,
     ...(memoryMaxMb === 0 ? {} : { NOMAD_MEMORY_MAX_LIMIT: `${memoryMaxMb}` }),
     // The socket is of no use without a token.
-    ...(Object.hasOwn(tokens, TOKEN_VARIABLE) ? { NOMAD_UNIX_ADDR: `unix://${folders.secrets}/api.sock` } : {}),
+    ...(Object.hasOwn(tokens, TOKEN_VARIABLE) ? { NOMAD_UNIX_ADDR: `unix://${directories.secrets}/api.sock` } : {}),
   };
 }
 
-const directoryVariables = ({ shared, local, secrets }: TaskEnvironmentInput['folders']): Variables => ({
+const directoryVariables = ({ shared, local, secrets }: TaskEnvironmentInput['directories']): Variables => ({
   NOMAD_ALLOC_DIR: shared,
   NOMAD_TASK_DIR: local,
   NOMAD_SECRETS_DIR: secrets,

@@ -25,8 +25,8 @@ export class BridgeDevice {
     if (link === undefined) await this.#create(name, gateway);
     else await this.pin(link.mac === NO_MAC ? { ...link, mac: macOf(gateway) } : link);
     if (link?.isUp === true && link.addresses.includes(gateway)) return [];
-    await this.#ip('address', 'replace', `${gateway}/${bitsOf(subnet)}`, 'dev', name);
-    await this.#ip('link', 'set', 'dev', name, 'up');
+    await this.#runIp('address', 'replace', `${gateway}/${bitsOf(subnet)}`, 'dev', name);
+    await this.#runIp('link', 'set', 'dev', name, 'up');
     return [`interface ${name}`];
   }
 
@@ -36,42 +36,42 @@ export class BridgeDevice {
    */
   async pin({ index, name, mac }: Link): Promise<void> {
     if (this.#pinned.has(index) || mac === NO_MAC) return;
-    await this.#ip('link', 'set', 'dev', name, 'address', mac);
+    await this.#runIp('link', 'set', 'dev', name, 'address', mac);
     this.#pinned.add(index);
   }
 
   /** Connects a namespace with a new veth pair. */
   async connect(bridge: BridgeSettings, veth: Veth): Promise<void> {
     const peer = ['name', 'eth0', 'address', macOf(veth.address), 'netns', veth.namespace];
-    await this.#ip('link', 'add', 'name', veth.device, 'type', 'veth', 'peer', ...peer);
+    await this.#runIp('link', 'add', 'name', veth.device, 'type', 'veth', 'peer', ...peer);
     await this.configure(bridge, veth);
   }
 
   /** Can be repeated. The pair joins the bridge last, so that one without a bridge stands for any interrupted attempt. */
   async configure(bridge: BridgeSettings, { namespace, device, alias, address }: Veth): Promise<void> {
-    await this.#ip('link', 'set', 'dev', device, 'alias', alias, 'up');
-    await this.#ip('-n', namespace, 'address', 'replace', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0');
-    await this.#ip('-n', namespace, 'link', 'set', 'dev', 'eth0', 'up');
-    await this.#ip('-n', namespace, 'route', 'replace', 'default', 'via', bridge.gateway);
+    await this.#runIp('link', 'set', 'dev', device, 'alias', alias, 'up');
+    await this.#runIp('-n', namespace, 'address', 'replace', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0');
+    await this.#runIp('-n', namespace, 'link', 'set', 'dev', 'eth0', 'up');
+    await this.#runIp('-n', namespace, 'route', 'replace', 'default', 'via', bridge.gateway);
     await this.attach(bridge.name, device);
   }
 
   async attach(bridge: string, device: string): Promise<void> {
-    await this.#ip('link', 'set', 'dev', device, 'master', bridge, 'up');
+    await this.#runIp('link', 'set', 'dev', device, 'master', bridge, 'up');
     // Without hairpin mode, a group could not reach itself through a host port.
-    await this.#ip('link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on');
+    await this.#runIp('link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on');
   }
 
   /** The agent's DNS server may create the bridge at the same time. */
   async #create(name: string, gateway: string): Promise<void> {
     try {
-      await this.#ip('link', 'add', 'name', name, 'address', macOf(gateway), 'type', 'bridge');
+      await this.#runIp('link', 'add', 'name', name, 'address', macOf(gateway), 'type', 'bridge');
     } catch (error) {
       if (!(await readLinks(this.#run)).some((link) => link.name === name && link.kind === 'bridge')) throw error;
     }
   }
 
-  #ip(...args: readonly string[]): Promise<string> {
+  #runIp(...args: readonly string[]): Promise<string> {
     return this.#run('ip', args);
   }
 }

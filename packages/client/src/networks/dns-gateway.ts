@@ -64,7 +64,7 @@ export class DnsGateway {
   }
 
   /** The name servers of the node, without this one. */
-  async nodeServers(): Promise<readonly string[]> {
+  async readNodeServers(): Promise<readonly string[]> {
     const { servers } = await readResolvConf('/etc/resolv.conf', readText);
     // Without any, the C library asks the node itself.
     return servers.length === 0 ? ['127.0.0.1'] : servers.filter((server) => server !== this.address);

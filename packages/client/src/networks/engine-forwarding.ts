@@ -125,7 +125,7 @@ export class EngineForwarding {
     }
     const lost: EngineGroup[] = [];
     for (const group of withoutRules) if (!(await group.mayHaveEnded())) lost.push(group);
-    this.#log.repaired(link.name, await this.#standIn(lost, bridge, links));
+    this.#log.reportRepair(link.name, await this.#standIn(lost, bridge, links));
     await this.#firewall.open(bridge, links, { isOfEngine: true });
     const added = all.filter((group) => !this.#redirected.has(group));
     const local = links.flatMap(({ addresses }) => addresses);

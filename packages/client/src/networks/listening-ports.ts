@@ -16,7 +16,10 @@ interface Socket {
  * The first of these ports that a host process uses. Forwarding it would cut off that process, because DNAT applies
  * before local delivery.
  */
-export async function portInUse(ports: readonly AllocatedPort[], run: RunProgram): Promise<AllocatedPort | undefined> {
+export async function findPortInUse(
+  ports: readonly AllocatedPort[],
+  run: RunProgram,
+): Promise<AllocatedPort | undefined> {
   if (ports.length === 0) return undefined;
   const tables = await Promise.all(
     ['tcp', 'tcp6', 'udp', 'udp6'].map(async (name) =>

@@ -12,7 +12,7 @@ import { DriftCheck } from './drift-check.js';
 import { HostFirewall } from './firewall/host-firewall.js';
 import type { Link } from './links.js';
 import { readLinks, readNamespaces } from './links.js';
-import { portInUse } from './listening-ports.js';
+import { findPortInUse } from './listening-ports.js';
 import { NatTable } from './nat-table.js';
 import type { ForwardedGroup, PortEntry } from './port-entries.js';
 import { entryChanges } from './port-entries.js';
@@ -100,7 +100,7 @@ export class NamespaceNetworks implements GroupNetworks {
     return this.#queue.run(async () => {
       const bridges = new Map(Array.from(this.#groups.values(), ({ bridge }) => [bridge.name, bridge]));
       for (const bridge of bridges.values()) {
-        await this.#drift.run(this.#tableOf(bridge.name).name, () => this.#align(bridge));
+        await this.#drift.run(this.#createTable(bridge.name).name, () => this.#align(bridge));
       }
     });
   }
@@ -148,7 +148,7 @@ export class NamespaceNetworks implements GroupNetworks {
       const { value, hostIp } = unsupported;
       throw new Error(`port ${value} on ${hostIp} cannot be forwarded: group networks do not support IPv6`);
     }
-    const used = await portInUse(ports, this.#run);
+    const used = await findPortInUse(ports, this.#run);
     if (used !== undefined) throw new Error(`port ${used.value} is already in use on this node`);
   }
 
@@ -159,7 +159,7 @@ export class NamespaceNetworks implements GroupNetworks {
   async #align(bridge: BridgeSettings, created?: ConnectedGroup): Promise<void> {
     const running = [...this.#groups.values()].filter((group) => group.bridge.name === bridge.name);
     const groups = created === undefined || running.includes(created) ? running : [...running, created];
-    const table = this.#tableOf(bridge.name);
+    const table = this.#createTable(bridge.name);
     // In this order, an entry that another agent adds meanwhile is not seen without its interface.
     const content = await table.read();
     const links = await readLinks(this.#run);
@@ -184,7 +184,7 @@ export class NamespaceNetworks implements GroupNetworks {
     }
     const addresses = running.map(({ address }) => address);
     restored.push(...(await this.#forwarding.apply({ table, content, changes, bridge, running: addresses, links })));
-    if (running.length > 0) this.#log.repaired(bridge.name, restored);
+    if (running.length > 0) this.#log.reportRepair(bridge.name, restored);
     this.#log.problems('groups', problems);
     await this.#firewall.open(bridge, links);
   }
@@ -213,7 +213,7 @@ export class NamespaceNetworks implements GroupNetworks {
     const bridgeName = group?.bridge.name ?? bridge?.name;
     const steps = [
       bridge && (() => this.#device.pin(bridge)),
-      bridgeName !== undefined && (() => this.#closePorts(this.#tableOf(bridgeName), address)),
+      bridgeName !== undefined && (() => this.#closePorts(this.#createTable(bridgeName), address)),
       // Would otherwise stay as long as a process uses the namespace.
       link?.kind === 'veth' && (() => this.#run('ip', ['link', 'delete', 'dev', link.name])),
       (await readNamespaces(this.#run)).includes(allocId) && (() => this.#run('ip', ['netns', 'delete', allocId])),
@@ -237,7 +237,7 @@ export class NamespaceNetworks implements GroupNetworks {
     );
   }
 
-  #tableOf(bridge: string): NatTable {
+  #createTable(bridge: string): NatTable {
     return new NatTable(bridge === 'nomad-b' ? OWNER : `${OWNER}-${bridge}`, this.#run);
   }
 }

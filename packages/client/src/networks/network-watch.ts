@@ -24,7 +24,7 @@ export class NetworkWatch {
   /** @param check - called in every round, until it is deleted */
   add(check: () => void): void {
     this.#checks.add(check);
-    this.#ticker ??= this.#deps.clock.setTicker(INTERVAL_MS, () => void this.#round());
+    this.#ticker ??= this.#deps.clock.setTicker(INTERVAL_MS, () => void this.#runChecks());
   }
 
   delete(check: () => void): void {
@@ -34,7 +34,7 @@ export class NetworkWatch {
     this.#ticker = undefined;
   }
 
-  async #round(): Promise<void> {
+  async #runChecks(): Promise<void> {
     for (const check of this.#checks) check();
     if (this.#isBusy) return;
     this.#isBusy = true;

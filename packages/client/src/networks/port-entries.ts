@@ -40,7 +40,7 @@ export const entriesOf = ({ address, ports, owner }: ForwardedGroup): readonly P
 
 export const keyOf = ({ protocol, hostIp, hostPort }: PortEntry): string => `${protocol} ${hostIp}:${hostPort}`;
 
-const textOf = (entry: PortEntry): string => `${keyOf(entry)} ${entry.address}:${entry.port} ${entry.owner}`;
+const formatEntry = (entry: PortEntry): string => `${keyOf(entry)} ${entry.address}:${entry.port} ${entry.owner}`;
 
 /**
  * The changes that give these groups their ports and no others. Entries of other groups stay unless they are stale:
@@ -51,11 +51,13 @@ export function entryChanges(
   groups: readonly ForwardedGroup[],
   isStale: (entry: PortEntry) => boolean,
 ): EntryChanges {
-  const wanted = new Map(groups.flatMap(entriesOf).map((entry) => [textOf(entry), entry]));
+  const wanted = new Map(groups.flatMap(entriesOf).map((entry) => [formatEntry(entry), entry]));
   const known = new Set(groups.map(({ owner, address }) => owner || address));
   const isDeleted = (entry: PortEntry): boolean =>
-    !wanted.has(textOf(entry)) && (known.has(entry.owner || entry.address) || isStale(entry));
-  const holders = new Map(present.filter((entry) => !isDeleted(entry)).map((entry) => [keyOf(entry), textOf(entry)]));
+    !wanted.has(formatEntry(entry)) && (known.has(entry.owner || entry.address) || isStale(entry));
+  const holders = new Map(
+    present.filter((entry) => !isDeleted(entry)).map((entry) => [keyOf(entry), formatEntry(entry)]),
+  );
   const added: PortEntry[] = [];
   const refused: PortEntry[] = [];
   for (const [text, entry] of wanted) {

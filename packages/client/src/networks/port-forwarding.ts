@@ -46,7 +46,7 @@ export class PortForwarding {
     const kept = hasRules ? [] : (content?.entries ?? []).filter((entry) => !changes.deleted.includes(entry));
     const local = links.flatMap(({ addresses }) => addresses);
     await this.#flows.follow({ deleted: changes.deleted, added: [...kept, ...changes.added] }, local);
-    if (!hasRules) await this.#flows.masquerade(running);
+    if (!hasRules) await this.#flows.deleteUnmasqueraded(running);
     const ports = changes.added.filter(({ address }) => running.includes(address)).map(({ hostPort }) => hostPort);
     return [
       ...enabled,

@@ -28,7 +28,7 @@ export class RepairLog {
   }
 
   /** @param parts - what was restored; nothing is logged if there is none */
-  repaired(bridge: string, parts: readonly string[]): void {
+  reportRepair(bridge: string, parts: readonly string[]): void {
     if (parts.length > 0) this.changed('group networks repaired', { bridge, restored: parts.join(', ') });
   }
 

@@ -32,7 +32,7 @@ export class UdpFlows {
   }
 
   /** Deletes the flows that these groups began while nothing masqueraded them. */
-  async masquerade(addresses: readonly string[]): Promise<void> {
+  async deleteUnmasqueraded(addresses: readonly string[]): Promise<void> {
     await this.#attempt(addresses.map((address) => () => this.#delete(['--src', address, '--reply-dst', address])));
   }
 
@@ -40,7 +40,7 @@ export class UdpFlows {
     const port = ['--dport', `${hostPort}`];
     const isForwarded = (destination: string): boolean =>
       hostIp === '' ? local.includes(destination) || destination.startsWith('127.') : destination === hostIp;
-    const flows = [...(await this.#conntrack('-L', port)).matchAll(FLOW)];
+    const flows = [...(await this.#runConntrack('-L', port)).matchAll(FLOW)];
     const stale = flows.flatMap(([, destination = '', answering]) =>
       isForwarded(destination) && answering !== address ? [destination] : [],
     );
@@ -49,14 +49,14 @@ export class UdpFlows {
 
   async #delete(filter: readonly string[]): Promise<void> {
     try {
-      await this.#conntrack('-D', filter);
+      await this.#runConntrack('-D', filter);
     } catch (error) {
       // The program also fails if nothing matches.
       if (!/\b0 flow entries have been deleted/.test(errorMessage(error))) throw error;
     }
   }
 
-  #conntrack(command: string, filter: readonly string[]): Promise<string> {
+  #runConntrack(command: string, filter: readonly string[]): Promise<string> {
     return this.#run('conntrack', [command, '-f', 'ipv4', '-p', 'udp', ...filter]);
   }
 

@@ -17,9 +17,9 @@ export interface NodeFiles {
  * The servers that the node's local resolver asks, as far as groups can reach them.
  * @param local - the servers in the node's `resolv.conf`
  */
-export async function upstreamServers(local: readonly string[], files: NodeFiles): Promise<readonly string[]> {
+export async function findUpstreamServers(local: readonly string[], files: NodeFiles): Promise<readonly string[]> {
   const inFile = (path: string) => async () => (await readResolvConf(path, files.read)).servers;
-  const others = [() => dnsmasqServers(files), ...MANAGED_FILES.map(inFile)];
+  const others = [() => readDnsmasqServers(files), ...MANAGED_FILES.map(inFile)];
   // Files of a resolver that is installed but not in use come last.
   const usesResolved = local.some((server) => RESOLVED_STUB.test(server));
   for (const source of usesResolved ? [inFile(RESOLVED), ...others] : [...others, inFile(RESOLVED)]) {
@@ -30,7 +30,7 @@ export async function upstreamServers(local: readonly string[], files: NodeFiles
 }
 
 /** Servers for a single domain or on another port are not plain addresses, and so do not count as reachable. */
-async function dnsmasqServers({ read, list }: NodeFiles): Promise<readonly string[]> {
+async function readDnsmasqServers({ read, list }: NodeFiles): Promise<readonly string[]> {
   const names = ((await list?.(DNSMASQ_DIRECTORY).catch(() => [])) ?? []).filter(
     (name) => !/^\.|~$|\.dpkg-/.test(name),
   );

@@ -55,7 +55,7 @@ export class AllocPrefetch {
     const { signal } = abort;
     this.#aborts.set(task.name, abort);
     if (await this.#isRefused(task)) return;
-    const settings = splitUnresolved(await runner.earlyConfig(task.name));
+    const settings = splitUnresolved(await runner.resolveEarlyConfig(task.name));
     signal.throwIfAborted();
     const report = (progress: string): void => {
       if (signal.aborted) return;

@@ -102,7 +102,12 @@ async function startAgent({ machine = newMachine(), prefetchImages = true, hooks
 
 function newMachine() {
   const clock = new SimClock();
-  return { clock, driver: new PullingDriver({ clock }), store: new MemoryAllocStore(), folders: new MemoryAllocDirs() };
+  return {
+    clock,
+    driver: new PullingDriver({ clock }),
+    store: new MemoryAllocStore(),
+    directories: new MemoryAllocDirs(),
+  };
 }
 
 /** An agent that runs the old allocation. */

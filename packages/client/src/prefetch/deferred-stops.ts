@@ -58,7 +58,7 @@ export class DeferredStops {
       else if (replacement === undefined) {
         if (!this.#mayArrive(stop.stopped, listed)) stop.apply();
       } else if (this.#isWorthWaitingFor(replacement.assigned))
-        stop.waitFor(replacement, this.#prefetchOf(replacement));
+        stop.waitFor(replacement, this.#startPrefetch(replacement));
       else stop.apply();
     }
   }
@@ -113,7 +113,7 @@ export class DeferredStops {
     return group?.tasks.some(({ driver }) => this.#deps.drivers.get(driver)?.prefetch !== undefined) === true;
   }
 
-  #prefetchOf(replacement: AllocRunner): AllocPrefetch {
+  #startPrefetch(replacement: AllocRunner): AllocPrefetch {
     const prefetch = new AllocPrefetch(replacement, this.#deps);
     this.#prefetches.get(replacement.id)?.close();
     this.#prefetches.set(replacement.id, prefetch);

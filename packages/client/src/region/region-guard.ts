@@ -108,7 +108,7 @@ export class RegionGuard implements NodeRegion {
   }
 
   /** Checks the reply to a heartbeat, which comes from the leader. */
-  heard({ region }: HeartbeatReply): void {
+  checkHeartbeat({ region }: HeartbeatReply): void {
     if (region !== undefined) this.#compare(region, region.index);
   }
 
@@ -152,7 +152,7 @@ export class RegionGuard implements NodeRegion {
   }
 
   /** Runs a loop until `signal` aborts: not during a mismatch, and from its start after each restore. */
-  async whileFollowing(loop: (options: Lifetime) => Promise<void>, { signal }: Lifetime): Promise<void> {
+  async runWhileFollowing(loop: (options: Lifetime) => Promise<void>, { signal }: Lifetime): Promise<void> {
     while (!signal.aborted) {
       await withSignals([signal, this.#phase.signal], async (phase) => {
         if (this.#mismatch === undefined) await loop({ signal: phase });

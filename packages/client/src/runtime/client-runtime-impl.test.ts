@@ -528,9 +528,12 @@ describe('fingerprints that fail', () => {
   });
 
   test('keep the values from before a restart, unless those are unreadable', async () => {
-    const stateFolder = createTempDirectory();
+    const stateDirectory = createTempDirectory();
     const firstRegistration = async (fingerprint: () => Promise<Fingerprint>) => {
-      const { client, link, start } = create({ stateFolder, fingerprinters: [ARCH, named('cpu', fingerprint)] });
+      const { client, link, start } = create({
+        stateFolder: stateDirectory,
+        fingerprinters: [ARCH, named('cpu', fingerprint)],
+      });
       await start();
       await client.stop();
       const { attributes, resources } = link.registrations[0]?.registration ?? {};
@@ -540,7 +543,7 @@ describe('fingerprints that fail', () => {
     expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
     expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
     const damaged = { format: 1, fingerprints: { cpu: { resources: { cpuShares: 'many' } } } };
-    writeFileSync(join(stateFolder, 'fingerprints.json'), JSON.stringify(damaged));
+    writeFileSync(join(stateDirectory, 'fingerprints.json'), JSON.stringify(damaged));
     expect(await firstRegistration(broken)).toEqual([undefined, 0, true]);
   });
 

@@ -111,7 +111,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     const { allocations, storage, clock } = this.#parts;
     const { id, group } = allocations.get(allocId);
     const tasks = (group?.tasks ?? []).map(({ name }) => name);
-    return new AllocFiles(storage.folders.root(id), { tasks }, { clock });
+    return new AllocFiles(storage.directories.root(id), { tasks }, { clock });
   }
 
   usage(allocId: string): Promise<AllocationUsage> {

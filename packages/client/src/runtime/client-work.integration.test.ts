@@ -196,8 +196,8 @@ describe('a node with real processes', () => {
 
   test('keeps a program running during an agent restart, without losing output or exit code', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = createTempDirectory();
-    const go = join(stateFolder, 'go');
+    const stateDirectory = createTempDirectory();
+    const go = join(stateDirectory, 'go');
     const script = `echo one of $NOMAD_JOB_ID in \${node.datacenter}; while [ ! -e ${go} ]; do sleep 0.05; done; echo two; exit 7`;
     allocLink.put(
       exampleAlloc({
@@ -205,7 +205,7 @@ describe('a node with real processes', () => {
         group: { restartPolicy: { attempts: 0, intervalMs: 0, delayMs: 0, mode: 'fail', renderTemplates: false } },
       }),
     );
-    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
+    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
     await eventually(async () => {
       expect(statusOf(allocLink)).toBe('running');
       expect(await logOf(first.client)).toBe('one of shop in dc1\n');
@@ -213,7 +213,7 @@ describe('a node with real processes', () => {
     expect((await first.client.usage(ALLOC_ID)).tasks['main']?.memoryBytes).toBeGreaterThan(0);
     await first.client.stop();
 
-    const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
+    const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
     expect(second.client.allocations()).toMatchObject([{ id: ALLOC_ID, clientStatus: 'running' }]);
     await eventually(() => expect(allocLink.calls.filter((call) => call.startsWith('pull'))).toHaveLength(2));
     writeFileSync(go, '');
@@ -224,7 +224,7 @@ describe('a node with real processes', () => {
     expect(await logOf(second.client)).toBe('one of shop in dc1\ntwo\n');
 
     allocLink.remove(ALLOC_ID);
-    await eventually(() => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
+    await eventually(() => expect(existsSync(join(stateDirectory, 'alloc', ALLOC_ID))).toBe(false));
   });
 
   const truncated = (record: string): string => record.slice(0, 100);
@@ -239,18 +239,18 @@ describe('a node with real processes', () => {
     ['is truncated', truncated],
   ])('keeps a program running whose record %s, without starting it again', async (_, damage) => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = createTempDirectory();
-    const go = join(stateFolder, 'go');
+    const stateDirectory = createTempDirectory();
+    const go = join(stateDirectory, 'go');
     allocLink.put(
       exampleAlloc({ type: 'batch', tasks: [shell(`echo run; while [ ! -e ${go} ]; do sleep 0.05; done`)] }),
     );
-    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
+    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
     await eventually(async () => expect(await logOf(first.client)).toBe('run\n'));
     await first.client.stop();
-    const file = join(stateFolder, 'allocs', `${ALLOC_ID}.json`);
+    const file = join(stateDirectory, 'allocs', `${ALLOC_ID}.json`);
     writeFileSync(file, damage(readFileSync(file, 'utf8')));
 
-    const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
+    const second = await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
     await eventually(() => expect(second.client.allocations()).toMatchObject([{ clientStatus: 'running' }]));
     writeFileSync(go, '');
     await eventually(() => expect(statusOf(allocLink)).toBe('complete'));
@@ -259,19 +259,19 @@ describe('a node with real processes', () => {
 
   test('ends a program without a record that the servers no longer want', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = createTempDirectory();
+    const stateDirectory = createTempDirectory();
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
-    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
+    const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
     const pid = await eventually(async () => {
       const text = await logOf(first.client);
       expect(text).toMatch(/^\d+\n$/);
       return Number(text);
     });
     await first.client.stop();
-    rmSync(join(stateFolder, 'allocs'), { recursive: true });
+    rmSync(join(stateDirectory, 'allocs'), { recursive: true });
     allocLink.remove(ALLOC_ID);
-    await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
-    await eventually(() => expect(existsSync(join(stateFolder, 'alloc', ALLOC_ID))).toBe(false));
+    await startClient({ clock, allocLink, drivers: drivers(), stateFolder: stateDirectory });
+    await eventually(() => expect(existsSync(join(stateDirectory, 'alloc', ALLOC_ID))).toBe(false));
     expect(isAlive(pid)).toBe(false);
   });
 

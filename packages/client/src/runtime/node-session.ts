@@ -192,7 +192,8 @@ export class NodeSession {
   async #watchVolumes(onChange: () => void, lifetime: Lifetime): Promise<void> {
     const { region, volumes } = this.#deps;
     await this.registered;
-    if (volumes !== undefined) await region.whileFollowing((following) => volumes.run(onChange, following), lifetime);
+    if (volumes !== undefined)
+      await region.runWhileFollowing((following) => volumes.run(onChange, following), lifetime);
   }
 
   async #watchAllocations(lifetime: Lifetime): Promise<void> {
@@ -213,7 +214,7 @@ export class NodeSession {
       this.#signedIdentity.replace(reply.identity);
       this.#identified.abort();
     }
-    if (contact.isHeartbeat) region.heard(reply);
+    if (contact.isHeartbeat) region.checkHeartbeat(reply);
     else region.registered(reply);
     this.#registered.resolve();
     // Foreign servers cannot tell whether the allocations have been replaced elsewhere, so they count as no contact.

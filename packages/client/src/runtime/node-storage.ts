@@ -22,7 +22,7 @@ export class NodeStorage {
   /** Parent of the directories of new allocations. */
   readonly allocRoot: string;
   readonly volumesRoot: string;
-  readonly folders: DiskAllocDirs;
+  readonly directories: DiskAllocDirs;
   readonly #options: ClientRuntimeOptions;
   readonly #secrets: SecretsMounts;
 
@@ -31,13 +31,13 @@ export class NodeStorage {
     this.#options = options;
     this.isTransient = devMode || stateFolder === undefined;
     if (stateFolder !== undefined) createStateDirectory(stateFolder);
-    const parents = this.#allocParents(deps);
+    const parents = this.#createAllocParents(deps);
     this.allocRoot = parents.current;
     this.volumesRoot = options.volumesFolder ?? join(tmpdir(), `steppe-volumes-${deps.identity.id}`);
     const isEnabled = lists['alloc_dir.mounts'] !== 'false';
     this.#secrets = new SecretsMounts({ allocations: this.allocRoot, isEnabled }, deps);
     const above = [dataFolder, stateFolder].filter((path) => path !== undefined);
-    this.folders = new DiskAllocDirs(parents, { above, secrets: this.#secrets });
+    this.directories = new DiskAllocDirs(parents, { above, secrets: this.#secrets });
   }
 
   /** Path of an entry in the state directory; `undefined` if the node is transient. */
@@ -50,11 +50,11 @@ export class NodeStorage {
   async close(): Promise<void> {
     await this.#secrets.flush();
     if (!this.isTransient) return;
-    if (this.#options.allocFolder === undefined) await this.folders.removeAll();
+    if (this.#options.allocFolder === undefined) await this.directories.removeAll();
     if (this.#options.volumesFolder === undefined) await rm(this.volumesRoot, { recursive: true, force: true });
   }
 
-  #allocParents({ identity, logger }: NodeStorageDeps): AllocParents {
+  #createAllocParents({ identity, logger }: NodeStorageDeps): AllocParents {
     const { allocFolder, dataFolder, stateFolder } = this.#options;
     if (allocFolder !== undefined) return new AllocParents(allocFolder);
     if (this.isTransient || stateFolder === undefined) {

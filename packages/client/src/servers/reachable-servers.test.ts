@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { FakeServerLink } from '../testing/fake-server-link.js';
-import { reachableServers } from './reachable-servers.js';
+import { findReachableServers } from './reachable-servers.js';
 
 const HOSTS: Readonly<Record<string, string>> = { 'one.example': '10.0.0.1', 'two.example': '10.0.0.2' };
 
@@ -17,7 +17,7 @@ const create = () => {
         ? Promise.resolve(HOSTS[host])
         : Promise.reject(new Error(`no such host ${host}`));
   const find = (...addresses: string[]) =>
-    reachableServers(addresses, { link, resolve, logger }, { signal: abort.signal });
+    findReachableServers(addresses, { link, resolve, logger }, { signal: abort.signal });
   return { clock, link, logger, abort, find };
 };
 

@@ -16,7 +16,7 @@ export interface ReachableServersDeps {
  * @returns `ip:port` of those that answered, in the given order; the others are only logged
  * @throws CLIENT_SERVERS_UNREACHABLE with a line for each address when none answered
  */
-export async function reachableServers(
+export async function findReachableServers(
   addresses: readonly string[],
   { link, resolve, logger }: ReachableServersDeps,
   options: { readonly signal: AbortSignal },

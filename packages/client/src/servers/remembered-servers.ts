@@ -45,7 +45,7 @@ export class RememberedServers {
   settled(): Promise<void> {
     if (!this.#isReadQueued) void this.#accesses.run(() => this.#read());
     this.#isReadQueued = true;
-    return this.#accesses.drained();
+    return this.#accesses.waitUntilDrained();
   }
 
   async list(): Promise<readonly string[]> {

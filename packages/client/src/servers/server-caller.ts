@@ -65,13 +65,13 @@ export class ServerCaller {
   /** Performs a blocking query like {@link call}, and repeats it on the new server if the node switches meanwhile. */
   async poll<Reply>(perform: Query<Reply>, { signal }: { readonly signal: AbortSignal }): Promise<Reply> {
     for (;;) {
-      const answer = await this.call((server) => this.#whileCurrent(server, perform, signal), { signal });
+      const answer = await this.call((server) => this.#callWhileCurrent(server, perform, signal), { signal });
       if (answer !== undefined) return answer.reply;
     }
   }
 
   /** @returns `undefined` if the query was given up because the node uses another server */
-  async #whileCurrent<Reply>(
+  async #callWhileCurrent<Reply>(
     server: string,
     perform: Query<Reply>,
     signal: AbortSignal,

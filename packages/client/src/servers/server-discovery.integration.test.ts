@@ -19,11 +19,11 @@ const NODE = {
 };
 const [A, B, C] = ['10.0.0.1:4647', '10.0.0.2:4647', '10.0.0.3:4647'] as const;
 
-let stateFolder: string;
+let stateDirectory: string;
 const running: ClientRuntimeImpl[] = [];
 const stop = () => Promise.all(running.splice(0).map((client) => client.stop()));
 beforeEach(() => {
-  stateFolder = createTempDirectory();
+  stateDirectory = createTempDirectory();
 });
 afterEach(async () => {
   await stop();
@@ -45,7 +45,7 @@ async function start(seeds: readonly string[], alive: readonly string[], hosts =
     return hosts.get(host) ?? host;
   };
   const client = new ClientRuntimeImpl(
-    { node: NODE, seeds: () => seeds, stateFolder },
+    { node: NODE, seeds: () => seeds, stateFolder: stateDirectory },
     { link, fingerprinters: [], resolve, clock, logger, random: new FixedRandom(0.5), metrics: noMetrics },
   );
   running.push(client);

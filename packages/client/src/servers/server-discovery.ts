@@ -2,7 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 import { CLIENT_METRICS } from '../metrics.js';
-import { reachableServers } from './reachable-servers.js';
+import { findReachableServers } from './reachable-servers.js';
 import type { RememberedServers } from './remembered-servers.js';
 import type { HostResolver } from './server-address.js';
 import { resolveServerAddress } from './server-address.js';
@@ -67,7 +67,7 @@ export class ServerDiscovery {
 
   /** Uses those of the addresses that answer a ping. @returns whether the list changed */
   async replaceWithReachable(addresses: readonly string[], lifetime: Lifetime): Promise<boolean> {
-    return this.replace(await reachableServers(addresses, this.#deps, lifetime));
+    return this.replace(await findReachableServers(addresses, this.#deps, lifetime));
   }
 
   /** @returns whether the list changed */
@@ -94,7 +94,7 @@ export class ServerDiscovery {
     if (!this.#haveAllFailed() || clock.monotonic() < this.#nextSearchMs) return false;
     this.#nextSearchMs = Number.POSITIVE_INFINITY;
     try {
-      const found = await this.#otherServer(lifetime);
+      const found = await this.#findOtherServer(lifetime);
       // A server may have recovered meanwhile, or an operator may have set others.
       if (!this.#haveAllFailed()) return false;
       servers.prepend([found]);
@@ -115,22 +115,22 @@ export class ServerDiscovery {
   }
 
   /** @returns the first one to answer, which tells the rest; waiting for all would take as long as a timeout */
-  async #otherServer(lifetime: Lifetime): Promise<string> {
+  async #findOtherServer(lifetime: Lifetime): Promise<string> {
     const { finders = [], remembered } = this.#deps;
     const known = [...this.#options.seeds(), ...(await remembered.list())];
-    return Promise.any([this.#firstToAnswer(known, lifetime), ...finders.map((each) => this.#ask(each, lifetime))]);
+    return Promise.any([this.#findFirstToAnswer(known, lifetime), ...finders.map((each) => this.#ask(each, lifetime))]);
   }
 
   async #ask(finder: ServerFinder, lifetime: Lifetime): Promise<string> {
     for await (const addresses of finder.find(lifetime)) {
-      const found = await this.#firstToAnswer(addresses, lifetime).catch(() => undefined);
+      const found = await this.#findFirstToAnswer(addresses, lifetime).catch(() => undefined);
       if (found !== undefined) return found;
     }
     throw new Error('no server answered');
   }
 
   /** Pings the addresses that are not in the list. Rejects if none answers. */
-  async #firstToAnswer(addresses: readonly string[], lifetime: Lifetime): Promise<string> {
+  async #findFirstToAnswer(addresses: readonly string[], lifetime: Lifetime): Promise<string> {
     const { link, servers } = this.#deps;
     const others = [...new Set(await this.#resolve(addresses))].filter((server) => !servers.all().includes(server));
     lifetime.signal.throwIfAborted();

@@ -37,7 +37,7 @@ export class ServerRebalancer {
     try {
       for (;;) {
         await sleep(this.#deps.clock, this.#nextIntervalMs(), { signal });
-        await this.#deps.servers.rebalance((server) => this.#answers(server, signal));
+        await this.#deps.servers.rebalance((server) => this.#isReachable(server, signal));
       }
     } catch (error) {
       // Only an abort is expected to end the loop.
@@ -53,7 +53,7 @@ export class ServerRebalancer {
     return interval + random.next() * interval;
   }
 
-  async #answers(server: string, signal: AbortSignal): Promise<boolean> {
+  async #isReachable(server: string, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#deps.link.ping(server, { signal });
       return true;

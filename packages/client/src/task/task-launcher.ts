@@ -75,7 +75,7 @@ export class TaskLauncher {
   ): Promise<RecoveredTask | undefined> {
     const { build, driver, logger, redaction } = this.#deps;
     const { signal } = given;
-    const options = { ...given, before, onUnreadableRecord: this.#unreadableRecordLog() };
+    const options = { ...given, before, onUnreadableRecord: this.#createUnreadableRecordLog() };
     try {
       // Hooks are resumed only for a task that has been started.
       const start = { ...(await (handle === undefined ? build() : this.#resume(signal))), ...options };
@@ -99,7 +99,7 @@ export class TaskLauncher {
     return hooks.prepares ? build(await hooks.resume({ env: start.env, signal }), hooks.references()) : start;
   }
 
-  #unreadableRecordLog(): (file: string) => void {
+  #createUnreadableRecordLog(): (file: string) => void {
     const logged = new Set<string>();
     return (file) => {
       if (logged.has(file)) return;

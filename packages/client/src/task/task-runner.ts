@@ -198,13 +198,13 @@ export class TaskRunner {
     logger.warn(message, { task: this.name, error: redaction.text(errorMessage(error)) });
   }
 
-  #newAttempt(): AbortSignal {
+  #beginAttempt(): AbortSignal {
     this.#attempt = new AbortController();
     return this.#attempt.signal;
   }
 
   async #recover(afterReboot: boolean): Promise<void> {
-    const options = { afterReboot, report: this.#report, signal: this.#newAttempt() };
+    const options = { afterReboot, report: this.#report, signal: this.#beginAttempt() };
     const found = await this.#launcher.recover(this.machine.record, options);
     if (found === undefined) return this.dispatch({ kind: 'notFound' });
     const { task, isRecorded } = found;
@@ -213,7 +213,7 @@ export class TaskRunner {
   }
 
   async #prepare(): Promise<void> {
-    const signal = this.#newAttempt();
+    const signal = this.#beginAttempt();
     try {
       // Everything that has led to this start, such as the exit of a prestart task, must survive a crash of the agent.
       const [prepared] = await Promise.all([this.#launcher.prepare(signal), this.#deps.onChange()]);

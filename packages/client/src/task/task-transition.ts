@@ -87,12 +87,12 @@ function handle(step: Step, input: TaskInput): void {
   else if (input.kind === 'halt') requestStop(step, HALT, RUNNER_EVENTS.shuttingDown());
   else if (input.kind === 'detach') detach(step);
   else if (input.kind === 'rewind') rewind(step, input.cause, input.isUnconfirmed);
-  else if (input.kind === 'exited') exited(step, input.exit);
-  else if (!whileRecovering(step, input) && !whileStarting(step, input)) whileStopping(step, input);
+  else if (input.kind === 'exited') handleExit(step, input.exit);
+  else if (!handleWhileRecovering(step, input) && !whileStarting(step, input)) handleWhileStopping(step, input);
 }
 
 /** @returns whether the input was handled */
-function whileRecovering(step: Step, input: TaskInput): boolean {
+function handleWhileRecovering(step: Step, input: TaskInput): boolean {
   const { phase } = step;
   if (phase.kind === 'unknown' && input.kind === 'recover') {
     step.enter({ ...phase, kind: 'recovering', afterReboot: input.afterReboot }, input);
@@ -128,7 +128,7 @@ function whileStarting(step: Step, input: TaskInput): boolean {
   return true;
 }
 
-function whileStopping(step: Step, input: TaskInput): void {
+function handleWhileStopping(step: Step, input: TaskInput): void {
   const { phase } = step;
   const { shutdownDelayMs } = step.context;
   if (phase.kind === 'delaying' && input.kind === 'timeout') kill(step, phase.stop);
@@ -179,7 +179,7 @@ function requestStop(step: Step, request: TaskStop, cause?: UntimedEvent): void 
   }
   if (phase.kind === 'waiting' || phase.kind === 'preparing' || phase.kind === 'backoff') {
     step.effects.push({ kind: 'abort' });
-    stopped(step, stop);
+    handleStopped(step, stop);
   } else if (phase.kind === 'running') step.enter({ kind: 'withdrawing', stop }, { kind: 'withdraw' });
   else if (phase.kind === 'delaying' && stop.noShutdownDelay) kill(step, stop);
   else if (hasProcess(phase)) step.enter({ ...phase, stop });
@@ -199,7 +199,7 @@ function kill(step: Step, stop: TaskStop): void {
   step.enter({ kind: 'killing', stop }, { kind: 'abort' }, { kind: 'kill' });
 }
 
-function exited(step: Step, exit: TaskExit): void {
+function handleExit(step: Step, exit: TaskExit): void {
   const { phase } = step;
   if (phase.kind !== 'reaping' && !hasProcess(phase)) return;
   const stop = stopOf(phase);
@@ -208,7 +208,7 @@ function exited(step: Step, exit: TaskExit): void {
   step.effects.push({ kind: 'abort' }, { kind: 'withdraw' });
   if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
   const afterReboot = phase.kind === 'reaping' && phase.afterReboot;
-  if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) stopped(step, stop);
+  if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) handleStopped(step, stop);
   else if (afterReboot && (stop !== undefined || endedByReboot(exit, step.context))) {
     step.note(TASK_EVENTS.restoreFailed());
     awaitConfirmation(step);
@@ -232,7 +232,7 @@ function lose(step: Step): void {
     step.note(TASK_EVENTS.restoreFailed());
   }
   const stop = stopOf(step.phase);
-  if (stop?.goal === 'kill') stopped(step, stop);
+  if (stop?.goal === 'kill') handleStopped(step, stop);
   else awaitConfirmation(step);
 }
 
@@ -259,11 +259,11 @@ function followRequest(step: Step): boolean {
   const stop = stopOf(step.phase);
   if (isDetaching(step.phase)) step.enter({ kind: 'detached' }, { kind: 'release' });
   else if (stop === undefined) return false;
-  else stopped(step, stop);
+  else handleStopped(step, stop);
   return true;
 }
 
-function stopped(step: Step, { goal, isFailure }: TaskStop): void {
+function handleStopped(step: Step, { goal, isFailure }: TaskStop): void {
   if (goal === 'kill') die(step, { failed: isFailure });
   else if (goal === 'halt') awaitConfirmation(step);
   else if (isFailure) applyPolicy(step, { isRecoverable: true });

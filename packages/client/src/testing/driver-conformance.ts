@@ -35,11 +35,17 @@ const ALLOC_ID = '5e8a1f2c-0000-4000-8000-000000000001';
 const STOP = { signal: '', timeoutMs: 1_000 };
 
 /** The task as an agent passes it to its driver. */
-function taskOf({ folder }: DriverPlace, config: TaskStart['config'], before?: TaskStart['before']): TaskStart {
+function createTask({ folder }: DriverPlace, config: TaskStart['config'], before?: TaskStart['before']): TaskStart {
   const allocation = join(folder, ALLOC_ID);
-  const [shared, taskFolder] = [join(allocation, 'alloc'), join(allocation, 'main')];
-  const folders = { allocation, shared, local: join(taskFolder, 'local'), secrets: join(taskFolder, 'secrets') };
-  for (const path of [join(shared, 'logs'), folders.local, folders.secrets]) mkdirSync(path, { recursive: true });
+  const [shared, taskDirectory] = [join(allocation, 'alloc'), join(allocation, 'main')];
+  const directories = {
+    allocation,
+    shared,
+    local: join(taskDirectory, 'local'),
+    secrets: join(taskDirectory, 'secrets'),
+  };
+  for (const path of [join(shared, 'logs'), directories.local, directories.secrets])
+    mkdirSync(path, { recursive: true });
   const origin = { namespace: 'default', jobId: 'job', jobName: 'job', parentJobId: '', group: 'group' };
   return {
     allocId: ALLOC_ID,
@@ -48,11 +54,11 @@ function taskOf({ folder }: DriverPlace, config: TaskStart['config'], before?: T
     env: { PATH: '/usr/bin:/bin' },
     user: '',
     resources: { ...TASK_RESOURCES_WIRE.empty, cpu: 100, memoryMb: 100 },
-    taskFolder,
+    taskFolder: taskDirectory,
     logFolder: join(shared, 'logs'),
     logs: { maxFiles: 2, maxFileSizeMb: 1, disabled: false },
     surroundings: {
-      folders,
+      folders: directories,
       origin: { ...origin, nodeId: 'node', nodeName: 'node' },
       ports: [],
       mounts: [],
@@ -64,7 +70,7 @@ function taskOf({ folder }: DriverPlace, config: TaskStart['config'], before?: T
 
 /** Runs a check on a waiting task, and stops the task in any case. */
 async function whileRunning(place: DriverPlace, check: (task: RunningTask) => Promise<void>): Promise<void> {
-  const task = await place.create().start(taskOf(place, place.tasks.waiting));
+  const task = await place.create().start(createTask(place, place.tasks.waiting));
   try {
     await check(task);
   } finally {
@@ -89,7 +95,7 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
   {
     title: 'reports the end of a successful task',
     run: async (place) => {
-      const task = await place.create().start(taskOf(place, place.tasks.ending));
+      const task = await place.create().start(createTask(place, place.tasks.ending));
       assert.deepEqual(await task.exit, { exitCode: 0, signal: 0, oomKilled: false, reason: '' });
     },
   },
@@ -97,7 +103,7 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
     title: 'reports the exit code of a failed task, whose output is in its log file',
     run: async (place) => {
       if (place.tasks.failing === undefined) return;
-      const start = taskOf(place, place.tasks.failing);
+      const start = createTask(place, place.tasks.failing);
       const task = await place.create().start(start);
       assert.equal((await task.exit).exitCode, 3);
       assert.match(readFileSync(join(start.logFolder, 'main.stdout.0'), 'utf8'), /hello/);
@@ -105,12 +111,12 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
   },
   {
     title: 'refuses invalid settings with a reason',
-    run: (place) => assert.rejects(place.create().start(taskOf(place, place.tasks.invalid)), { message: /\w/ }),
+    run: (place) => assert.rejects(place.create().start(createTask(place, place.tasks.invalid)), { message: /\w/ }),
   },
   {
     title: 'stops a task, even if it is asked twice',
     run: async (place) => {
-      const task = await place.create().start(taskOf(place, place.tasks.waiting));
+      const task = await place.create().start(createTask(place, place.tasks.waiting));
       await Promise.all([task.stop(STOP), task.stop(STOP)]);
       await task.exit;
       await task.stop(STOP);
@@ -131,9 +137,9 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
   {
     title: 'finds a task again after a restart of the agent if tasks outlive it',
     run: async (place) => {
-      const first = await place.create().start(taskOf(place, place.tasks.waiting));
+      const first = await place.create().start(createTask(place, place.tasks.waiting));
       await first.detach();
-      const found = await place.create().recover(stored(first), taskOf(place, place.tasks.waiting));
+      const found = await place.create().recover(stored(first), createTask(place, place.tasks.waiting));
       assert.equal(found !== undefined, place.isDurable);
       await found?.stop(STOP);
     },
@@ -142,13 +148,13 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
     title: 'starts no second task if an agent was killed before it could record the first',
     run: async (place) => {
       if (!place.isDurable) return;
-      const first = await place.create().start(taskOf(place, place.tasks.waiting, {}));
-      const again = await place.create().start(taskOf(place, place.tasks.waiting, {}));
+      const first = await place.create().start(createTask(place, place.tasks.waiting, {}));
+      const again = await place.create().start(createTask(place, place.tasks.waiting, {}));
       assert.deepEqual(stored(again), stored(first));
       await again.stop(STOP);
       await first.exit;
       // A run that the agent knows to have ended does not count.
-      const next = await place.create().start(taskOf(place, place.tasks.waiting, stored(first)));
+      const next = await place.create().start(createTask(place, place.tasks.waiting, stored(first)));
       assert.notDeepEqual(stored(next), stored(first));
       await next.stop(STOP);
     },

@@ -42,7 +42,7 @@ export const createRunner = (
     restartSlots?: NodeDeps['restartSlots'];
   } = {},
 ) => {
-  const folders = new MemoryAllocDirs();
+  const directories = new MemoryAllocDirs();
   const signer = new FakeSigner();
   const logger = new RecordingLogger();
   const statuses: string[] = [];
@@ -54,7 +54,7 @@ export const createRunner = (
       hooks,
       restartSlots,
       boot: { id: boot, startedAtMs: clock.now() },
-      folders,
+      directories,
       handovers: new Handovers({
         local: () => undefined,
         disks: undefined,
@@ -85,7 +85,7 @@ export const createRunner = (
   };
   const events = (task = 'main') => runner.report.taskStates[task]?.events.map(({ type }) => type);
   const message = (task = 'main') => runner.report.taskStates[task]?.events.at(-1)?.displayMessage;
-  return { clock, driver, events, folders, logger, message, runner, signer, start, statuses };
+  return { clock, driver, events, directories, logger, message, runner, signer, start, statuses };
 };
 
 /** Lifecycle settings of a task. */

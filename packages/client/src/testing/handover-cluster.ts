@@ -138,7 +138,7 @@ export class HandoverCluster {
     this.#agents.delete(node);
   }
 
-  folders(node: string): DiskAllocDirs {
+  directories(node: string): DiskAllocDirs {
     return new DiskAllocDirs(join(this.#base, node));
   }
 
@@ -149,11 +149,11 @@ export class HandoverCluster {
     await this.agent(allocation.node).receive(allocation, options);
     if (!wasSetUp(allocation.report)) note(TASK_EVENTS.setup());
     await this.make(allocation);
-    this.folders(allocation.node).disks.install(allocation.id, TASKS);
+    this.directories(allocation.node).disks.install(allocation.id, TASKS);
   }
 
   make({ node, id }: ModelAllocation): Promise<void> {
-    return this.folders(node).make(id, TASKS);
+    return this.directories(node).make(id, TASKS);
   }
 
   write(allocation: ModelAllocation, text: string): void {

@@ -3,7 +3,7 @@ import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 
 /** Records which directories would be created. */
 export class MemoryAllocDirs implements AllocDirs {
-  readonly folders = new Set<string>();
+  readonly directories = new Set<string>();
   readonly tokens = new Map<string, string>();
   /** Error message for token writes; `undefined` lets them succeed. */
   tokenFailure: string | undefined;
@@ -21,7 +21,7 @@ export class MemoryAllocDirs implements AllocDirs {
 
   async make(allocId: string, tasks: readonly string[]): Promise<void> {
     for (const task of tasks) this.task(allocId, task);
-    this.folders.add(allocId);
+    this.directories.add(allocId);
   }
 
   async share(allocId: string): Promise<void> {
@@ -38,10 +38,10 @@ export class MemoryAllocDirs implements AllocDirs {
   }
 
   async list(): Promise<readonly AllocDirectoryEntry[]> {
-    return [...this.folders].map((allocId) => ({ allocId, tasks: [this.task(allocId, 'main').root] }));
+    return [...this.directories].map((allocId) => ({ allocId, tasks: [this.task(allocId, 'main').root] }));
   }
 
   async remove(allocId: string): Promise<void> {
-    this.folders.delete(allocId);
+    this.directories.delete(allocId);
   }
 }

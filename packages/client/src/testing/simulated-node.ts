@@ -41,7 +41,7 @@ export class SimulatedNode {
       {
         ...deps,
         drivers: new Map(drivers.map((driver) => [driver.name, driver])),
-        folders: new MemoryAllocDirs(),
+        directories: new MemoryAllocDirs(),
         networks: { own: undefined, bridge: {}, hasHostNetworks: false },
         read: textFiles({}),
         store: new MemoryAllocStore(),

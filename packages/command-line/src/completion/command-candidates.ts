@@ -23,17 +23,17 @@ export async function commandCandidates(
   names: NameSource = () => Promise.resolve([]),
 ): Promise<readonly string[]> {
   const place = placeAfter(words, flags);
-  if ('flag' in place) return flagValues(place.flag, word, names);
+  if ('flag' in place) return findFlagValues(place.flag, word, names);
   if (word.startsWith('-') && place.mayBeFlag) {
     const mark = word.indexOf('=') + 1;
     if (mark === 0) return flagNames(flags, words, word);
     const spec = specOf(flags, nameOf(word));
-    const values = spec === undefined ? [] : await flagValues(spec, word.slice(mark), names);
+    const values = spec === undefined ? [] : await findFlagValues(spec, word.slice(mark), names);
     return values.map((value) => `${word.slice(0, mark)}${value}`);
   }
   const placeholder = placeholderAt(takes, place.argument);
   if (placeholder === undefined) return [];
-  const values = await valuesFor(placeholder, word, names);
+  const values = await findValues(placeholder, word, names);
   // An argument with a leading dash would be parsed as a flag.
   return values.filter((value) => !place.mayBeFlag || !value.startsWith('-'));
 }
@@ -68,17 +68,17 @@ function flagNames(flags: FlagTable, words: readonly string[], word: string): re
     .filter((flag) => flag.startsWith(word));
 }
 
-async function flagValues(spec: FlagSpec, start: string, names: NameSource): Promise<readonly string[]> {
+async function findFlagValues(spec: FlagSpec, start: string, names: NameSource): Promise<readonly string[]> {
   const fixed = spec.kind === 'bool' ? ['true', 'false'] : spec.oneOf;
   if (fixed !== undefined) return fixed.filter((value) => value.startsWith(start));
-  return spec.value === undefined ? [] : valuesFor(spec.value, start, names);
+  return spec.value === undefined ? [] : findValues(spec.value, start, names);
 }
 
-async function valuesFor(placeholder: string, start: string, names: NameSource): Promise<readonly string[]> {
+async function findValues(placeholder: string, start: string, names: NameSource): Promise<readonly string[]> {
   const takesFile = /\bfile\b/.test(placeholder);
   const paths =
     takesFile || /\b(directory|folder)\b/.test(placeholder)
-      ? fileNames(start, { home: homedir(), onlyFolders: !takesFile })
+      ? fileNames(start, { home: homedir(), onlyDirectories: !takesFile })
       : [];
   return [...paths, ...(await names(placeholder, start))];
 }

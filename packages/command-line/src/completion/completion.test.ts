@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { completionText } from './completion.js';
+import { buildCompletionText } from './completion.js';
 
 const NAMES = [
   'web',
@@ -18,7 +18,7 @@ const NAMES = [
 
 /** What a shell gets for a line; the rest of its request is optional. */
 const answer = (line: string, environment: object = {}, args: readonly string[] = []) =>
-  completionText({ environment: { COMP_LINE: line, ...environment }, args }, async ({ word }) =>
+  buildCompletionText({ environment: { COMP_LINE: line, ...environment }, args }, async ({ word }) =>
     NAMES.filter((name) => name.startsWith(word) && name !== word && (name !== 'ship/a' || word !== '')),
   );
 
@@ -68,5 +68,5 @@ test.each([
 
 test('a failure gives no candidates', async () => {
   const failing = () => Promise.reject(new Error('no'));
-  expect(await completionText({ environment: { COMP_LINE: 'steppe ' }, args: [] }, failing)).toBe('');
+  expect(await buildCompletionText({ environment: { COMP_LINE: 'steppe ' }, args: [] }, failing)).toBe('');
 });

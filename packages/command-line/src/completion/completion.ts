@@ -15,7 +15,7 @@ export interface CompletionRequest {
 type Candidates = (line: TypedLine) => Promise<readonly string[]>;
 
 /** The answer to a shell: one candidate per line. Empty if there is none, or if something fails. */
-export async function completionText(
+export async function buildCompletionText(
   { environment, args }: CompletionRequest,
   candidates: Candidates,
 ): Promise<string> {
@@ -24,13 +24,13 @@ export async function completionText(
   if (line === undefined) return '';
   const shell = COMP_SHELL === 'zsh' || COMP_SHELL === 'fish' ? COMP_SHELL : undefined;
   try {
-    return textFor(await foundFor(line, shell, candidates), line, shell, args[1]);
+    return textFor(await findCandidates(line, shell, candidates), line, shell, args[1]);
   } catch {
     return '';
   }
 }
 
-async function foundFor(
+async function findCandidates(
   line: TypedLine,
   shell: QuotingShell | undefined,
   candidates: Candidates,

@@ -8,19 +8,19 @@ import { join } from 'node:path';
  */
 export function fileNames(
   start: string,
-  { home, onlyFolders = false }: { readonly home: string; readonly onlyFolders?: boolean },
+  { home, onlyDirectories = false }: { readonly home: string; readonly onlyDirectories?: boolean },
 ): readonly string[] {
   const cut = start.lastIndexOf('/') + 1;
   const directory = start.slice(0, cut);
   const name = start.slice(cut);
   const path = directory.startsWith('~/') ? join(home, directory.slice(2)) : directory === '' ? '.' : directory;
-  return entriesOf(path)
+  return listEntries(path)
     .filter((entry) => entry.name.startsWith(name) && (name !== '' || !entry.name.startsWith('.')))
     .map((entry) => (isDirectory(path, entry) ? `${directory}${entry.name}/` : `${directory}${entry.name}`))
-    .filter((found) => !onlyFolders || found.endsWith('/'));
+    .filter((found) => !onlyDirectories || found.endsWith('/'));
 }
 
-function entriesOf(directory: string): readonly Dirent[] {
+function listEntries(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch {

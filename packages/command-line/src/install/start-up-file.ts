@@ -5,14 +5,14 @@ import { appendFileSync, closeSync, ftruncateSync, openSync, readFileSync, write
  * line end after the last line.
  */
 export function addLine(file: string, line: string): void {
-  const text = textOf(file);
+  const text = readLatin1(file);
   const lineEnd = text.includes('\r\n') ? '\r\n' : '\n';
   appendFileSync(file, text === '' || text.endsWith('\n') ? `${line}${lineEnd}` : `${lineEnd}${line}`);
 }
 
 /** Removes the lines that match, with the line end that {@link addLine} has added. @returns whether there were any */
 export function removeLines(file: string, matches: (line: string) => boolean): boolean {
-  const text = textOf(file);
+  const text = readLatin1(file);
   // Each line with its line end.
   const lines = text.match(/[^\n]+\n?|\n/g) ?? [];
   const isRemoved = (line: string): boolean => matches(line.replace(/\r?\n$/, ''));
@@ -25,10 +25,10 @@ export function removeLines(file: string, matches: (line: string) => boolean): b
 }
 
 export const hasLine = (file: string, line: string): boolean =>
-  textOf(file).split(/\r?\n/).includes(Buffer.from(line).toString('latin1'));
+  readLatin1(file).split(/\r?\n/).includes(Buffer.from(line).toString('latin1'));
 
 /** The bytes of a file, one character each, so that any encoding is preserved. Empty if there is no file. */
-function textOf(file: string): string {
+function readLatin1(file: string): string {
   try {
     return readFileSync(file, 'latin1');
   } catch (error) {

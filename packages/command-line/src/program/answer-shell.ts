@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { homedir } from 'node:os';
-import { completionText } from '../completion/completion.js';
+import { buildCompletionText } from '../completion/completion.js';
 import type { TypedLine } from '../completion/typed-line.js';
 import { changeCompletion } from '../install/change-completion.js';
 import { written } from './written.js';
@@ -26,13 +26,13 @@ export async function answerShell(
   if ((env['COMP_LINE'] ?? '') !== '') {
     // The user is typing, so nothing but candidates may appear.
     process.removeAllListeners('warning');
-    await written(stdout, await completionText({ environment: env, args }, candidates));
+    await written(stdout, await buildCompletionText({ environment: env, args }, candidates));
     // Exiting would block on a pending DNS lookup, which can take a minute.
     if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')) process.kill(process.pid, 'SIGKILL');
     return 0;
   }
   if (!/^--?autocomplete-(un)?install$/.test(args[0] ?? '')) return undefined;
-  const program = { name, command: commandOf(process) };
+  const program = { name, command: findCommand(process) };
   const directories = {
     home: homedir(),
     config: env['XDG_CONFIG_HOME'] || undefined,
@@ -45,7 +45,7 @@ export async function answerShell(
 }
 
 /** The command that starts this program. */
-function commandOf({ argv, execPath }: NodeJS.Process): readonly string[] {
+function findCommand({ argv, execPath }: NodeJS.Process): readonly string[] {
   const file = argv[1] ?? '';
   try {
     accessSync(file, constants.X_OK);

@@ -4,7 +4,7 @@ import type { Interfaces } from '@steppe/values';
 
 /** The network interfaces of this machine. */
 export const machineInterfaces: Interfaces = () => {
-  const routed = new Set([defaultRoute('/proc/net/route', IPV4), defaultRoute('/proc/net/ipv6_route', IPV6)]);
+  const routed = new Set([readDefaultRoute('/proc/net/route', IPV4), readDefaultRoute('/proc/net/ipv6_route', IPV6)]);
   return Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>
     (addresses ?? []).map(({ address, internal, cidr }) => ({
       interface: name,
@@ -33,7 +33,7 @@ const IPV6: Columns = { everywhere: [0, 1], metric: 5, device: 9, isHex: true };
  * The interface of the default route with the lowest metric. These files exist only on Linux; other systems prefer no
  * interface.
  */
-function defaultRoute(file: string, { everywhere, metric, device, isHex }: Columns): string | undefined {
+function readDefaultRoute(file: string, { everywhere, metric, device, isHex }: Columns): string | undefined {
   let table: string;
   try {
     table = readFileSync(file, 'utf8');

@@ -7,7 +7,7 @@ export { drainSettings } from '../schema/drain-settings.js';
 export type { DrainSettings } from '../schema/drain-settings.js';
 export { statsdTargets } from '../schema/statsd-settings.js';
 export type { StatsdTarget } from '../schema/statsd-settings.js';
-export { dataDiskSpace } from '../load/data-disk-space.js';
+export { readDataDiskSpace } from '../load/data-disk-space.js';
 export type { DiskSpace } from '../load/data-disk-space.js';
 export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 export { dnsServerSettings } from '../schema/discovery-settings.js';

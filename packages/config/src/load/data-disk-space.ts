@@ -14,24 +14,24 @@ export interface DiskSpace {
 }
 
 /** The file systems of the directories in which an agent stores data, each once. */
-export async function dataDiskSpace({ dataDir, server, client }: AgentConfig): Promise<readonly DiskSpace[]> {
+export async function readDataDiskSpace({ dataDir, server, client }: AgentConfig): Promise<readonly DiskSpace[]> {
   const paths = [dataDir, server.dataDir, client.stateDir, client.allocDir].filter((path) => path !== '');
   const byDevice = new Map<number, DiskSpace>();
   for (const path of paths) {
-    const { device, ...space } = await spaceAt(path);
+    const { device, ...space } = await measureSpace(path);
     if (!byDevice.has(device)) byDevice.set(device, { path, ...space });
   }
   return [...byDevice.values()];
 }
 
 /** A directory that does not exist yet will be on the file system of its parent. */
-async function spaceAt(path: string): Promise<Omit<DiskSpace, 'path'> & { readonly device: number }> {
+async function measureSpace(path: string): Promise<Omit<DiskSpace, 'path'> & { readonly device: number }> {
   try {
     const [{ dev }, { bsize, blocks, bfree, bavail, files, ffree }] = await Promise.all([stat(path), statfs(path)]);
     const sizeBytes = (blocks - bfree + bavail) * bsize;
     return { device: dev, sizeBytes, availableBytes: bavail * bsize, inodes: files, freeInodes: ffree };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error;
-    return spaceAt(dirname(path));
+    return measureSpace(dirname(path));
   }
 }

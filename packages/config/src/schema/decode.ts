@@ -199,9 +199,9 @@ function decodeScalar(
 ): unknown {
   switch (field.kind) {
     case 'string':
-      return matching(oneOf(textOf(value, place), field.oneOf, value, place), field, value, place);
+      return matching(oneOf(decodeString(value, place), field.oneOf, value, place), field, value, place);
     case 'secret':
-      return new Secret(textOf(value, place, true));
+      return new Secret(decodeString(value, place, true));
     case 'bool':
       return boolOf(value, place, field.isStrict);
     case 'nullableBool':
@@ -227,7 +227,7 @@ function decodeScalar(
 }
 
 /** Reads a string; a number is converted. */
-function textOf(value: HclValue, place: Place, isSecret = false): string {
+function decodeString(value: HclValue, place: Place, isSecret = false): string {
   if (value.kind === 'string' || value.kind === 'number') return value.text;
   throw invalid(value.at, place, isSecret ? 'must be a string' : `must be a string, got ${describe(value)}`);
 }
@@ -299,7 +299,7 @@ function durationOf(
   field: { readonly min: number; readonly parseError?: string },
   place: Place,
 ): number {
-  const text = textOf(value, place);
+  const text = decodeString(value, place);
   if (text === '' && field.parseError === undefined) return 0;
   let ms: number;
   try {
@@ -317,7 +317,7 @@ function durationOf(
 }
 
 function sizeOf(value: HclValue, place: Place): number {
-  const text = textOf(value, place);
+  const text = decodeString(value, place);
   try {
     return text === '' ? 0 : parseByteSize(text);
   } catch (error) {
@@ -328,7 +328,7 @@ function sizeOf(value: HclValue, place: Place): number {
 
 function stringsOf(value: HclValue, place: Place): readonly string[] {
   if (value.kind !== 'list') throw invalid(value.at, place, `must be a list of strings, got ${describe(value)}`);
-  return value.items.map((item) => textOf(item, place));
+  return value.items.map((item) => decodeString(item, place));
 }
 
 function stringMapOf(value: HclValue, place: Place): Readonly<Record<string, string>> {
@@ -336,7 +336,7 @@ function stringMapOf(value: HclValue, place: Place): Readonly<Record<string, str
   return Object.fromEntries(
     entries.map(({ key, value: item }) => [
       key,
-      item.kind === 'bool' ? `${item.value}` : textOf(item, { ...place, path: [...place.path, key] }),
+      item.kind === 'bool' ? `${item.value}` : decodeString(item, { ...place, path: [...place.path, key] }),
     ]),
   );
 }

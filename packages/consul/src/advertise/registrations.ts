@@ -63,7 +63,7 @@ export class Registrations {
         !Object.hasOwn(checks, service.Checks[0].CheckID),
     );
     const writes = [...missing.map((service) => this.#register(service)), this.#removePredecessors(wanted, known)];
-    this.#writing = allOf(writes);
+    this.#writing = awaitAllWrites(writes);
     await this.#writing;
     return missing.map(({ ID }) => ID);
   }
@@ -73,7 +73,7 @@ export class Registrations {
     this.#isWithdrawn = true;
     // A registration that is under way could overtake its removal.
     await Promise.allSettled([this.#writing]);
-    await allOf(
+    await awaitAllWrites(
       [...this.#attempted].map((id) =>
         this.#deregister(id).catch((error: unknown) => {
           if (this.#written.has(id)) throw error;
@@ -115,7 +115,7 @@ export class Registrations {
         .filter(([, other]) => wanted.some(({ Address, Port }) => Address === other.Address && Port === other.Port))
         .map(([id]) => ownerOf(id)),
     ]);
-    await allOf(others.filter(([id]) => owners.has(ownerOf(id))).map(([id]) => this.#deregister(id)));
+    await awaitAllWrites(others.filter(([id]) => owners.has(ownerOf(id))).map(([id]) => this.#deregister(id)));
     this.#hasRemovedPredecessors = true;
   }
 
@@ -129,7 +129,7 @@ function isListed({ ID, Name, Tags, Address, Port }: AgentService, known: KnownS
 }
 
 /** Waits for all writes, so that none overlaps the next attempt. @throws the first error */
-async function allOf(writes: readonly Promise<void>[]): Promise<void> {
+async function awaitAllWrites(writes: readonly Promise<void>[]): Promise<void> {
   await Promise.allSettled(writes);
   await Promise.all(writes);
 }

@@ -18,7 +18,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-const clientOf = (settings: Partial<ConsulSettings>): ConsulClient =>
+const createClient = (settings: Partial<ConsulSettings>): ConsulClient =>
   new ConsulClient(exampleSettings(settings).settings, { clock: new SystemClock() });
 
 describe('with TLS', () => {
@@ -36,14 +36,14 @@ describe('with TLS', () => {
     ['the CA of Consul', { ...own, caFile: fixture('ca.pem') }],
     ['verify_ssl off', { ...own, verifySsl: false }],
   ])('%s lets the node in', async (_, settings) => {
-    const client = clientOf({ address: await listen(), ssl: true, ...settings });
+    const client = createClient({ address: await listen(), ssl: true, ...settings });
     expect(await client.read('/v1/agent/services')).toEqual({});
   });
 
   test("trusts the system's CAs, unless one is configured", async () => {
     jest.replaceProperty(process, 'env', { SSL_CERT_FILE: fixture('ca.pem') });
     const address = await listen();
-    const read = (settings: object) => clientOf({ address, ssl: true, ...settings }).read('/v1/agent/services');
+    const read = (settings: object) => createClient({ address, ssl: true, ...settings }).read('/v1/agent/services');
     expect(await read(own)).toEqual({});
     await expect(read({ ...own, caFile: fixture('stranger.pem') })).rejects.toThrow('certificate');
     // The open connection has a client certificate, and must not be used.
@@ -54,7 +54,7 @@ describe('with TLS', () => {
     ['an unknown CA', own],
     ['no certificate', { caFile: fixture('ca.pem') }],
   ])('%s is an error', async (_, settings) => {
-    const client = clientOf({ address: await listen(), ssl: true, ...settings });
+    const client = createClient({ address: await listen(), ssl: true, ...settings });
     await expect(client.read('/v1/agent/services')).rejects.toThrow(
       /^Consul did not respond to GET \/v1\/agent\/services: /,
     );
@@ -64,7 +64,7 @@ describe('with TLS', () => {
 test('Consul can listen on a socket', async () => {
   const directory = createTempDirectory();
   const consul = new FakeConsul();
-  const client = clientOf({
+  const client = createClient({
     address: await consul.listen(join(directory, 'consul.sock')),
     token: new Secret('canary'),
   });

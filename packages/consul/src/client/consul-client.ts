@@ -127,7 +127,7 @@ export class ConsulClient implements ConsulApi {
     const target =
       protocol === 'unix:' ? { socketPath: pathname } : { host: hostname.replace(/^\[(.*)\]$/, '$1'), port };
     try {
-      const tls = protocol === 'https:' ? await this.#tls() : undefined;
+      const tls = protocol === 'https:' ? await this.#readTls() : undefined;
       const reply = await httpRequest({ ...target, ...request, tls }, limits);
       this.#isResponding = true;
       if (this.#closeTimer !== undefined) this.#closeSoon();
@@ -141,7 +141,7 @@ export class ConsulClient implements ConsulApi {
   }
 
   /** Reads the files for each connection, because certificates are rotated. */
-  async #tls(): Promise<HttpRequest['tls']> {
+  async #readTls(): Promise<HttpRequest['tls']> {
     const { caFile, certFile, keyFile, verifySsl } = this.#settings;
     const [ca, cert, key] = await Promise.all(
       [caFile, certFile, keyFile].map(async (file) => (file === '' ? undefined : readFile(file))),

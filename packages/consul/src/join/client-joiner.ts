@@ -32,7 +32,7 @@ export class ClientJoiner {
 
   async *find({ signal }: { readonly signal: AbortSignal }): AsyncGenerator<readonly string[]> {
     signal.throwIfAborted();
-    this.#notices.nextAttempt();
+    this.#notices.beginAttempt();
     // The node stops before this part, and waits for its search.
     const unsubscribe = onAbort(signal, () => void this.stop());
     try {

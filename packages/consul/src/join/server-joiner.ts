@@ -88,7 +88,7 @@ export class ServerJoiner {
 
   async #search(): Promise<void> {
     const { signal } = this.#stopped;
-    this.#notices.nextAttempt();
+    this.#notices.beginAttempt();
     for await (const addresses of this.#catalog.search({ signal })) {
       if (signal.aborted) return;
       // A member that has left or failed may have been replaced by a server that knows nobody.

@@ -85,7 +85,7 @@ export class EngineClient {
   }
 
   /** Pings the engine unless it has responded before. Rejects with the `ENGINE_…` errors. */
-  dialect(): Promise<Dialect> {
+  detectDialect(): Promise<Dialect> {
     this.#dialect ??= this.#negotiate(this.#timeoutMs).catch((error: unknown) => {
       this.#dialect = undefined;
       throw error;
@@ -104,7 +104,7 @@ export class EngineClient {
   /** Hijacks the connection of a call for a bidirectional stream. Rejects as {@link EngineClient.open}. */
   async connect(call: EngineCall): Promise<Duplex> {
     const headers = { ...call.headers, connection: 'Upgrade', upgrade: 'tcp' };
-    const { version } = await this.dialect();
+    const { version } = await this.detectDialect();
     const answer = await this.#send({ ...call, headers }, version);
     // Some engines do not upgrade, and stream the data as the response body.
     return answer.statusCode === 101 ? answer.socket : Duplex.from({ readable: answer, writable: answer.socket });
@@ -112,7 +112,7 @@ export class EngineClient {
 
   /** Returns the response as a stream, which the caller must consume. Rejects with the `ENGINE_…` errors. */
   async open(call: EngineCall): Promise<IncomingMessage> {
-    const { version } = await this.dialect();
+    const { version } = await this.detectDialect();
     try {
       return await this.#send(call, version);
     } catch (error) {
@@ -145,7 +145,7 @@ export class EngineClient {
   }
 
   async #send(call: EngineCall, version: string): Promise<IncomingMessage> {
-    const answer = await this.#responseTo(call, version);
+    const answer = await this.#sendRequest(call, version);
     const { statusCode: status = 0 } = answer;
     if (status < 400) return answer;
     const text = await this.#readText(answer, this.#deadline(call, call.timeoutMs ?? this.#timeoutMs));
@@ -153,7 +153,7 @@ export class EngineClient {
     throw containersError({ code: 'ENGINE_REFUSED', status }, `Error response from daemon: ${message}`);
   }
 
-  async #responseTo(call: EngineCall, version: string): Promise<IncomingMessage> {
+  async #sendRequest(call: EngineCall, version: string): Promise<IncomingMessage> {
     const { method = 'GET', path, query = {}, body, archive, signal, timeoutMs = this.#timeoutMs } = call;
     const { target, tls } = this.#endpoint;
     const parameters = new URLSearchParams();

@@ -19,7 +19,7 @@ import {
   VERSION,
 } from './engine-replies.js';
 import type { EngineInfo, EngineNetworks, EngineVersion, ImageReport, PodmanInfo } from './engine-replies.js';
-import { linesOf } from './lines.js';
+import { readJsonLines } from './lines.js';
 
 /** State of a container. */
 export interface Container {
@@ -114,7 +114,7 @@ export class Engine {
 
   /** Whether the server named a version of Docker's API when it was pinged. */
   async namesApi(): Promise<boolean> {
-    return (await this.#client.dialect()).version !== '';
+    return (await this.#client.detectDialect()).version !== '';
   }
 
   version(limit: TimeLimit): Promise<EngineVersion | undefined> {
@@ -126,7 +126,7 @@ export class Engine {
   }
 
   /** What Podman says about itself in its own API. */
-  podmanInfo(limit: TimeLimit): Promise<PodmanInfo | undefined> {
+  fetchPodmanInfo(limit: TimeLimit): Promise<PodmanInfo | undefined> {
     return this.#read(PODMAN_INFO, { path: '/libpod/info', ...limit });
   }
 
@@ -136,7 +136,7 @@ export class Engine {
 
   /** `undefined` if there is none of that name. */
   async network(name: string): Promise<unknown> {
-    return this.#unlessMissing(() => this.#client.json({ path: `/networks/${encodeURIComponent(name)}` }));
+    return this.#callUnlessMissing(() => this.#client.json({ path: `/networks/${encodeURIComponent(name)}` }));
   }
 
   async createNetwork(body: object): Promise<void> {
@@ -162,7 +162,7 @@ export class Engine {
 
   /** @param id - id or name. @returns `undefined` if there is no such container */
   async inspect(id: string): Promise<Container | undefined> {
-    const answer = await this.#unlessMissing(() =>
+    const answer = await this.#callUnlessMissing(() =>
       this.#read(CONTAINER, { path: `/containers/${encodeURIComponent(id)}/json` }),
     );
     return answer === undefined ? undefined : containerOf(answer);
@@ -190,7 +190,7 @@ export class Engine {
   /** Sends the image's stop signal, and kills the container after the timeout. Resolves when it has exited. */
   async stop(id: string, timeoutMs: number): Promise<void> {
     const query = { t: `${Math.ceil(timeoutMs / 1_000)}` };
-    await this.#unlessMissing(() =>
+    await this.#callUnlessMissing(() =>
       this.#client.json({
         method: 'POST',
         path: `/containers/${id}/stop`,
@@ -207,7 +207,7 @@ export class Engine {
   /** Sets the processor cores that a container may use, such as `0-3`. Does nothing if there is no such container. */
   async setCores(id: string, cores: string): Promise<void> {
     const set = (path: string, body: object) =>
-      this.#unlessMissing(async () => {
+      this.#callUnlessMissing(async () => {
         await this.#client.json({ method: 'POST', path, body });
         return true;
       });
@@ -219,7 +219,7 @@ export class Engine {
   /** Kills and removes a container with its anonymous volumes, if it exists. */
   async remove(id: string): Promise<void> {
     const query = { force: '1', v: '1' };
-    await this.#unlessMissing(() =>
+    await this.#callUnlessMissing(() =>
       this.#client.json({ method: 'DELETE', path: `/containers/${encodeURIComponent(id)}`, query }),
     );
   }
@@ -228,7 +228,7 @@ export class Engine {
   async logs(id: string, { since, follow, hasTerminal, signal }: LogRequest): Promise<LogResponse> {
     const query = { follow: follow ? '1' : '0', since, stderr: '1', stdout: '1', timestamps: '1' };
     const open = (api: string) => this.#client.open({ path: `${api}/containers/${id}/logs`, query, signal });
-    const { isPodman: isOfPodman } = await this.#client.dialect();
+    const { isPodman: isOfPodman } = await this.#client.detectDialect();
     // Podman ends an entry wherever the program pauses, which only the frames of its own API show.
     if (hasTerminal && isOfPodman) {
       try {
@@ -294,7 +294,7 @@ export class Engine {
 
   /** @returns the image's id; `undefined` if the engine does not have it */
   async image(name: string): Promise<string | undefined> {
-    const answer = await this.#unlessMissing(() => this.requireImage(name));
+    const answer = await this.#callUnlessMissing(() => this.requireImage(name));
     return answer === undefined ? undefined : answer;
   }
 
@@ -314,7 +314,7 @@ export class Engine {
       signal,
     });
     const onError = (error: unknown): Error => this.#client.brokenOff(error);
-    for await (const line of linesOf(answer, { signal, onError })) {
+    for await (const line of readJsonLines(answer, { signal, onError })) {
       const report = decodeValue(IMAGE_REPORT, line);
       const { error } = report;
       // The response status was sent before the error happened.
@@ -341,7 +341,7 @@ export class Engine {
     return decodeValue(v.optional(schema), await this.#client.json(call));
   }
 
-  async #unlessMissing<T>(call: () => Promise<T>): Promise<T | undefined> {
+  async #callUnlessMissing<T>(call: () => Promise<T>): Promise<T | undefined> {
     try {
       return await call();
     } catch (error) {

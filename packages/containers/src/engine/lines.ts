@@ -6,7 +6,7 @@ import * as v from 'valibot';
  * Decodes newline-delimited JSON. Rejects with the reason of the signal when it aborts, and with the result of
  * `onError` when the stream is truncated.
  */
-export async function* linesOf(
+export async function* readJsonLines(
   stream: Readable,
   { signal, onError }: { readonly signal: AbortSignal; readonly onError: (error: unknown) => Error },
 ): AsyncGenerator<unknown, void> {

@@ -79,9 +79,9 @@ export class EngineHealth {
     try {
       await this.#engine.ping(PING);
       this.#facts = await this.#describe();
-      return this.#healthy(this.#facts);
+      return this.#markHealthy(this.#facts);
     } catch (error) {
-      return this.#unhealthy(error);
+      return this.#markUnhealthy(error);
     }
   }
 
@@ -103,7 +103,7 @@ export class EngineHealth {
     const details = valueOf(info, undefined) ?? this.#facts?.info;
     const podmanInfo =
       isPodman(details) && isRootless(details)
-        ? (known?.podmanInfo ?? (await engine.podmanInfo(DESCRIPTION).catch(() => before?.podmanInfo)))
+        ? (known?.podmanInfo ?? (await engine.fetchPodmanInfo(DESCRIPTION).catch(() => before?.podmanInfo)))
         : undefined;
     return {
       version: valueOf(version, before?.version),
@@ -113,7 +113,7 @@ export class EngineHealth {
     };
   }
 
-  #unhealthy(error: unknown): Omit<DriverInfo, 'updateTimeMs'> {
+  #markUnhealthy(error: unknown): Omit<DriverInfo, 'updateTimeMs'> {
     const { texts, isConfigured } = this.#options;
     this.#isHealthy = false;
     const detected = this.#facts !== undefined;
@@ -130,7 +130,7 @@ export class EngineHealth {
     return { attributes: {}, detected, healthy: false, healthDescription };
   }
 
-  #healthy(facts: EngineFacts): Omit<DriverInfo, 'updateTimeMs'> {
+  #markHealthy(facts: EngineFacts): Omit<DriverInfo, 'updateTimeMs'> {
     const { texts, attributesOf } = this.#options;
     this.#isHealthy = true;
     this.#logged.clear();

@@ -55,9 +55,9 @@ export async function findCredentials(
   if ([username, password, serverAddress].some((text) => text !== '')) return { username, password };
   const key = name.registry === DEFAULT_REGISTRY ? DEFAULT_INDEX : name.registry;
   try {
-    const found = plugin.config === '' ? undefined : await fromFile(plugin.config, key, sources);
+    const found = plugin.config === '' ? undefined : await readFromFile(plugin.config, key, sources);
     if (found !== undefined) return found;
-    return plugin.helper === '' ? undefined : await fromHelper(plugin.helper, key, sources);
+    return plugin.helper === '' ? undefined : await askHelper(plugin.helper, key, sources);
   } catch (error) {
     throw containersError(
       { code: 'IMAGE_UNAVAILABLE', image: name.repository },
@@ -76,14 +76,14 @@ export const authHeader = (credentials: Credentials | undefined): string =>
     : Buffer.from(JSON.stringify(credentials)).toString('base64').replaceAll('+', '-').replaceAll('/', '_');
 
 /** Reads a file in the format of Docker's `config.json`. */
-async function fromFile(path: string, key: string, sources: CredentialSources): Promise<Credentials | undefined> {
+async function readFromFile(path: string, key: string, sources: CredentialSources): Promise<Credentials | undefined> {
   const content = tryDecodeJson(DOCKER_CONFIG, await sources.readFile(path));
   if (content === undefined) throw new Error(`${path} is not a JSON object`);
   const entry = entryOf(content.auths, key);
   const stored = entry === undefined ? undefined : storedCredentials(entry);
   if (stored !== undefined) return stored;
   const helper = content.credHelpers[hostOf(key)] || content.credsStore;
-  return helper === '' ? undefined : fromHelper(helper, key, sources);
+  return helper === '' ? undefined : askHelper(helper, key, sources);
 }
 
 /** Old files name registries by URL. */
@@ -101,7 +101,7 @@ function storedCredentials(entry: Login): Credentials | undefined {
   return username === '' && password === '' ? undefined : { username, password };
 }
 
-async function fromHelper(helper: string, key: string, { run }: CredentialSources): Promise<Credentials | undefined> {
+async function askHelper(helper: string, key: string, { run }: CredentialSources): Promise<Credentials | undefined> {
   const program = `docker-credential-${helper}`;
   const output = await run(program, ['get'], key.startsWith('https://') ? key : hostOf(key)).catch((error: unknown) => {
     if (errorMessage(error).includes(NO_ENTRY)) return '';

@@ -3,7 +3,7 @@ import { createTempDirectory, eventually, SimClock } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findCredentials } from './credentials.js';
-import { helperRunner } from './helper-program.js';
+import { createHelperRunner } from './helper-program.js';
 import { imageName } from './image-name.js';
 
 const directory = createTempDirectory();
@@ -14,7 +14,7 @@ function ask(script: string | undefined, clock = new SimClock()) {
   helpers += 1;
   const path = join(directory, `docker-credential-${helpers}`);
   if (script !== undefined) writeFileSync(path, `#!/bin/sh\n${script}`, { mode: 0o755 });
-  const run = helperRunner({ environment: { PATH: `${directory}:${process.env['PATH']}` }, clock });
+  const run = createHelperRunner({ environment: { PATH: `${directory}:${process.env['PATH']}` }, clock });
   return findCredentials(
     imageName('r.example/app'),
     { auth: { username: '', password: '', email: '', serverAddress: '' } },

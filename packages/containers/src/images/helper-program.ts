@@ -14,7 +14,7 @@ const TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_LENGTH = 500;
 
 /** Runs credential helpers. Their failures have the helper's own words, which the protocol puts on stdout. */
-export const helperRunner =
+export const createHelperRunner =
   ({ environment, clock }: HelperContext): CredentialSources['run'] =>
   (program, args, input) =>
     new Promise((resolve, reject) => {

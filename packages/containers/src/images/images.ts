@@ -101,7 +101,7 @@ export class Images {
 
   async #pull(name: ImageName, user: ImageUser): Promise<void> {
     const { image, platform } = user.settings;
-    const auth = await this.#auth(name, user);
+    const auth = await this.#buildAuthHeader(name, user);
     user.report('Downloading image');
     const key = [name.repository, name.tag, auth, platform].join(' ');
     const pull = this.#pulls.get(key) ?? this.#begin(key, name, user, auth);
@@ -129,7 +129,7 @@ export class Images {
     if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
   }
 
-  async #auth(name: ImageName, { settings }: ImageUser): Promise<string> {
+  async #buildAuthHeader(name: ImageName, { settings }: ImageUser): Promise<string> {
     const { credentials, logger } = this.#deps;
     try {
       return authHeader(await findCredentials(name, settings, this.#plugin.auth, credentials));

@@ -27,7 +27,7 @@ const MAX_READ_BYTES = 64 * 1_048_576;
  * @param bytes - length of the container's whole output
  */
 export function stampedOutput(files: StampedFiles, bytes: number): StampedOutput {
-  const both = Buffer.concat([files.end.number - 1, files.end.number].map((number) => contentOf(files, number)));
+  const both = Buffer.concat([files.end.number - 1, files.end.number].map((number) => readContent(files, number)));
   const own = both.subarray(Math.max(0, both.length - bytes));
   for (let end = own.length; end > 0; ) {
     const start = own.lastIndexOf(NEWLINE, end - 1) + 1;
@@ -38,7 +38,7 @@ export function stampedOutput(files: StampedFiles, bytes: number): StampedOutput
   return { time: '', bytes };
 }
 
-function contentOf({ folder, name, maxBytes }: StampedFiles, number: number): Buffer {
+function readContent({ folder, name, maxBytes }: StampedFiles, number: number): Buffer {
   const shared = dirname(folder);
   try {
     return using(openBelow(dirname(shared), [basename(shared), basename(folder)]), (logs) =>

@@ -7,16 +7,16 @@ import type { LogEntry } from './log-decoder.js';
 import { FrameDecoder, logEntry } from './log-decoder.js';
 import { TaskLog } from './task-log.js';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = createTempDirectory();
+  directory = createTempDirectory();
 });
 
-const open = (maxBytes = 1_000) => new RotatingFile({ folder, name: 'main.stdout', maxFiles: 9, maxBytes });
+const open = (maxBytes = 1_000) => new RotatingFile({ folder: directory, name: 'main.stdout', maxFiles: 9, maxBytes });
 const written = () =>
-  readdirSync(folder)
+  readdirSync(directory)
     .toSorted()
-    .map((name) => readFileSync(join(folder, name), 'utf8'))
+    .map((name) => readFileSync(join(directory, name), 'utf8'))
     .join('');
 const entry = (text: string, second: number): LogEntry => ({
   stream: 'stdout',
@@ -44,7 +44,7 @@ describe('output after an interruption', () => {
       for (const line of since) second.add(line);
       second.close();
       expect([saved, killed, written()]).toEqual([saved, killed, whole]);
-      for (const name of readdirSync(folder)) rmSync(join(folder, name));
+      for (const name of readdirSync(directory)) rmSync(join(directory, name));
     }
   });
 
@@ -68,7 +68,7 @@ describe('output after an interruption', () => {
       for (const line of lines.slice(dropped)) second.add(line);
       const kept = lines.filter((_, i) => i < 5 || i >= dropped);
       expect([dropped, written()]).toEqual([dropped, kept.map(({ data }) => data.toString()).join('')]);
-      for (const name of readdirSync(folder)) rmSync(join(folder, name));
+      for (const name of readdirSync(directory)) rmSync(join(directory, name));
     }
   });
 

@@ -1,7 +1,7 @@
 import type { TaskExit } from '@steppe/client';
 import type { ContainerDriver } from '../container-driver.js';
 import type { ContainerDriverSettings, ContainerRuntimeDeps } from '../docker-driver.js';
-import { containerDriver } from '../docker-driver.js';
+import { createContainerDriver } from '../docker-driver.js';
 import { podmanSocket } from '../engine/default-socket.js';
 import type { Container } from '../engine/engine.js';
 import { isRootless } from '../fingerprint/engine-abilities.js';
@@ -24,7 +24,7 @@ export function podmanDriver(
   deps: ContainerRuntimeDeps,
 ): ContainerDriver {
   const { plugin, dnsServers, timeoutMs } = readPodmanPlugin(config);
-  return containerDriver(
+  return createContainerDriver(
     {
       name: PLUGIN,
       plugin,

@@ -27,7 +27,7 @@ function credentials(): unknown {
 }
 
 /** Advances the clock by less than any default limit. @returns the error with which the work then fails */
-async function failureOf(work: Promise<unknown>, ms: number): Promise<string> {
+async function awaitFailure(work: Promise<unknown>, ms: number): Promise<string> {
   const failure = work.then(() => 'no error', String);
   await subject.clock.advance(ms);
   return failure;
@@ -115,14 +115,14 @@ test.each([
   (await subject.configure(driver, plugin)).engine.plan(PULL, SILENCE);
   const started = subject.start({ ...PULLED, ...task });
   await received(PULL);
-  expect(await failureOf(started, ms)).toContain(error);
+  expect(await awaitFailure(started, ms)).toContain(error);
 });
 
 test('podman: a call ends at client_http_timeout', async () => {
   (await subject.configure('podman', { client_http_timeout: '7s' })).engine.plan(LOOK_UP, SILENCE);
   const started = subject.start();
   await received(LOOK_UP);
-  expect(await failureOf(started, 7_000)).toMatch(/answer|time/i);
+  expect(await awaitFailure(started, 7_000)).toMatch(/answer|time/i);
 });
 
 test('docker: advertise_ipv6_address gives services the IPv6 address', async () => {
@@ -217,5 +217,5 @@ test.each([
     bridge,
   });
   await received(PULL);
-  expect(await failureOf(created, ms)).toContain(error);
+  expect(await awaitFailure(created, ms)).toContain(error);
 });

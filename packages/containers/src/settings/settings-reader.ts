@@ -42,7 +42,7 @@ export class SettingsReader {
   text(name: string, fallback = ''): string {
     const value = this.#take(name);
     if (value === undefined) return fallback;
-    return textOf(value) ?? this.#wrong(name, 'string required', fallback);
+    return scalarText(value) ?? this.#reportWrongType(name, 'string required', fallback);
   }
 
   flag(name: string, fallback = false): boolean {
@@ -56,7 +56,7 @@ export class SettingsReader {
       ['0', false],
     ]);
     const flag = typeof value === 'string' ? known.get(value) : undefined;
-    return flag ?? this.#wrong(name, 'a bool is required', fallback);
+    return flag ?? this.#reportWrongType(name, 'a bool is required', fallback);
   }
 
   /** @param fallback - default: 0 */
@@ -65,18 +65,18 @@ export class SettingsReader {
     if (value === undefined) return fallback;
     const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
     if (typeof number === 'number' && Number.isFinite(number)) return number;
-    return this.#wrong(name, 'a number is required', fallback);
+    return this.#reportWrongType(name, 'a number is required', fallback);
   }
 
   texts(name: string): readonly string[] {
     const value = this.#take(name);
     if (value === undefined) return [];
     if (!Array.isArray(value)) {
-      return this.#wrong(name, `list of string required, but have ${kindOf(value)}`, []);
+      return this.#reportWrongType(name, `list of string required, but have ${kindOf(value)}`, []);
     }
-    const texts = value.map((item: unknown) => (item === null ? '' : textOf(item)));
+    const texts = value.map((item: unknown) => (item === null ? '' : scalarText(item)));
     const known = texts.filter((text) => text !== undefined);
-    return known.length === texts.length ? known : this.#wrong(name, 'list of string required', []);
+    return known.length === texts.length ? known : this.#reportWrongType(name, 'list of string required', []);
   }
 
   /** A list of strings, or a single string. */
@@ -87,9 +87,11 @@ export class SettingsReader {
   /** A map of strings. The maps of a list are merged; later values win. */
   map(name: string): Readonly<Record<string, string>> {
     const entries = this.#objects(name).flatMap((object) => Object.entries(object));
-    const texts = entries.map(([key, value]) => [key, textOf(value)] as const);
+    const texts = entries.map(([key, value]) => [key, scalarText(value)] as const);
     const known = texts.filter((entry): entry is readonly [string, string] => entry[1] !== undefined);
-    return known.length === texts.length ? Object.fromEntries(known) : this.#wrong(name, 'map of string required', {});
+    return known.length === texts.length
+      ? Object.fromEntries(known)
+      : this.#reportWrongType(name, 'map of string required', {});
   }
 
   /** Reads each block of this name. */
@@ -116,7 +118,7 @@ export class SettingsReader {
     if (value === undefined) return [];
     const objects = (Array.isArray(value) ? value : [value]).filter((item: unknown) => item !== null);
     const known = objects.filter(isObject);
-    return known.length === objects.length ? known : this.#wrong(name, 'object required', []);
+    return known.length === objects.length ? known : this.#reportWrongType(name, 'object required', []);
   }
 
   #take(name: string): unknown {
@@ -124,7 +126,7 @@ export class SettingsReader {
     return this.#values[name] ?? undefined;
   }
 
-  #wrong<T>(name: string, problem: string, fallback: T): T {
+  #reportWrongType<T>(name: string, problem: string, fallback: T): T {
     this.#problems.push(
       `Incorrect attribute value type: Inappropriate value for attribute ${JSON.stringify(name)}: ${problem}.`,
     );
@@ -132,7 +134,7 @@ export class SettingsReader {
   }
 }
 
-const textOf = (value: unknown): string | undefined =>
+const scalarText = (value: unknown): string | undefined =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? `${value}` : undefined;
 
 /** Type names of the job language. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Duplex, Readable } from 'node:stream';
 import { EngineClient } from '../engine/engine-client.js';
 import { Engine } from '../engine/engine.js';
-import { containerCommand } from './container-command.js';
+import { execInContainer } from './container-command.js';
 
 let directory = '';
 /** Bodies of the calls, by path. */
@@ -58,10 +58,10 @@ async function execute(): Promise<RunningCommand> {
   const target = { socketPath: join(directory, 'engine.sock') };
   const client = new EngineClient(() => ({ text: 'test', target, apiVersion: '1.41' }), { clock });
   const engine = new Engine(client, { clock });
-  return containerCommand('c1', { command: ['cat'], hasTerminal: false }, { engine, clock });
+  return execInContainer('c1', { command: ['cat'], hasTerminal: false }, { engine, clock });
 }
 
-async function textOf(stream: Readable): Promise<string> {
+async function readText(stream: Readable): Promise<string> {
   let text = '';
   for await (const chunk of stream) text += String(chunk);
   return text;
@@ -71,7 +71,7 @@ test.each([true, false])('connects input and output of a command; switched proto
   hasUpgrade = upgrades;
   const command = await execute();
   command.stdin.end('hello');
-  await expect(Promise.all([textOf(command.stdout), textOf(command.stderr)])).resolves.toEqual([
+  await expect(Promise.all([readText(command.stdout), readText(command.stderr)])).resolves.toEqual([
     'hello',
     'no more input',
   ]);

@@ -15,7 +15,7 @@ export interface ContainerCommandDeps {
 const POLL_MS = 50;
 
 /** Executes a command in a running container. */
-export async function containerCommand(
+export async function execInContainer(
   containerId: string,
   command: TaskCommand,
   { engine, clock }: ContainerCommandDeps,

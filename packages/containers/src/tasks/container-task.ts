@@ -6,7 +6,7 @@ import { raceDeadline, retry } from '@steppe/runtime/internal';
 import type { Container, Engine } from '../engine/engine.js';
 import { engineStatus } from '../errors.js';
 import type { ContainerLogs } from '../logs/container-logs.js';
-import { containerCommand } from './container-command.js';
+import { execInContainer } from './container-command.js';
 import { killSignal } from './signals.js';
 
 export interface ContainerTaskOptions {
@@ -84,7 +84,7 @@ export class ContainerTask implements RunningTask {
       await engine.kill(containerId, name).catch((error: unknown) => {
         if (!GONE.has(engineStatus(error))) throw error;
       });
-      await this.#within(timeoutMs, this.exit);
+      await this.#waitAtMost(timeoutMs, this.exit);
       await this.#retry(() => engine.stop(containerId, 0));
     }
     await this.exit;
@@ -97,12 +97,12 @@ export class ContainerTask implements RunningTask {
       this.#usageReadAtMs = nowMs;
       this.#reading = this.#updateUsage();
     }
-    if (this.#reading !== undefined) await this.#within(USAGE_TIMEOUT_MS, this.#reading);
+    if (this.#reading !== undefined) await this.#waitAtMost(USAGE_TIMEOUT_MS, this.#reading);
     return this.#usage;
   }
 
   execute(command: TaskCommand): Promise<RunningCommand> {
-    return containerCommand(this.#options.containerId, command, this.#deps);
+    return execInContainer(this.#options.containerId, command, this.#deps);
   }
 
   async detach(): Promise<void> {
@@ -136,7 +136,7 @@ export class ContainerTask implements RunningTask {
 
   async #follow(): Promise<void> {
     const { exitOf, logger, onEnd } = this.#deps;
-    const container = await this.#ended();
+    const container = await this.#waitForExit();
     if (this.#detached.signal.aborted) return;
     const exit = container === undefined ? REMOVED : exitOf(container);
     try {
@@ -155,7 +155,7 @@ export class ContainerTask implements RunningTask {
    * Waits for the container to exit, across outages of the engine.
    * @returns `undefined` if it has been removed
    */
-  async #ended(): Promise<Container | undefined> {
+  async #waitForExit(): Promise<Container | undefined> {
     const { clock, engine } = this.#deps;
     const { containerId } = this.#options;
     const { signal } = this.#detached;
@@ -188,7 +188,7 @@ export class ContainerTask implements RunningTask {
   }
 
   /** Waits for the event, but not longer than the timeout. */
-  async #within(timeoutMs: number, event: Promise<unknown>): Promise<void> {
+  async #waitAtMost(timeoutMs: number, event: Promise<unknown>): Promise<void> {
     await raceDeadline({ clock: this.#deps.clock, timeoutMs }, () => event).catch(() => undefined);
   }
 }

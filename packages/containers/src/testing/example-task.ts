@@ -9,14 +9,14 @@ export const EXAMPLE_ALLOC = '5e8a1f2c-0000-4000-8000-000000000001';
 export function exampleTask(directory: string, config: object = {}, changes: Partial<TaskStart> = {}): TaskStart {
   const taskName = changes.taskName ?? 'main';
   const allocation = join(directory, EXAMPLE_ALLOC);
-  const taskFolder = join(allocation, taskName);
-  const folders = {
+  const taskDirectory = join(allocation, taskName);
+  const directories = {
     allocation,
     shared: join(allocation, 'alloc'),
-    local: join(taskFolder, 'local'),
-    secrets: join(taskFolder, 'secrets'),
+    local: join(taskDirectory, 'local'),
+    secrets: join(taskDirectory, 'secrets'),
   };
-  for (const path of [join(folders.shared, 'logs'), folders.local, folders.secrets])
+  for (const path of [join(directories.shared, 'logs'), directories.local, directories.secrets])
     mkdirSync(path, { recursive: true });
   return {
     allocId: EXAMPLE_ALLOC,
@@ -25,11 +25,11 @@ export function exampleTask(directory: string, config: object = {}, changes: Par
     env: {},
     user: '',
     resources: { ...TASK_RESOURCES_WIRE.empty, cpu: 100, memoryMb: 32 },
-    taskFolder,
-    logFolder: join(folders.shared, 'logs'),
+    taskFolder: taskDirectory,
+    logFolder: join(directories.shared, 'logs'),
     logs: { maxFiles: 2, maxFileSizeMb: 1, disabled: false },
     surroundings: {
-      folders,
+      folders: directories,
       origin: {
         namespace: 'default',
         jobId: 'shop',

@@ -146,7 +146,7 @@ export class FakeEngine {
         })),
       );
     } else if (kind === 'containers') {
-      this.#answerFor(id, { method, action, parameters, answer });
+      this.#answerForContainer(id, { method, action, parameters, answer });
     } else if (path === '/info') {
       reply(answer, 200, { CgroupVersion: '1', OSType: 'linux', Runtimes: { runc: {}, crun: {} } });
     } else if (path === '/version') {
@@ -156,7 +156,7 @@ export class FakeEngine {
     }
   }
 
-  #answerFor(
+  #answerForContainer(
     id: string,
     {
       method,

@@ -58,7 +58,8 @@ export class Catalog {
       // A later namespace must not answer for a service that this one may have.
       if (names.value === undefined || this.#isStopped) return undefined;
       const spellings = names.value.get(name);
-      if (spellings !== undefined) return this.#instances(spellings.map((each) => this.#watchOf(namespace, each)));
+      if (spellings !== undefined)
+        return this.#collectInstances(spellings.map((each) => this.#ensureWatch(namespace, each)));
     }
     return [];
   }
@@ -78,7 +79,7 @@ export class Catalog {
     return [...this.#namespaces.map(([, names]) => names), ...Array.from(this.#entries.values(), ({ watch }) => watch)];
   }
 
-  async #instances(watches: readonly Watch<readonly Instance[]>[]): Promise<readonly Instance[] | undefined> {
+  async #collectInstances(watches: readonly Watch<readonly Instance[]>[]): Promise<readonly Instance[] | undefined> {
     let found: readonly Instance[] = [];
     for (const watch of watches) {
       if (watch.value === undefined) await watch.ready;
@@ -115,7 +116,7 @@ export class Catalog {
     );
   }
 
-  #watchOf(namespace: string, name: string): Watch<readonly Instance[]> {
+  #ensureWatch(namespace: string, name: string): Watch<readonly Instance[]> {
     const { source, clock, random } = this.#deps;
     const key = `${namespace}/${name}`;
     const known = this.#entries.get(key);

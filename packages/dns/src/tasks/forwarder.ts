@@ -5,7 +5,7 @@ import dnsPacket from 'dns-packet';
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connect, isIPv6 } from 'node:net';
-import { framed, messagesOf } from '../transport/framing.js';
+import { framed, readMessages } from '../transport/framing.js';
 import type { Client } from '../transport/listener.js';
 import { decodePacket, isReplyTo, isServerFailure } from '../transport/messages.js';
 
@@ -59,7 +59,7 @@ export class Forwarder {
   }
 
   /** The address records of a name, with the aliases that lead to them; `undefined` if no recursor knows. */
-  async addressesOf(question: Question, client: Client): Promise<readonly Answer[] | undefined> {
+  async resolveAddresses(question: Question, client: Client): Promise<readonly Answer[] | undefined> {
     const id = Math.floor(this.#deps.random.next() * 0x1_0000);
     const query = dnsPacket.encode({ type: 'query', id, flags: dnsPacket.RECURSION_DESIRED, questions: [question] });
     const reply = await this.forward(query, client);
@@ -114,7 +114,7 @@ async function askByTcp(query: Buffer, recursor: Recursor, signal: AbortSignal):
   const socket = connect({ ...recursor, signal }).on('error', () => undefined);
   try {
     socket.write(framed(query));
-    for await (const message of messagesOf(socket, 65_535)) if (isReplyTo(query, message)) return message;
+    for await (const message of readMessages(socket, 65_535)) if (isReplyTo(query, message)) return message;
     return undefined;
   } finally {
     socket.destroy();

@@ -73,7 +73,7 @@ export class TaskPort {
   async #open(): Promise<void> {
     const { gateway, zone, clock, logger, metrics } = this.#deps;
     const servers =
-      this.#configured.length > 0 ? this.#configured : (await gateway.nodeServers()).slice(0, MAX_NODE_SERVERS);
+      this.#configured.length > 0 ? this.#configured : (await gateway.readNodeServers()).slice(0, MAX_NODE_SERVERS);
     this.#recursors = servers.flatMap((server) => parseRecursor(server) ?? []);
     await gateway.prepare();
     if (this.#listener === undefined) {

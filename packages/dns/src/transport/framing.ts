@@ -6,7 +6,7 @@ export function framed(message: Buffer): Buffer {
 }
 
 /** The messages of a TCP stream. Reads only as fast as they are taken. @throws an `Error` for one that is too long */
-export async function* messagesOf(stream: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
+export async function* readMessages(stream: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
   let pending = Buffer.alloc(0);
   for await (const chunk of stream) {
     pending = Buffer.concat([pending, chunk]);

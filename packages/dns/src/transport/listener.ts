@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { createServer, isIPv6 } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { framed, messagesOf } from './framing.js';
+import { framed, readMessages } from './framing.js';
 import type { Protocol } from './messages.js';
 
 const MAX_QUERY_BYTES = 4_096;
@@ -107,7 +107,7 @@ export class Listener {
     share.resize(1);
     let deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
     try {
-      for await (const message of messagesOf(socket, MAX_QUERY_BYTES)) {
+      for await (const message of readMessages(socket, MAX_QUERY_BYTES)) {
         const reply = await respond(message, { address, protocol: 'tcp' });
         if (reply === undefined || socket.destroyed) break;
         await new Promise((resolve) => void socket.write(framed(reply), resolve));

@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import type { Recursor } from '../tasks/forwarder.js';
 import { Forwarder } from '../tasks/forwarder.js';
 import { exampleResponder, instance, queryFor, summaryOf } from '../testing/example-zone.js';
-import { framed, messagesOf } from './framing.js';
+import { framed, readMessages } from './framing.js';
 import type { ListenerDeps } from './listener.js';
 import { Listener } from './listener.js';
 
@@ -46,7 +46,7 @@ test('a TCP client may send several queries, in any pieces, and then close its s
   await new Promise((resolve) => socket.write(bytes.subarray(0, 1), resolve));
   socket.end(bytes.subarray(1));
   const codes = [];
-  for await (const reply of messagesOf(socket, 512)) codes.push(summaryOf(reply).rcode);
+  for await (const reply of readMessages(socket, 512)) codes.push(summaryOf(reply).rcode);
   expect(codes).toEqual(['NOERROR', 'NXDOMAIN']);
 });
 
@@ -117,7 +117,7 @@ test('a silent recursor delays only the first query', async () => {
   await eventually(() => expect(asked).toBe(1));
   await clock.advance(2_000);
   expect(summaryOf(await first).rcode).toBe('NOERROR');
-  const records = await forwarder.addressesOf({ name: 'web.service.consul', type: 'A' }, client);
+  const records = await forwarder.resolveAddresses({ name: 'web.service.consul', type: 'A' }, client);
   expect([records, asked]).toMatchObject([[{ data: '10.0.0.5' }], 1]);
 });
 

@@ -58,7 +58,7 @@ export class Zone {
     const parsed = parseName(name.toLowerCase().slice(0, -domain.length - 1));
     switch (parsed.kind) {
       case 'service':
-        return this.#service(asked, parsed);
+        return this.#resolveService(asked, parsed);
       case 'address':
         return this.#found(asked, this.#addresses(asked, [parsed.address]));
       case 'apex':
@@ -70,7 +70,7 @@ export class Zone {
     }
   }
 
-  async #service(asked: Asked, { service, namespace, tag, datacenter }: ServiceName): Promise<Resolution> {
+  async #resolveService(asked: Asked, { service, namespace, tag, datacenter }: ServiceName): Promise<Resolution> {
     const all = await this.#deps.catalog.lookup(service, namespace);
     if (all === undefined) return { rcode: 'SERVFAIL' };
     const matching = all.filter(
@@ -82,7 +82,7 @@ export class Zone {
     // An alias must be the only record of its name, so host names count only if no instance has an IP address.
     if (addresses.some(isIpAddress)) return this.#found(asked, this.#addresses(asked, addresses));
     const [host] = this.#shuffled(addresses.filter((address) => recordTypeOf(address) === 'CNAME'));
-    return host === undefined ? this.#found(asked, []) : this.#alias(asked, host.replace(/\.$/, ''));
+    return host === undefined ? this.#found(asked, []) : this.#resolveAlias(asked, host.replace(/\.$/, ''));
   }
 
   #addresses({ name, type }: Pick<Asked, 'name' | 'type'>, addresses: readonly string[]): readonly Answer[] {
@@ -108,7 +108,7 @@ export class Zone {
     return { ...this.#found(asked, [...answers.values()]), additionals: [...additionals.values()].flat() };
   }
 
-  async #alias({ name, type, aliases }: Asked, host: string): Promise<Resolution> {
+  async #resolveAlias({ name, type, aliases }: Asked, host: string): Promise<Resolution> {
     const alias: Answer = { name, type: 'CNAME', ttl: this.#ttl, data: host };
     if (type !== 'A' && type !== 'AAAA') return { rcode: 'NOERROR', answers: [alias] };
     if (this.domainOf(host) === undefined) return { rcode: 'NOERROR', answers: [alias], outsideName: host };

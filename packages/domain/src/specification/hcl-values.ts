@@ -6,17 +6,17 @@ import { goQuote, parseGoDuration } from '@steppe/values';
 export type ValueKind = 'text' | 'integer' | 'flag' | 'duration' | 'textList' | 'textMap' | 'any';
 
 const READERS: Readonly<Record<ValueKind, (value: Hcl1Value, what: string) => unknown>> = {
-  text: textOf,
+  text: scalarText,
   integer: integerOf,
   flag: flagOf,
   duration: durationOf,
   textList: (value, what) => {
     if (value.kind !== 'list') throw mismatch(value.at, what, 'a list of strings');
-    return value.items.map((item) => textOf(item, what));
+    return value.items.map((item) => scalarText(item, what));
   },
   textMap: (value, what) => {
     if (value.kind !== 'object') throw mismatch(value.at, what, 'a map of strings');
-    return Object.fromEntries(value.entries.map((entry) => [keyOf(entry), textOf(entry.value, what)]));
+    return Object.fromEntries(value.entries.map((entry) => [keyOf(entry), scalarText(entry.value, what)]));
   },
   any: plainOf,
 };
@@ -25,7 +25,7 @@ const READERS: Readonly<Record<ValueKind, (value: Hcl1Value, what: string) => un
 export const readValue = (kind: ValueKind, value: Hcl1Value, what: string): unknown => READERS[kind](value, what);
 
 /** As in Nomad, numbers and booleans are accepted as text. */
-function textOf(value: Hcl1Value, what: string): string {
+function scalarText(value: Hcl1Value, what: string): string {
   if (value.kind === 'string' || value.kind === 'number') return value.text;
   if (value.kind === 'bool') return `${value.value}`;
   throw mismatch(value.at, what, 'a string');

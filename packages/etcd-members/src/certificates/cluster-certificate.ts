@@ -25,12 +25,12 @@ interface Certificate {
  * @param keys - at least one, the primary key first
  */
 export function clusterTls(keys: readonly Secret[]): TunnelTls {
-  const [own, ...others] = keys.map(certificateOf);
+  const [own, ...others] = keys.map(createCertificate);
   if (own === undefined) throw new RangeError('at least one key is required');
   return { ...own, ca: [own, ...others].map(({ cert }) => cert).join(''), minVersion: 'TLSv1.3', isNameNeeded: false };
 }
 
-function certificateOf(secret: Secret): Certificate {
+function createCertificate(secret: Secret): Certificate {
   const seed = Buffer.from(hkdfSync('sha256', secret.reveal(), '', PURPOSE, SEED_BYTES));
   const key = createPrivateKey({ key: Buffer.concat([KEY_PREFIX, seed]), format: 'der', type: 'pkcs8' });
   const publicKey = createPublicKey(key).export({ format: 'der', type: 'spki' });

@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { etcdVersion } from '../supervisor/etcd-version.js';
+import { readEtcdVersion } from '../supervisor/etcd-version.js';
 import type { EtcdCommand } from '../supervisor/supervisor-messages.js';
 import { isTooOld } from '../versions/upgrade-rules.js';
 
@@ -23,7 +23,7 @@ export async function findEtcd(program: string, path: string): Promise<Pick<Etcd
       `a region with several servers requires etcd, but ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );
   }
-  const version = await etcdVersion(found);
+  const version = await readEtcdVersion(found);
   if (isTooOld(version)) throw new Error(`${found} is etcd ${version}: install etcd 3.4 or newer`);
   return { program: found, version };
 }

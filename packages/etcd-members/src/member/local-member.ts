@@ -116,7 +116,7 @@ export class LocalMember {
     this.#peers = new Peers({ servers: deps.servers, report: (id) => this.report(id) });
     this.#guard = new VersionGuard(options, {
       stateFile: this.#stateFile,
-      runningVersion: async (id) => (await this.#statusOf(id))?.version,
+      runningVersion: async (id) => (await this.#fetchStatus(id))?.version,
       logger: deps.logger,
     });
     this.#discovery = new ClusterDiscovery(options, {
@@ -326,7 +326,7 @@ export class LocalMember {
     const refusal = await forceNewCluster(others, {
       clock: this.#deps.clock,
       logIndex: this.#status.logIndex,
-      isWorking: async () => hasLeader(await this.#statusOf(this.serverId)),
+      isWorking: async () => hasLeader(await this.#fetchStatus(this.serverId)),
       restart: (...more) => this.#supervisor.run({ ...command, args: [...command.args, ...more] }),
     });
     if (refusal === undefined) {
@@ -349,11 +349,11 @@ export class LocalMember {
   }
 
   async #readStatus(): Promise<void> {
-    const status = await this.#statusOf(this.serverId);
+    const status = await this.#fetchStatus(this.serverId);
     this.#status = { isWorking: hasLeader(status), logIndex: status?.raftIndex ?? 0 };
   }
 
-  #statusOf(serverId: string): Promise<EtcdMemberStatus | undefined> {
+  #fetchStatus(serverId: string): Promise<EtcdMemberStatus | undefined> {
     return this.#membership.status(this.addressOf(serverId)).catch(() => undefined);
   }
 

@@ -12,7 +12,7 @@ import type { Server } from '../testing/member-region.js';
 import { KEY, Region } from '../testing/member-region.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
-const certificateOf = (name: string): TunnelTls => {
+const readCertificate = (name: string): TunnelTls => {
   const [ca = '', cert = '', key = ''] = ['ca', name, `${name}-key`].map((file) =>
     readFileSync(fileURLToPath(new URL(`../../../agent/test-fixtures/tls/${file}.pem`, import.meta.url)), 'utf8'),
   );
@@ -33,7 +33,7 @@ suite('servers that run their own etcd members', () => {
     const region = newRegion();
     await Promise.all(['a', 'b', 'c'].map((id) => region.start(id)));
     await (await region.led()).write('first');
-    await region.consistsOf('a', 'b', 'c');
+    await region.waitForVoters('a', 'b', 'c');
     await Promise.all([...region.servers.values()].map((server) => server.stop()));
     region.servers.clear();
     // Every server gets a new address.
@@ -64,12 +64,12 @@ suite('servers that run their own etcd members', () => {
     expect(first.store.index).toBeGreaterThan(index);
     // Its member is needed until it has been removed.
     const second = await region.start('b', { expectServers: 2, lingerMs: 60_000 });
-    await region.consistsOf('a', 'b');
+    await region.waitForVoters('a', 'b');
     await (await region.led()).write('together');
     await second.stop();
     region.servers.delete('b');
     region.left.add('b');
-    await region.consistsOf('a');
+    await region.waitForVoters('a');
     const last = await restart(1);
     expect(last.state.engine.limits.mutations).toBeGreaterThan(1_000);
     expect(last.notes).toEqual(['alone', 'together']);
@@ -79,20 +79,20 @@ suite('servers that run their own etcd members', () => {
   test('keep the vote of an unknown server until one of them has seen it leave, even a follower', async () => {
     const region = newRegion();
     const servers = await Promise.all(['a', 'b', 'c'].map((id) => region.start(id)));
-    await region.consistsOf('a', 'b', 'c');
+    await region.waitForVoters('a', 'b', 'c');
     await servers.pop()?.stop();
     region.servers.delete('c');
     const leader = await region.led();
-    await region.consistsOf('a', 'b', 'c');
+    await region.waitForVoters('a', 'b', 'c');
     servers.find((server) => server !== leader)?.sawLeave.add('c');
-    await region.consistsOf('a', 'b');
+    await region.waitForVoters('a', 'b');
   });
 
   test('continue with one server after the others are lost, and take the others back without their data', async () => {
     const region = newRegion();
     await Promise.all(['a', 'b', 'c'].map((id) => region.start(id)));
     await (await region.led()).write('kept');
-    await region.consistsOf('a', 'b', 'c');
+    await region.waitForVoters('a', 'b', 'c');
     const a = region.servers.get('a') as Server;
     await eventually(() => expect(a.notes).toEqual(['kept']));
     for (const id of ['b', 'c']) {
@@ -101,13 +101,13 @@ suite('servers that run their own etcd members', () => {
       await lost.stop();
     }
     await eventually(() => expect(a.state.engine.trouble?.message).toMatch(/no quorum/));
-    const request = new RecoveryRequest(join(a.folder, 'etcd'));
+    const request = new RecoveryRequest(join(a.directory, 'etcd'));
     request.make();
     await eventually(() => expect(request.answer).toEqual({}));
     await (await region.led()).write('later');
     expect(a.notes).toEqual(['kept', 'later']);
     const b = await region.start('b');
-    await region.consistsOf('a', 'b');
+    await region.waitForVoters('a', 'b');
     await eventually(() => expect(b.notes).toEqual(['kept', 'later']));
     request.make();
     await eventually(() => expect(request.answer?.refusal).toMatch(/the region is healthy/));
@@ -127,8 +127,8 @@ suite('servers that run their own etcd members', () => {
 
   test.each([
     ['another key', clusterTls([KEY]), clusterTls([new Secret('another key')])],
-    ['the certificate of a client agent', certificateOf('server-global'), certificateOf('client')],
-    ['a certificate of another authority', certificateOf('server-global'), certificateOf('stranger')],
+    ['the certificate of a client agent', readCertificate('server-global'), readCertificate('client')],
+    ['a certificate of another authority', readCertificate('server-global'), readCertificate('stranger')],
   ])('accept no server that has %s', async (_, tls, other) => {
     const region = newRegion();
     await Promise.all(['a', 'b'].map((id) => region.start(id, { expectServers: 2, tls })));

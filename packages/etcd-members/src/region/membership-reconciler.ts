@@ -67,7 +67,7 @@ export class MembershipReconciler implements StoragePeers {
   }
 
   async remove(serverId: string): Promise<void> {
-    const members = await this.#views();
+    const members = await this.#inspectMembers();
     const member = members.find((each) => each.serverId === serverId);
     if (member === undefined) return;
     if (!member.isLearner && !hasQuorumWithout(members, member)) {
@@ -86,7 +86,7 @@ export class MembershipReconciler implements StoragePeers {
 
   async close(): Promise<void> {
     this.lead(false);
-    await this.#runs.drained();
+    await this.#runs.waitUntilDrained();
     this.#membership.close();
   }
 
@@ -94,8 +94,8 @@ export class MembershipReconciler implements StoragePeers {
     while (this.#isLeading) {
       let waitMs = CHECK_MS;
       try {
-        const members = await this.#views();
-        const change = nextChange(members, await this.#servers(members), this.#deps.rules());
+        const members = await this.#inspectMembers();
+        const change = nextChange(members, await this.#listServers(members), this.#deps.rules());
         if (change !== undefined) await this.#make(change, members);
       } catch (error) {
         waitMs = REFUSED_MS;
@@ -143,11 +143,11 @@ export class MembershipReconciler implements StoragePeers {
     await this.#membership.moveLeader(this.#deps.member.addressOf(member.serverId ?? ''), successor.id);
   }
 
-  async #views(): Promise<readonly MemberView[]> {
-    return Promise.all((await this.#membership.list()).map((member) => this.#view(member)));
+  async #inspectMembers(): Promise<readonly MemberView[]> {
+    return Promise.all((await this.#membership.list()).map((member) => this.#inspectMember(member)));
   }
 
-  async #view({ id, name, peerUrls, isLearner }: EtcdMember): Promise<MemberView> {
+  async #inspectMember({ id, name, peerUrls, isLearner }: EtcdMember): Promise<MemberView> {
     const serverId = serverIdOf(peerUrls);
     const status =
       serverId === undefined
@@ -169,7 +169,7 @@ export class MembershipReconciler implements StoragePeers {
    * Members whose servers gossip does not know count as failed, unless another server has seen them leave: gossip does
    * not repeat a departure to a leader that has restarted since, or has missed a prune.
    */
-  async #servers(members: readonly MemberView[]): Promise<readonly ServerView[]> {
+  async #listServers(members: readonly MemberView[]): Promise<readonly ServerView[]> {
     const servers = this.#deps.servers();
     const missing = members.flatMap(({ serverId }): KnownServer[] =>
       serverId === undefined || servers.some(({ id }) => id === serverId)
@@ -177,7 +177,7 @@ export class MembershipReconciler implements StoragePeers {
         : [{ id: serverId, name: serverId, status: 'failed' }],
     );
     const all = [...servers, ...missing];
-    const reports = await Promise.all(all.map((server) => this.#reportOf(server)));
+    const reports = await Promise.all(all.map((server) => this.#fetchReport(server)));
     const left = new Set(reports.flatMap((report) => report?.leftServers ?? []));
     return all.map((server, index) => {
       const status = server.status === 'failed' && left.has(server.id) ? 'left' : server.status;
@@ -185,7 +185,7 @@ export class MembershipReconciler implements StoragePeers {
     });
   }
 
-  async #reportOf({ id, status }: KnownServer): Promise<MemberReport | undefined> {
+  async #fetchReport({ id, status }: KnownServer): Promise<MemberReport | undefined> {
     const { member } = this.#deps;
     return id !== member.serverId && status === 'alive' ? member.report(id).catch(() => undefined) : undefined;
   }
@@ -201,11 +201,11 @@ export class MembershipReconciler implements StoragePeers {
       // A learner that never starts would block all other joins, because etcd allows only one learner at a time.
       runsMember: supervisorAddress !== undefined && (!isOther || (report !== undefined && report.isHeldBack !== true)),
       isBlank,
-      sinceMs: this.#sinceMs(id, `${status} ${isBlank}`),
+      sinceMs: this.#trackConditionMs(id, `${status} ${isBlank}`),
     };
   }
 
-  #sinceMs(id: string, condition: string): number {
+  #trackConditionMs(id: string, condition: string): number {
     const nowMs = this.#deps.clock.monotonic();
     const known = this.#since.get(id);
     if (known?.condition === condition) return nowMs - known.atMs;

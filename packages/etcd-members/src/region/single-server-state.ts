@@ -22,7 +22,7 @@ export class SingleServerState {
   /** Migrates it to another storage, and keeps the original as `<directory>.old`. */
   async moveTo(storage: ServerState, clock: Clock): Promise<void> {
     const image = await this.#read();
-    await whileLeading(storage, clock, async (stored) => {
+    await runAsLeader(storage, clock, async (stored) => {
       // An earlier attempt may have copied it already.
       if (isEmpty(stored)) await storage.engine.replace(image);
     });
@@ -34,7 +34,7 @@ export class SingleServerState {
   async takeFrom(storage: ServerState, clock: Clock): Promise<void> {
     const next = `${this.#directory}.new`;
     rmSync(next, { recursive: true, force: true });
-    await whileLeading(storage, clock, async (image) => {
+    await runAsLeader(storage, clock, async (image) => {
       const engine = new LmdbEngine({ folder: next }, { logger: this.#logger });
       await engine.open(new ImageSink());
       await engine.replace(image);
@@ -74,7 +74,7 @@ class ImageSink implements EngineSink {
 const isEmpty = ({ tables }: StateImage): boolean => [...tables.values()].every(({ rows }) => rows.length === 0);
 
 /** Holds the leadership of a storage that no other server uses while `work` runs. */
-async function whileLeading(
+async function runAsLeader(
   { engine, leadership }: ServerState,
   clock: Clock,
   work: (image: StateImage) => Promise<void>,

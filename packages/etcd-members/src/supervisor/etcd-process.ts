@@ -9,7 +9,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
-import { etcdEnvironment, etcdVersion } from './etcd-version.js';
+import { etcdEnvironment, readEtcdVersion } from './etcd-version.js';
 import type { EtcdCommand, EtcdExit } from './supervisor-messages.js';
 
 export interface EtcdProcessDeps {
@@ -125,7 +125,7 @@ export class EtcdProcess {
 }
 
 async function requireVersion({ program, version }: EtcdCommand): Promise<void> {
-  const found = await etcdVersion(program);
+  const found = await readEtcdVersion(program);
   if (found !== version) throw new Error(`${program} has changed from etcd ${version} to ${found}`);
 }
 

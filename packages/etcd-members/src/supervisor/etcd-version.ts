@@ -15,7 +15,7 @@ export function etcdEnvironment(version: string | undefined, arch: string = proc
 }
 
 /** Runs `--version`; `unknown` if the binary is not etcd. @throws an `Error` if it cannot be run */
-export async function etcdVersion(program: string): Promise<string> {
+export async function readEtcdVersion(program: string): Promise<string> {
   const options = { env: etcdEnvironment(undefined), timeout: VERSION_TIMEOUT_MS };
   const { stdout } = await promisify(execFile)(program, ['--version'], options).catch(
     (error: Error & { readonly killed?: boolean }) => {

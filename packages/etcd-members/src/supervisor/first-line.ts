@@ -8,7 +8,7 @@ const MAX_BYTES = 4_096;
  * Reads the first line from a socket, without the newline, and leaves the rest unread.
  * @throws an `Error` if the line is too long, the timeout expires or the socket closes
  */
-export function firstLine(socket: Socket, timeoutMs: number, clock: Clock): Promise<string> {
+export function readFirstLine(socket: Socket, timeoutMs: number, clock: Clock): Promise<string> {
   return new Promise((resolve, reject) => {
     let read = Buffer.alloc(0);
     const over = (finish: () => void): void => {

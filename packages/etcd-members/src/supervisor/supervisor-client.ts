@@ -62,7 +62,7 @@ export class SupervisorClient {
 
   /** Sends the settings if they have changed or the supervisor is new. @throws an `Error` if they cannot be used */
   async update(settings: TunnelSettings): Promise<void> {
-    const supervisor = await this.#connected();
+    const supervisor = await this.#ensureConnected();
     if (isDeepStrictEqual(settings, this.#settings)) return;
     await supervisor.call('settings', settings);
     this.#settings = settings;
@@ -76,17 +76,17 @@ export class SupervisorClient {
       await this.end();
       if (settings !== undefined) await this.update(settings);
     }
-    await (await this.#connected()).call('run', command, { timeoutMs: CHANGE_MS });
+    await (await this.#ensureConnected()).call('run', command, { timeoutMs: CHANGE_MS });
   }
 
   async halt(): Promise<void> {
-    await (await this.#connected()).call('halt', undefined, { timeoutMs: CHANGE_MS });
+    await (await this.#ensureConnected()).call('halt', undefined, { timeoutMs: CHANGE_MS });
   }
 
   /** Sends a request to the agent of another server. @throws an `Error` */
   async ask<T>(to: string, name: string, body?: unknown, { timeoutMs = 1_000 } = {}): Promise<T> {
     const question: OutboundRequest = { to, question: { name, body }, timeoutMs };
-    return (await this.#connected()).call<T>('ask', question, { timeoutMs: timeoutMs + 1_000 });
+    return (await this.#ensureConnected()).call<T>('ask', question, { timeoutMs: timeoutMs + 1_000 });
   }
 
   /** Leaves the supervisor and etcd running. */
@@ -96,12 +96,12 @@ export class SupervisorClient {
 
   /** Stops the supervisor and etcd. */
   async end(): Promise<void> {
-    const supervisor = await this.#connected();
+    const supervisor = await this.#ensureConnected();
     supervisor.notify('end');
     await supervisor.closed;
   }
 
-  async #connected(): Promise<JsonCalls> {
+  async #ensureConnected(): Promise<JsonCalls> {
     if (this.#supervisor?.isOpen === true) return this.#supervisor;
     this.#connecting ??= this.#connect().finally(() => (this.#connecting = undefined));
     return this.#connecting;
@@ -112,7 +112,7 @@ export class SupervisorClient {
     makePrivateFolder(this.#directory);
     let problem = '';
     for (let launches = 0; launches <= MAX_LAUNCHES; launches += 1) {
-      const socket = await connected(this.pathOf(SUPERVISOR_SOCKET));
+      const socket = await tryConnect(this.pathOf(SUPERVISOR_SOCKET));
       if (socket === undefined) {
         problem = await this.#launch();
         continue;
@@ -173,7 +173,7 @@ export class SupervisorClient {
   }
 }
 
-const connected = (path: string): Promise<Socket | undefined> =>
+const tryConnect = (path: string): Promise<Socket | undefined> =>
   new Promise((resolve) => {
     const socket = connect(path, () => resolve(socket));
     socket.on('error', () => resolve(undefined));

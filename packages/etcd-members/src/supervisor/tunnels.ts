@@ -8,7 +8,7 @@ import { connect, createServer } from 'node:net';
 import type { SecureContext, Server as TlsServer, TLSSocket } from 'node:tls';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
 import * as v from 'valibot';
-import { firstLine } from './first-line.js';
+import { readFirstLine } from './first-line.js';
 import { PendingHandshakes } from './pending-handshakes.js';
 import { pipeSockets } from './pipe-sockets.js';
 import type { Handle } from './json-calls.js';
@@ -130,8 +130,8 @@ export class Tunnels {
     );
     listener.maxConnections = MAX_CONNECTIONS;
     listener.on('connection', (raw: Socket) => this.#handshakes.add(raw));
-    listener.on('tlsClientError', (error, socket) => this.#handshakeFailed(error, socket));
-    await listening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
+    listener.on('tlsClientError', (error, socket) => this.#logHandshakeFailure(error, socket));
+    await startListening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
       throw new Error(
         `port ${port} of ${host} is in use, perhaps by the etcd member of an earlier data_dir, which exits five minutes after its agent`,
@@ -140,7 +140,7 @@ export class Tunnels {
     this.#listener = listener;
   }
 
-  #handshakeFailed(error: Error, socket: TLSSocket): void {
+  #logHandshakeFailure(error: Error, socket: TLSSocket): void {
     const fields = { error: error.message, from: socket.remoteAddress ?? '' };
     // Only the underlying socket counts the bytes of a handshake. A port check sends none.
     const { _parent: raw } = socket as { readonly _parent?: Socket | null };
@@ -157,7 +157,7 @@ export class Tunnels {
     try {
       const wrong = refusedCertificate(socket.getPeerCertificate(), settings);
       if (wrong !== undefined) throw wrong;
-      const hello = decodeJson(HELLO, await firstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
+      const hello = decodeJson(HELLO, await readFirstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
       const refusal = refused(hello, settings);
       const welcome: Welcome = refusal === undefined ? {} : { refusal };
       socket.write(jsonLine(welcome));
@@ -191,7 +191,7 @@ export class Tunnels {
       rmSync(name, { force: true });
       const server = createServer((socket) => void this.#tunnel(socket, id, channel));
       servers.push(server);
-      await listening(server, () => server.listen(name));
+      await startListening(server, () => server.listen(name));
     }
   }
 
@@ -226,7 +226,9 @@ export class Tunnels {
     try {
       const hello: Hello = { from: self, to: id, region, channel, cluster };
       socket.write(jsonLine(hello));
-      const { refusal } = decodeJson(WELCOME, await firstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
+      const { refusal } = decodeJson(WELCOME, await readFirstLine(socket, STEP_MS, clock), {
+        subject: 'the handshake',
+      });
       if (refusal !== undefined) throw new Error(refusal);
       return socket;
     } catch (error) {
@@ -249,7 +251,7 @@ function refused({ to, region, channel, cluster }: Hello, settings: TunnelSettin
   return cluster !== '' && cluster === settings.cluster ? undefined : 'this server belongs to another cluster';
 }
 
-function listening(server: Server, listen: () => void): Promise<void> {
+function startListening(server: Server, listen: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.once('listening', () => {

@@ -32,7 +32,7 @@ interface Settings {
 
 /** Servers of one region that know each other without gossip. */
 export class Region {
-  readonly folder = createTempDirectory();
+  readonly directory = createTempDirectory();
   readonly servers = new Map<string, Server>();
   readonly left = new Set<string>();
 
@@ -53,7 +53,7 @@ export class Region {
   /** Stops all agents. Their supervisors exit once their directories are gone. */
   async remove(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop()));
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 
   get leader(): Server | undefined {
@@ -71,7 +71,7 @@ export class Region {
   }
 
   /** Resolves when exactly these servers are the voters. */
-  async consistsOf(...ids: readonly string[]): Promise<void> {
+  async waitForVoters(...ids: readonly string[]): Promise<void> {
     await eventually(async () => {
       const peers = (await this.leader?.state.peers?.list()) ?? [];
       const voters = peers.filter(({ isVoter }) => isVoter).map(({ serverId }) => serverId);
@@ -84,7 +84,7 @@ export class Server {
   readonly id: string;
   readonly host = ownLoopbackHost();
   readonly logger = new RecordingLogger();
-  readonly folder: string;
+  readonly directory: string;
   /** Departures that only this server knows of. */
   readonly sawLeave = new Set<string>();
   readonly state: ServerState;
@@ -103,7 +103,7 @@ export class Server {
     }: Settings,
   ) {
     this.id = id;
-    this.folder = join(region.folder, id);
+    this.directory = join(region.directory, id);
     const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: this.logger, metrics: noMetrics };
     const known = ({ id: other, host }: Server): KnownServer => ({
       id: other,
@@ -113,8 +113,8 @@ export class Server {
     });
     this.state = createMemberState(
       {
-        folder: join(this.folder, 'etcd'),
-        singleFolder: join(this.folder, 'state'),
+        folder: join(this.directory, 'etcd'),
+        singleFolder: join(this.directory, 'state'),
         staysInEtcd,
         region: 'global',
         prefix: '/test',

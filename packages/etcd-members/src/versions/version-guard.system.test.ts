@@ -27,7 +27,7 @@ function install(version: string): void {
 }
 
 const hasStarted = (version: string): boolean => existsSync(join(searchPath, `started-${version}`));
-const fileOf = (server: Server, path: string): string => join(server.folder, 'etcd', path);
+const fileOf = (server: Server, path: string): string => join(server.directory, 'etcd', path);
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
 const notesOf = (server: Server): MemberRecord => readJson(fileOf(server, 'member.json')) as MemberRecord;
 const pidOf = (server: Server): number => (readJson(fileOf(server, 'etcd.pid')) as { pid: number }).pid;
@@ -54,7 +54,7 @@ suite('a server with another etcd', () => {
   beforeEach(async () => {
     region = new Region();
     real = await findEtcd('etcd', process.env['PATH'] ?? '');
-    searchPath = join(region.folder, 'bin');
+    searchPath = join(region.directory, 'bin');
     mkdirSync(searchPath);
     install(real.version);
     server = await region.start('a', settings());
@@ -95,7 +95,7 @@ suite('a server with another etcd', () => {
     await refuses(await region.start('b', settings()));
     expect(await server.state.peers?.list()).toEqual([{ serverId: 'a', isVoter: true }]);
     install(real.version);
-    await region.consistsOf('a', 'b');
+    await region.waitForVoters('a', 'b');
     expect(hasStarted(FUTURE)).toBe(false);
   });
 });

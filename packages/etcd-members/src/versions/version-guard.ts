@@ -69,12 +69,12 @@ export class VersionGuard {
     const from = record?.last ?? cluster;
     const isStep = from === undefined || !isSameMinor(program, from);
     const refusal = dataRefusal(program, { ...record, cluster });
-    this.#enforce(program, refusal ?? (isStep ? peerRefusal(program, await this.#members(others)) : undefined));
+    this.#enforce(program, refusal ?? (isStep ? peerRefusal(program, await this.#listMembers(others)) : undefined));
   }
 
   /** Checks a version for a member that joins a running cluster. @throws VersionRefused */
   async checkJoin(program: string, others: readonly Peer[]): Promise<void> {
-    const members = await this.#members(others);
+    const members = await this.#listMembers(others);
     if (members.length === 0) throw new Error('no etcd member has reported its version');
     this.#enforce(program, joinRefusal(program, members));
   }
@@ -87,7 +87,7 @@ export class VersionGuard {
     this.#enforce(program, peerRefusal(program, peers));
   }
 
-  async #members(others: readonly Peer[]): Promise<readonly PeerVersion[]> {
+  async #listMembers(others: readonly Peer[]): Promise<readonly PeerVersion[]> {
     const peers = await Promise.all(
       others.map(async ({ id, name }) => {
         const version = (await this.#deps.runningVersion(id)) ?? this.#peers.get(id);

@@ -16,7 +16,7 @@ interface Issue {
 const MIN_UNQUOTED_LENGTH = 8;
 
 /** @throws an error that names each invalid key and its problem, but no value */
-export async function checkedConfig<Output>(schema: ConfigSchema<Output>, config: unknown): Promise<Output> {
+export async function validateConfig<Output>(schema: ConfigSchema<Output>, config: unknown): Promise<Output> {
   const result = await schema['~standard'].validate(config);
   if (result.issues === undefined) return result.value;
   throw new Error(result.issues.map((issue) => describe(issue, config)).join('; '));

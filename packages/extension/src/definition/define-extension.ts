@@ -1,6 +1,6 @@
 import { silentLogger } from '@steppe/runtime';
 import type { ConfigSchema } from './config-schema.js';
-import { checkedConfig } from './config-schema.js';
+import { validateConfig } from './config-schema.js';
 import type { Extension, ExtensionContext } from './extension.js';
 
 /** Tests may leave out the logger and the signal. */
@@ -25,6 +25,6 @@ export function defineExtension<Config = Readonly<Record<string, unknown>>>({
   return (call) => {
     const context = { logger: silentLogger, signal: new AbortController().signal, ...call };
     if (schema === undefined) return setup(context as ExtensionContext<Config>);
-    return checkedConfig(schema, call.config).then((config) => setup({ ...context, config }));
+    return validateConfig(schema, call.config).then((config) => setup({ ...context, config }));
   };
 }

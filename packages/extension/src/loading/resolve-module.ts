@@ -22,7 +22,7 @@ export function resolveModule({ module, directory = '.' }: Pick<ExtensionSource,
   const path = module.startsWith('file:') ? fileURLToPath(module) : resolve(directory, module);
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return { module: realpathSync(path) };
   if (isAbsolute(module) || /^(\.\.?([\\/]|$)|file:)/.test(module)) {
-    if (existsSync(join(path, 'package.json'))) return inPackage(path, '.');
+    if (existsSync(join(path, 'package.json'))) return resolveInPackage(path, '.');
     throw new Error(existsSync(path) ? `${path} is neither a file nor a package` : `${path} does not exist`);
   }
   const [, name = module, subpath = ''] = PACKAGE_SPECIFIER.exec(module) ?? [];
@@ -31,7 +31,7 @@ export function resolveModule({ module, directory = '.' }: Pick<ExtensionSource,
     .flatMap(ancestorsOf)
     .map((ancestor) => join(ancestor, 'node_modules', name))
     .find((candidate) => existsSync(join(candidate, 'package.json')));
-  if (found !== undefined) return inPackage(found, `.${subpath}`);
+  if (found !== undefined) return resolveInPackage(found, `.${subpath}`);
   throw new Error(
     `there is no file ${path}, and no package "${name}" in node_modules of ${resolve(directory)}, its parents or the program`,
   );
@@ -42,7 +42,7 @@ const ancestorsOf = (path: string): readonly string[] =>
 
 const MANIFEST = v.looseObject({ name: lenient.optional(v.string()), version: lenient.optional(v.string()) });
 
-function inPackage(directory: string, subpath: string): Resolved {
+function resolveInPackage(directory: string, subpath: string): Resolved {
   const manifestFile = join(directory, 'package.json');
   try {
     const manifest = decodeJson(MANIFEST, readFileSync(manifestFile, 'utf8'), { subject: 'package.json' });

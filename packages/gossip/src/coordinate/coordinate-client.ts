@@ -44,7 +44,7 @@ export class CoordinateClient {
   update(name: string, peer: Coordinate, rttMs: number): ObservationOutcome {
     if (!isPlausible(peer)) return 'implausible coordinate';
     if (!(rttMs >= 0 && rttMs <= RTT_MAX_MS)) return 'implausible rtt';
-    const rtt = this.#filtered(name, rttMs) / 1000;
+    const rtt = this.#filterRtt(name, rttMs) / 1000;
     const moved = observe(this.#own, peer, rtt, this.#random);
     this.#offsets[this.#offsetIndex] = rtt - rawDistance(moved, peer);
     this.#offsetIndex = (this.#offsetIndex + 1) % ADJUSTMENT_SAMPLES;
@@ -67,7 +67,7 @@ export class CoordinateClient {
   }
 
   /** The upper median of recent round trips, so that one slow answer has no effect. */
-  #filtered(name: string, rttMs: number): number {
+  #filterRtt(name: string, rttMs: number): number {
     const samples = [...(this.#latencies.get(name) ?? []), rttMs].slice(-LATENCY_SAMPLES);
     this.#latencies.set(name, samples);
     return samples.toSorted((a, b) => a - b)[Math.floor(samples.length / 2)] as number;

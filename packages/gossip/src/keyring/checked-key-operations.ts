@@ -17,19 +17,19 @@ export class CheckedKeyOperations implements KeyOperations {
   }
 
   async list(): Promise<KeyringReply> {
-    return this.#checked('list', await this.#deps.queries.list());
+    return this.#checkReply('list', await this.#deps.queries.list());
   }
 
   async install(key: Secret): Promise<KeyringReply> {
-    return this.#checked('install', await this.#deps.queries.install(key));
+    return this.#checkReply('install', await this.#deps.queries.install(key));
   }
 
   async use(key: Secret): Promise<KeyringReply> {
-    return this.#checked('use', await this.#deps.queries.use(key));
+    return this.#checkReply('use', await this.#deps.queries.use(key));
   }
 
   async remove(key: Secret): Promise<KeyringReply> {
-    return this.#checked('remove', await this.#deps.queries.remove(key));
+    return this.#checkReply('remove', await this.#deps.queries.remove(key));
   }
 
   async rotate(key: Secret): Promise<KeyringReply> {
@@ -38,7 +38,7 @@ export class CheckedKeyOperations implements KeyOperations {
   }
 
   /** Nomad does not tell the caller why a member failed. Steppe at least logs the reason. */
-  #checked(operation: string, reply: PoolKeyReply): KeyringReply {
+  #checkReply(operation: string, reply: PoolKeyReply): KeyringReply {
     const { failure, keys, primaryKeys, messages, numNodes } = reply;
     if (failure === undefined) return { keys, primaryKeys, messages, numNodes };
     for (const [member, message] of messages) {

@@ -3,7 +3,7 @@ import { BroadcastQueue, retransmitLimit } from './broadcast-queue.js';
 
 const message = (fill: number, length: number) => new Uint8Array(length).fill(fill);
 const firstBytes = (taken: readonly Uint8Array[]) => taken.map((bytes) => bytes[0]);
-const queueOf = (maxDepth = 100, retransmitMult = 4) =>
+const createQueue = (maxDepth = 100, retransmitMult = 4) =>
   new BroadcastQueue({ retransmitMult, maxDepth: () => maxDepth });
 const ALL = { overheadBytes: 2, limitBytes: 1_400 };
 
@@ -19,7 +19,7 @@ test.each([
 
 describe('taking broadcasts', () => {
   test('prefers the least often sent, then the largest that fits, then the newest', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     queue.enqueue({ bytes: message(1, 10) });
     expect(firstBytes(queue.take(ALL, 1))).toEqual([1]);
     queue.enqueue({ bytes: message(2, 20) });
@@ -30,7 +30,7 @@ describe('taking broadcasts', () => {
   });
 
   test('skips a message that does not fit into the remaining space', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     queue.enqueue({ bytes: message(1, 2_000) });
     queue.enqueue({ bytes: message(2, 5) });
     expect(firstBytes(queue.take(ALL, 1))).toEqual([2]);
@@ -38,7 +38,7 @@ describe('taking broadcasts', () => {
   });
 
   test('counts the overhead of every message, to the last byte', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     for (const fill of [1, 2, 3]) queue.enqueue({ bytes: message(fill, 8) });
     expect(queue.take({ overheadBytes: 2, limitBytes: 20 }, 1)).toHaveLength(2);
     expect(queue.take({ overheadBytes: 2, limitBytes: 19 }, 1)).toHaveLength(1);
@@ -46,7 +46,7 @@ describe('taking broadcasts', () => {
   });
 
   test('returns no more messages than requested, and none twice', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     for (const fill of [1, 2, 3]) queue.enqueue({ bytes: message(fill, 8) });
     expect(firstBytes(queue.take({ ...ALL, limitMessages: 2 }, 1))).toEqual([3, 2]);
     expect(firstBytes(queue.take(ALL, 1))).toEqual([1, 3, 2]);
@@ -55,7 +55,7 @@ describe('taking broadcasts', () => {
 
 describe('removing broadcasts', () => {
   test('removes a message after the number of transmissions for the current pool size', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     const outcomes: string[] = [];
     queue.enqueue({ bytes: message(1, 8), onDone: (outcome) => outcomes.push(outcome) });
     for (let i = 0; i < 3; i += 1) queue.take(ALL, 9);
@@ -66,7 +66,7 @@ describe('removing broadcasts', () => {
   });
 
   test('replaces an older message with the same key, and none if there is no key', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     const outcomes: string[] = [];
     queue.enqueue({ bytes: message(1, 8), key: 'a', onDone: (outcome) => outcomes.push(outcome) });
     queue.take(ALL, 9);
@@ -77,7 +77,7 @@ describe('removing broadcasts', () => {
   });
 
   test('a full queue immediately drops the most often sent message', () => {
-    const queue = queueOf(2);
+    const queue = createQueue(2);
     const outcomes: string[] = [];
     const enqueue = (fill: number) =>
       queue.enqueue({ bytes: message(fill, 8), onDone: (outcome) => outcomes.push(`${fill} ${outcome}`) });
@@ -92,7 +92,7 @@ describe('removing broadcasts', () => {
   });
 
   test('keeps a broadcast that is enqueued from within `onDone`', () => {
-    const queue = queueOf();
+    const queue = createQueue();
     const next = { bytes: message(2, 8), key: 'a' };
     queue.enqueue({ bytes: message(1, 8), key: 'a', onDone: () => queue.enqueue(next) });
     for (let i = 0; i < 4; i += 1) queue.take(ALL, 9);

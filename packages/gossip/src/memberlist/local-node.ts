@@ -80,7 +80,7 @@ export class LocalNode {
   }
 
   /** Handles a claim that this node is alive. It only needs an answer if it differs from the actual data. */
-  heardAlive(message: AliveMessage & { readonly versions: NodeVersions }): void {
+  handleAlive(message: AliveMessage & { readonly versions: NodeVersions }): void {
     const { incarnation, meta, versions } = this.node;
     if (this.#leaving || message.incarnation < incarnation) return;
     const same = sameBytes(message.meta, meta) && sameVersions(message.versions, versions);
@@ -89,7 +89,7 @@ export class LocalNode {
   }
 
   /** Handles a claim that this node is suspect or dead. */
-  heardAccusation(message: SuspectMessage | DeadMessage): void {
+  handleAccusation(message: SuspectMessage | DeadMessage): void {
     if (this.#leaving || message.incarnation < this.node.incarnation) return;
     this.#context.logger.warn('refuting a claim about this node', {
       claim: message.type,

@@ -206,9 +206,9 @@ export class Memberlist {
     this.#state = 'running';
     const { probeIntervalMs, gossipIntervalMs } = this.#options;
     const started = pool.length > 0 ? 'long ago' : 'now';
-    this.#every('probe', probeIntervalMs, started, () => this.#running?.prober.tick());
+    this.#runEvery('probe', probeIntervalMs, started, () => this.#running?.prober.tick());
     const gossiper = new Gossiper(this.#options, { ...this.#shared(), local: this.#running.local });
-    this.#every('gossip', gossipIntervalMs, started, () => gossiper.tick());
+    this.#runEvery('gossip', gossipIntervalMs, started, () => gossiper.tick());
     this.#running.exchange.start(this.#random.next());
   }
 
@@ -418,7 +418,7 @@ export class Memberlist {
    * Runs an action periodically. The first run comes after a random part of the interval plus a full one, so that
    * members do not run in lockstep. A node that started long ago begins at a random point of the interval.
    */
-  #every(key: 'probe' | 'gossip', ms: number, started: 'now' | 'long ago', action: () => void): void {
+  #runEvery(key: 'probe' | 'gossip', ms: number, started: 'now' | 'long ago', action: () => void): void {
     const startTicker = (): void => {
       this.#timers.set(key, this.#clock.setTicker(ms, action));
       if (started === 'long ago') action();

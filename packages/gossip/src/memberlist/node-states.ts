@@ -128,11 +128,11 @@ export class NodeStates {
       return;
     }
     if (!sameAddress && !this.#mayMove(record.node)) {
-      this.#conflict(record.node, claim);
+      this.#handleConflict(record.node, claim);
       return;
     }
     if (isLocal) {
-      this.#local.heardAlive(claim);
+      this.#local.handleAlive(claim);
       return;
     }
     const { node } = record;
@@ -150,7 +150,7 @@ export class NodeStates {
     const record = this.#context.table.get(message.node);
     if (record === undefined || message.incarnation < record.node.incarnation) return;
     if (message.node === this.#local.node.name) {
-      this.#local.heardAccusation(message);
+      this.#local.handleAccusation(message);
       return;
     }
     if (record.suspicion !== undefined) {
@@ -176,7 +176,7 @@ export class NodeStates {
     const record = this.#context.table.get(message.node);
     if (record === undefined || message.incarnation < record.node.incarnation) return;
     if (message.node === this.#local.node.name) {
-      this.#local.heardAccusation(message);
+      this.#local.handleAccusation(message);
       return;
     }
     if (record.node.state === 'dead' || record.node.state === 'left') return;
@@ -297,7 +297,7 @@ export class NodeStates {
     return this.#context.clock.monotonic() - stateSinceMs >= deadNodeReclaimMs;
   }
 
-  #conflict(existing: GossipNode, claim: Claim): void {
+  #handleConflict(existing: GossipNode, claim: Claim): void {
     const host = hostOf(claim.address);
     if (host === undefined) return;
     this.#context.metrics.incrCounter(GOSSIP_METRICS.conflicts);

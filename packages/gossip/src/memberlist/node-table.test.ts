@@ -63,7 +63,7 @@ describe('the probe order', () => {
     const names = ['a', 'b', 'c', 'd', 'e'];
     const table = tableOf([...names.map((name) => node(name)), node('dead', 'dead')]);
     let wraps = 0;
-    const round = () => names.map(() => table.nextToProbe(isAlive, () => (wraps += 1))?.node.name).sort(byText);
+    const round = () => names.map(() => table.takeNextToProbe(isAlive, () => (wraps += 1))?.node.name).sort(byText);
     expect(round()).toEqual(names);
     const before = wraps;
     expect(round()).toEqual(names);
@@ -72,14 +72,14 @@ describe('the probe order', () => {
 
   test('stops after one pass without a candidate', () => {
     const table = tableOf([node('a', 'left'), node('b', 'dead')]);
-    expect(table.nextToProbe(isAlive, () => undefined)).toBeUndefined();
-    expect(tableOf([]).nextToProbe(any, () => undefined)).toBeUndefined();
+    expect(table.takeNextToProbe(isAlive, () => undefined)).toBeUndefined();
+    expect(tableOf([]).takeNextToProbe(any, () => undefined)).toBeUndefined();
   });
 
   test('continues after a purge at its end', () => {
     const table = tableOf([node('a'), node('b', 'dead'), node('c', 'dead')]);
     const purge = () => table.remove(({ state }) => state === 'dead');
-    for (let i = 0; i < 5; i += 1) expect(table.nextToProbe(isAlive, purge)?.node.name).toBe('a');
+    for (let i = 0; i < 5; i += 1) expect(table.takeNextToProbe(isAlive, purge)?.node.name).toBe('a');
     expect(table.size).toBe(1);
   });
 
@@ -90,7 +90,7 @@ describe('the probe order', () => {
         ['a', 'b', 'c', 'new'].map((name) => node(name)),
         seed,
       );
-      const order = [0, 1, 2, 3].map(() => table.nextToProbe(any, () => undefined)?.node.name);
+      const order = [0, 1, 2, 3].map(() => table.takeNextToProbe(any, () => undefined)?.node.name);
       places.add(order.indexOf('new'));
     }
     expect([...places].sort((a, b) => a - b)).toEqual([0, 1, 2, 3]);

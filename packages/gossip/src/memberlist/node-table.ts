@@ -118,7 +118,7 @@ export class NodeTable {
    * Returns the next node in the probe order that matches `test`. At the end of the order, calls `onWrap` and shuffles.
    * @returns `undefined` after a full pass without a match
    */
-  nextToProbe(test: (node: GossipNode) => boolean, onWrap: () => void): NodeRecord | undefined {
+  takeNextToProbe(test: (node: GossipNode) => boolean, onWrap: () => void): NodeRecord | undefined {
     for (let checked = 0; checked < this.#probeOrder.length; ) {
       if (this.#nextProbe >= this.#probeOrder.length) {
         onWrap();

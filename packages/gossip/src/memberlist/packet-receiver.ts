@@ -61,7 +61,7 @@ export class PacketReceiver {
         responder.ping(message, from);
         break;
       case 'indirect-ping':
-        responder.indirectPing(message, from);
+        responder.handleIndirectPing(message, from);
         break;
       case 'ack':
         acks.acked(message.seqNo, message.payload);

@@ -63,7 +63,7 @@ export class PingResponder {
   }
 
   /** Pings the target with a new sequence number. Passes its ack on, or sends a nack after the probe timeout. */
-  indirectPing({ seqNo, target, port, node, nack, source }: IndirectPingMessage, from: GossipAddress): void {
+  handleIndirectPing({ seqNo, target, port, node, nack, source }: IndirectPingMessage, from: GossipAddress): void {
     const { acks, clock, local, metrics, packets, table } = this.#deps;
     const host = hostOf(target);
     const to = { host: host ?? '', port: port === 0 ? this.#options.boundPort : port };

@@ -75,7 +75,7 @@ export class Prober {
   tick(): void {
     if (this.#current !== undefined) return;
     const { table, local } = this.#deps;
-    const record = table.nextToProbe(
+    const record = table.takeNextToProbe(
       ({ name, state }) => name !== local.node.name && (state === 'alive' || state === 'suspect'),
       () => this.#purge(),
     );
@@ -101,7 +101,7 @@ export class Prober {
     const deadlineMs = awareness.scale(this.#options.probeIntervalMs);
     if (awareness.score > 0) metrics.incrCounter(GOSSIP_METRICS.degradedProbe);
     const seqNo = acks.expect({
-      onAck: (payload) => this.#acked(probe, payload),
+      onAck: (payload) => this.#handleAcked(probe, payload),
       onNack: () => (probe.nacks += 1),
     });
     const probe: Probe = {
@@ -135,7 +135,7 @@ export class Prober {
     probe.timer.cancel();
     const { clock, packets, table, local, pingOverStream } = this.#deps;
     const leftMs = Math.max(0, probe.deadlineMs - (clock.monotonic() - probe.startedMs));
-    probe.timer = clock.setTimer(leftMs, () => this.#expired(probe));
+    probe.timer = clock.setTimer(leftMs, () => this.#handleExpired(probe));
     const { name, address, port, versions } = probe.node;
     const helpers = table.pick(
       this.#options.indirectChecks,
@@ -153,7 +153,7 @@ export class Prober {
     });
   }
 
-  #acked(probe: Probe, payload: Uint8Array): void {
+  #handleAcked(probe: Probe, payload: Uint8Array): void {
     const { awareness, clock, delegate, metrics } = this.#deps;
     this.#finish(probe);
     awareness.adjust(-1);
@@ -163,7 +163,7 @@ export class Prober {
     if (!probe.indirect) delegate.tell('onPingCompleted', probe.node, rttMs, payload);
   }
 
-  #expired(probe: Probe): void {
+  #handleExpired(probe: Probe): void {
     const { awareness, logger, metrics, suspect, local } = this.#deps;
     this.#finish(probe);
     metrics.addSample(GOSSIP_METRICS.probe, probe.deadlineMs);

@@ -118,13 +118,13 @@ export class GossipPool implements Membership, Startable {
         if (event.type === 'member-reap' && member.status === 'left') this.#pruned.set(member.name, member);
         else this.#pruned.delete(member.name);
       }
-      this.#changed();
+      this.#notifyListeners();
     });
     await serf.start();
     this.#serf = serf;
     this.#keyOperations = new CheckedKeyOperations({ queries: serf.keyQueries, logger });
     this.#lag.start();
-    this.#changed();
+    this.#notifyListeners();
   }
 
   async stop(): Promise<void> {
@@ -188,7 +188,7 @@ export class GossipPool implements Membership, Startable {
     return () => this.#listeners.delete(listener);
   }
 
-  #changed(): void {
+  #notifyListeners(): void {
     for (const listener of this.#listeners) listener();
   }
 

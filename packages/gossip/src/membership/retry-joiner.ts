@@ -98,7 +98,7 @@ export class RetryJoiner implements Startable {
       errors: outcome.errors.join('; '),
       retry_ms: Math.round(waitMs),
     });
-    this.#after(waitMs, () => void this.#attempt(attempt + 1));
+    this.#runAfter(waitMs, () => void this.#attempt(attempt + 1));
   }
 
   /** Keeps trying after reaching only this agent, which may be the first of its pool. That is no reason to give up. */
@@ -108,7 +108,7 @@ export class RetryJoiner implements Startable {
       errors: errors.join('; '),
       retry_ms: Math.round(waitMs),
     });
-    this.#after(waitMs, () => void this.#attempt(attempt + 1));
+    this.#runAfter(waitMs, () => void this.#attempt(attempt + 1));
   }
 
   /** Whether a join has reached more than this agent itself, whose own address is usually in the list. */
@@ -122,7 +122,7 @@ export class RetryJoiner implements Startable {
 
   /** From now on, retries all addresses without a limit whenever this agent is alone. */
   #watchForIsolation(): void {
-    this.#after(ISOLATION_CHECK_MS, () => void this.#rejoinIfIsolated());
+    this.#runAfter(ISOLATION_CHECK_MS, () => void this.#rejoinIfIsolated());
   }
 
   async #rejoinIfIsolated(): Promise<void> {
@@ -133,7 +133,7 @@ export class RetryJoiner implements Startable {
     if (!this.#stopped.signal.aborted) this.#watchForIsolation();
   }
 
-  #after(ms: number, run: () => void): void {
+  #runAfter(ms: number, run: () => void): void {
     this.#timer = this.#deps.clock.setTimer(ms, run);
   }
 }

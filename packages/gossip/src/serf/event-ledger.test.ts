@@ -8,7 +8,7 @@ function newLedger() {
 
 test('each lost event counts once, however often it shows up', () => {
   const { ledger, missed } = newLedger();
-  ledger.delivered({ lTime: 1, hash: 10 });
+  ledger.markDelivered({ lTime: 1, hash: 10 });
   ledger.expireBefore(3);
   expect(missed).toEqual([1]);
   const ofPeer = [
@@ -23,7 +23,7 @@ test('each lost event counts once, however often it shows up', () => {
 
 test('a jump of the clock takes no time', () => {
   const { ledger, missed } = newLedger();
-  ledger.delivered({ lTime: 1, hash: 1 });
+  ledger.markDelivered({ lTime: 1, hash: 1 });
   ledger.expireBefore(2 ** 40);
   expect(missed).toEqual([2 ** 40 - 2]);
 });
@@ -32,7 +32,7 @@ test('old events are forgotten, and are not mistaken for lost ones', () => {
   const { ledger, missed } = newLedger();
   for (let lTime = 1; lTime <= 2 * LEDGER_EVENTS; lTime += 1) {
     ledger.expireBefore(lTime - 512);
-    ledger.delivered({ lTime, hash: lTime });
+    ledger.markDelivered({ lTime, hash: lTime });
   }
   expect(ledger.fingerprints().length).toBeLessThan(LEDGER_EVENTS + 1_024);
   ledger.compare([{ lTime: 1, hash: 1 }]);

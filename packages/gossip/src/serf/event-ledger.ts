@@ -46,12 +46,12 @@ export class EventLedger {
     if (missed > 0) this.#deps.onMissed(missed);
   }
 
-  delivered({ lTime, hash }: EventFingerprint): void {
+  markDelivered({ lTime, hash }: EventFingerprint): void {
     this.#add(lTime, hash);
   }
 
   /** Notes an event that the pool has had and that cannot be delivered now. It is a loss unless it is known. */
-  undeliverable({ lTime, hash }: EventFingerprint): void {
+  markUndeliverable({ lTime, hash }: EventFingerprint): void {
     if (lTime < this.#minimum || lTime < this.#oldest) return;
     const known = this.#hashes.get(lTime);
     if (known?.includes(hash) === true) return;
@@ -77,7 +77,7 @@ export class EventLedger {
   compare(fingerprints: readonly EventFingerprint[]): void {
     // An honest peer sends fewer, and more would block the event loop.
     for (const each of fingerprints.slice(0, 2 * LEDGER_EVENTS)) {
-      if (each.lTime < this.#expiredBefore) this.undeliverable(each);
+      if (each.lTime < this.#expiredBefore) this.markUndeliverable(each);
     }
   }
 

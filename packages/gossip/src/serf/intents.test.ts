@@ -45,8 +45,8 @@ describe('Intents', () => {
         metrics: noMetrics,
       },
     );
-    table.nodeJoined(memberOf('self'));
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('self'));
+    table.handleNodeJoined(memberOf('m'));
   });
 
   test('forwards a new intent byte for byte, and a known one not at all', () => {

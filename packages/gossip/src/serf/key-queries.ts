@@ -146,7 +146,7 @@ export class KeyQueries {
 
   async #ask(name: string, key: Uint8Array, { relayFactor = 0 }: KeyOperationOptions): Promise<Answers> {
     // Differs from serf, which sends the query anyway and so reveals the key to eavesdroppers.
-    if (this.#deps.keyring === undefined) return this.#refused();
+    if (this.#deps.keyring === undefined) return this.#refuse();
     const query = this.#deps.ask(name, encodeKeyRequest(key), { relayFactor });
     const { responses } = await query.done;
     const byMember = new Map<string, KeyResponse>();
@@ -173,7 +173,7 @@ export class KeyQueries {
     return { byMember, reply: { keys, primaryKeys, messages, ...counts, ...failureOf(counts) } };
   }
 
-  #refused(): Answers {
+  #refuse(): Answers {
     const numNodes = this.#deps.members().filter(({ status }) => status === 'alive' || status === 'leaving').length;
     const none = new Map<string, never>();
     const counts = { numNodes, numResponses: numNodes, numErrors: numNodes };

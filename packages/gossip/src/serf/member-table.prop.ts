@@ -24,7 +24,7 @@ function apply(table: MemberTable, [what, lTime]: Step): boolean {
     case 'left elsewhere':
       return table.leftElsewhere('m', lTime).isNew;
     case 'node joined':
-      table.nodeJoined(memberOf('m'));
+      table.handleNodeJoined(memberOf('m'));
       return false;
     case 'node left':
       table.nodeLeft('m');
@@ -72,8 +72,8 @@ test('members that received the same node and the same intents with different ti
   fc.assert(
     fc.property(intents, fc.infiniteStream(fc.nat()), (steps, order) => {
       const [straight, shuffled] = [newTable(), newTable()];
-      straight.nodeJoined(memberOf('m'));
-      shuffled.nodeJoined(memberOf('m'));
+      straight.handleNodeJoined(memberOf('m'));
+      shuffled.handleNodeJoined(memberOf('m'));
       const left = [...steps];
       for (const next of steps) apply(straight, next);
       while (left.length > 0) {

@@ -15,14 +15,14 @@ function tableWith(status: MemberStatus): MemberTable {
   const table = newTable();
   if (status === 'none') return table;
   table.joinIntent('m', status === 'leaving' || status === 'left' ? 9 : 10);
-  table.nodeJoined(memberOf('m'));
+  table.handleNodeJoined(memberOf('m'));
   if (status === 'leaving' || status === 'left') table.leaveIntent('m', 10);
   if (status === 'failed' || status === 'left') table.nodeLeft('m');
   return table;
 }
 
 const STEPS = {
-  'node joined': (table: MemberTable) => ({ isNew: undefined, event: table.nodeJoined(memberOf('m')).event }),
+  'node joined': (table: MemberTable) => ({ isNew: undefined, event: table.handleNodeJoined(memberOf('m')).event }),
   'node left': (table: MemberTable) => ({ isNew: undefined, event: table.nodeLeft('m') }),
   'node updated': (table: MemberTable) => ({
     isNew: undefined,
@@ -80,7 +80,7 @@ describe('MemberTable', () => {
     const table = newTable();
     expect(table.joinIntent('m', 7).isNew).toBe(true);
     expect(table.joinIntent('m', 7).isNew).toBe(false);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     expect(table.get('m')).toMatchObject({ statusTime: 7, member: { status: 'alive' } });
   });
 
@@ -89,7 +89,7 @@ describe('MemberTable', () => {
     table.joinIntent('m', 7);
     table.leaveIntent('m', 8);
     expect(table.joinIntent('m', 6).isNew).toBe(false);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     expect(table.get('m')).toMatchObject({ statusTime: 8, member: { status: 'leaving' } });
   });
 
@@ -98,7 +98,7 @@ describe('MemberTable', () => {
     const table = newTable(clock);
     table.leaveIntent('m', 8);
     await clock.advance(5 * MINUTE_MS);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     expect(table.get('m')).toMatchObject({ statusTime: 0, member: { status: 'alive' } });
   });
 
@@ -107,7 +107,7 @@ describe('MemberTable', () => {
     expect(table.erase('m')?.type).toBe('member-reap');
     expect(table.members()).toEqual([]);
     expect(table.leaveIntent('m', 10).isNew).toBe(false);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     expect(table.leaveIntent('m', 10).isNew).toBe(false);
     expect(table.get('m')?.member.status).toBe('alive');
     expect(table.leaveIntent('m', 11).isNew).toBe(true);
@@ -138,7 +138,7 @@ describe('MemberTable', () => {
   test("a peer's report that a member left expires after five minutes", async () => {
     const clock = new SimClock();
     const table = newTable(clock);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     table.leftElsewhere('m', 11);
     await clock.advance(5 * MINUTE_MS);
     expect(table.nodeLeft('m')?.type).toBe('member-failed');
@@ -160,7 +160,7 @@ describe('MemberTable', () => {
   test("ignores a peer's report that an unknown member left", () => {
     const table = newTable();
     table.leftElsewhere('m', 12);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     expect(table.get('m')).toMatchObject({ statusTime: 0, member: { status: 'alive' } });
   });
 
@@ -180,9 +180,9 @@ describe('MemberTable', () => {
   test('reports how long a returning member had been failed', async () => {
     const clock = new SimClock();
     const table = newTable(clock);
-    table.nodeJoined(memberOf('m'));
+    table.handleNodeJoined(memberOf('m'));
     table.nodeLeft('m');
     await clock.advance(1500);
-    expect(table.nodeJoined(memberOf('m')).failedForMs).toBe(1500);
+    expect(table.handleNodeJoined(memberOf('m')).failedForMs).toBe(1500);
   });
 });

@@ -117,7 +117,7 @@ export class MemberTable {
    * Handles a node that was absent, dead or left and that the failure detector now sees. Ignores the status of
    * `member`.
    */
-  nodeJoined(member: Member): NodeJoinOutcome {
+  handleNodeJoined(member: Member): NodeJoinOutcome {
     const now = this.#clock.monotonic();
     const record = this.#records.get(member.name);
     if (record !== undefined) {

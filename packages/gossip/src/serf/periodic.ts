@@ -14,7 +14,7 @@ export class Periodic {
     this.#random = random;
   }
 
-  every(ms: number, action: () => void, { started = 'now' }: { readonly started?: 'now' | 'long ago' } = {}): void {
+  runEvery(ms: number, action: () => void, { started = 'now' }: { readonly started?: 'now' | 'long ago' } = {}): void {
     const start = this.#clock.setTimer(this.#random.next() * ms, () => {
       this.#timers.delete(start);
       this.#timers.add(this.#clock.setTicker(ms, action));

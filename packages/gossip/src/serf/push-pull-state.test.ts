@@ -63,7 +63,7 @@ describe('PushPullState', () => {
   });
 
   test("sends the clocks, the members' status times, the members that left, and recent events", () => {
-    for (const name of ['a', 'b', 'c']) ours.table.nodeJoined(memberOf(name));
+    for (const name of ['a', 'b', 'c']) ours.table.handleNodeJoined(memberOf(name));
     ours.table.leaveIntent('b', 4);
     ours.table.nodeLeft('b');
     ours.table.leaveIntent('c', 5);
@@ -84,7 +84,7 @@ describe('PushPullState', () => {
 
   test('omits a leaving member, so that its intent to leave is new to every peer', () => {
     const peer = newState();
-    for (const { table } of [ours, peer]) table.nodeJoined(memberOf('a'));
+    for (const { table } of [ours, peer]) table.handleNodeJoined(memberOf('a'));
     ours.table.joinIntent('a', 4);
     ours.table.leaveIntent('a', 5);
     peer.state.merge(ours.state.local(), { join: false });
@@ -98,7 +98,7 @@ describe('PushPullState', () => {
   });
 
   test('marks failed members as left if they left elsewhere, updates the times of others, and forwards nothing', () => {
-    for (const name of ['gone', 'here']) ours.table.nodeJoined(memberOf(name));
+    for (const name of ['gone', 'here']) ours.table.handleNodeJoined(memberOf(name));
     ours.table.nodeLeft('gone');
     const statusLTimes = new Map([
       ['gone', 5],
@@ -115,12 +115,12 @@ describe('PushPullState', () => {
     [true, []],
     [false, ['deploy']],
   ])('while old events are ignored, an exchange with join = %s delivers %j', async (join, expected) => {
-    await ours.state.ignoringOldEvents(async () => ours.state.merge(peerState({ events: EVENTS }), { join }));
+    await ours.state.runIgnoringOldEvents(async () => ours.state.merge(peerState({ events: EVENTS }), { join }));
     expect(ours.heard).toEqual(expected);
   });
 
   test('delivers old events again after that join', async () => {
-    await expect(ours.state.ignoringOldEvents(() => Promise.reject(new Error('nobody')))).rejects.toThrow('nobody');
+    await expect(ours.state.runIgnoringOldEvents(() => Promise.reject(new Error('nobody')))).rejects.toThrow('nobody');
     ours.state.merge(peerState({ events: EVENTS }), { join: true });
     expect(ours.heard).toEqual(['deploy']);
   });
@@ -131,7 +131,7 @@ describe('PushPullState', () => {
     ['a member clock too far ahead', peerState({ lTime: 2 ** 40 })],
     ['an event clock too far ahead', peerState({ eventLTime: 2 ** 40 })],
   ])('refuses %s', (_what, bytes) => {
-    ours.table.nodeJoined(memberOf('a'));
+    ours.table.handleNodeJoined(memberOf('a'));
     ours.state.merge(bytes, { join: true });
     expect(ours.logger.messages('warn')).toEqual(['refusing the state of a peer']);
     expect(ours.table.get('a')?.statusTime).toBe(0);

@@ -34,7 +34,7 @@ export class PushPullState {
   }
 
   /** Runs a join during which events that the pool had before are ignored. */
-  async ignoringOldEvents<T>(join: () => Promise<T>): Promise<T> {
+  async runIgnoringOldEvents<T>(join: () => Promise<T>): Promise<T> {
     this.#ignoringOld += 1;
     try {
       return await join();

@@ -9,7 +9,7 @@ import { memberOf } from './testing/member-of.js';
 /** Contains `alive1`, `alive2`, `failed` and `left`, with the statuses that their names suggest. */
 function newTable(clock: SimClock): MemberTable {
   const table = new MemberTable({ recentIntentMs: 1000, tombstoneMs: 1000 }, { clock });
-  for (const name of ['alive1', 'alive2', 'failed', 'left']) table.nodeJoined(memberOf(name));
+  for (const name of ['alive1', 'alive2', 'failed', 'left']) table.handleNodeJoined(memberOf(name));
   table.leaveIntent('left', 1);
   table.nodeLeft('left');
   table.nodeLeft('failed');
@@ -70,7 +70,7 @@ describe('Reconnector', () => {
     const tick = (): void => reconnector(table, 0, () => Promise.reject(new Error(`try ${(tries += 1)}`))).tick();
     tick();
     await Promise.resolve();
-    table.nodeJoined(memberOf('failed'));
+    table.handleNodeJoined(memberOf('failed'));
     tick();
     expect(tries).toBe(1);
   });

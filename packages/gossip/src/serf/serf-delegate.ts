@@ -100,7 +100,7 @@ export class SerfDelegate implements MemberlistDelegate {
 
   onJoin(node: GossipNode): void {
     const { table, emit, flapTimeoutMs, metrics } = this.#deps;
-    const { event, failedForMs } = table.nodeJoined(memberOfNode(node));
+    const { event, failedForMs } = table.handleNodeJoined(memberOfNode(node));
     metrics.incrCounter(GOSSIP_METRICS.memberJoin);
     if (failedForMs !== undefined && failedForMs < flapTimeoutMs) metrics.incrCounter(GOSSIP_METRICS.memberFlap);
     emit(event);

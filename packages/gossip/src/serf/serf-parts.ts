@@ -124,13 +124,13 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
   const emit = (event: MemberEvent): void => {
     absences.observe(event);
     for (const { name: member, address, port } of event.members) {
-      if (event.type === 'member-join') snapshot?.memberAlive(member, { host: address, port });
-      else if (event.type === 'member-leave') snapshot?.memberGone(member);
+      if (event.type === 'member-join') snapshot?.recordAlive(member, { host: address, port });
+      else if (event.type === 'member-leave') snapshot?.recordGone(member);
       else if (event.type === 'member-reap') {
         coordinates?.forget(member);
         // To a member that is cut off, all others seem to have failed, and they are its only way back.
         if (snapshot !== undefined && table.members().some((other) => other.status === 'alive' && other.name !== name))
-          snapshot.memberGone(member);
+          snapshot.recordGone(member);
       }
     }
     hub.emit(event);

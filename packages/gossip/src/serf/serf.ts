@@ -87,9 +87,9 @@ export class Serf {
     const join = (address: GossipAddress): Promise<void> => this.#exchange(address);
     const reconnector = new Reconnector({ random, table, join, logger });
     const started = (options.pool ?? []).length > 0 ? 'long ago' : 'now';
-    this.#periodic.every(timing.reapIntervalMs, () => reaper.tick(), { started });
-    this.#periodic.every(timing.reconnectIntervalMs, () => reconnector.tick(), { started });
-    this.#periodic.every(timing.queueCheckIntervalMs, () => broadcasts.sample(), { started });
+    this.#periodic.runEvery(timing.reapIntervalMs, () => reaper.tick(), { started });
+    this.#periodic.runEvery(timing.reconnectIntervalMs, () => reconnector.tick(), { started });
+    this.#periodic.runEvery(timing.queueCheckIntervalMs, () => broadcasts.sample(), { started });
     if (previous !== undefined) void this.#rejoin(previous);
   }
 
@@ -127,7 +127,7 @@ export class Serf {
     this.#mustRun();
     const { memberlist, pushPull, intents } = this.#parts;
     const join = () => memberlist.join(addresses, signal === undefined ? {} : { signal });
-    const outcomes = await (ignoreOldEvents ? pushPull.ignoringOldEvents(join) : join());
+    const outcomes = await (ignoreOldEvents ? pushPull.runIgnoringOldEvents(join) : join());
     const failures = outcomes.flatMap(({ address, error }) => (error === undefined ? [] : [{ address, error }]));
     const joined = outcomes.length - failures.length;
     if (joined > 0 && this.#state === 'running') intents.announceJoin();

@@ -114,10 +114,10 @@ export class UserEvents {
     this.#expire();
     const fingerprint = fingerprintOf(lTime, name, payload);
     if (!this.#seen.admit(lTime, { name, payload }, lamport.time)) {
-      this.#ledger.undeliverable(fingerprint);
+      this.#ledger.markUndeliverable(fingerprint);
       return false;
     }
-    this.#ledger.delivered(fingerprint);
+    this.#ledger.markDelivered(fingerprint);
     metrics.incrCounter(GOSSIP_METRICS.userEvents);
     emit({ type: 'user', lTime, name, payload, coalesce });
     return true;

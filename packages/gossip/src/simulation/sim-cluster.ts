@@ -108,7 +108,7 @@ export class SimCluster {
         random: this.#seeded(Math.floor(this.#random.next() * 2 ** 32)),
         logger: logger.named(name),
         metrics: metrics?.(name) ?? noMetrics,
-        delegate: this.#recording(name, delegate?.(name) ?? {}),
+        delegate: this.#createRecordingDelegate(name, delegate?.(name) ?? {}),
         ...(ring && { keyring: ring }),
       },
     );
@@ -253,7 +253,7 @@ export class SimCluster {
     throw new Error(`invariant violated at ${this.clock.monotonic()} ms, seed ${this.#options.seed}: ${what}`);
   }
 
-  #recording(observer: string, delegate: MemberlistDelegate): MemberlistDelegate {
+  #createRecordingDelegate(observer: string, delegate: MemberlistDelegate): MemberlistDelegate {
     const note = (event: string, { name, incarnation }: GossipNode): void => {
       this.log.push(`${this.clock.monotonic()} ${observer} ${event} ${name} ${incarnation}`);
     };

@@ -89,7 +89,7 @@ class SimulationRun {
       keepEvents: false,
       handOver: true,
       metrics: () => this.#metrics,
-      onEvent: (observer, event) => this.#noted(observer, event),
+      onEvent: (observer, event) => this.#noteEvent(observer, event),
       ...(network && { network }),
     });
     this.#cluster = cluster;
@@ -97,7 +97,7 @@ class SimulationRun {
       const first = SAFE + (kill?.members ?? 0);
       for (const { host } of this.#among(first, slow.members)) cluster.network.slow(host, slow.delayMs);
     }
-    const joining = joinStorm ? await this.#joining() : {};
+    const joining = joinStorm ? await this.#measureJoin() : {};
     const [packets, bytes] = this.#totals();
     this.#plan();
     await this.#advance(durationMs);
@@ -128,7 +128,7 @@ class SimulationRun {
     return report;
   }
 
-  async #joining(): Promise<Pick<SimulationReport, 'convergedMs' | 'joinTraffic'>> {
+  async #measureJoin(): Promise<Pick<SimulationReport, 'convergedMs' | 'joinTraffic'>> {
     const convergedMs = await this.#converge();
     const joinTraffic = this.#traffic(0, 0, this.#cluster.clock.monotonic());
     return { ...(convergedMs !== undefined && { convergedMs }), joinTraffic };
@@ -214,14 +214,14 @@ class SimulationRun {
     members[(i * 7) % members.length]?.serf.userEvent(name, new Uint8Array(32));
   }
 
-  #noted(observer: SerfMember, event: SerfEvent): void {
-    if (event.type === 'user') this.#heard(observer, event.name);
+  #noteEvent(observer: SerfMember, event: SerfEvent): void {
+    if (event.type === 'user') this.#noteUserEvent(observer, event.name);
     else if (event.type === 'member-failed') {
-      for (const { name } of event.members) this.#failed(observer, name);
+      for (const { name } of event.members) this.#noteFailure(observer, name);
     }
   }
 
-  #heard({ name }: SerfMember, event: string): void {
+  #noteUserEvent({ name }: SerfMember, event: string): void {
     const { clock } = this.#cluster;
     const sent = this.#sent.get(event);
     if (sent === undefined) return;
@@ -229,7 +229,7 @@ class SimulationRun {
     else sent.heardBy.set(name, clock.monotonic() - sent.atMs);
   }
 
-  #failed(observer: SerfMember, name: string): void {
+  #noteFailure(observer: SerfMember, name: string): void {
     const { clock, network } = this.#cluster;
     const killed = this.#killed.get(name);
     if (killed !== undefined) {

@@ -26,10 +26,10 @@ describe('SnapshotFile', () => {
     const store = new MemorySnapshotStore();
     const { file, clock, times } = newFile(store);
     await file.open();
-    file.memberAlive('a', A);
-    file.memberAlive('b', { host: '::1', port: 1 });
-    file.memberGone('b');
-    file.memberGone('stranger');
+    file.recordAlive('a', A);
+    file.recordAlive('b', { host: '::1', port: 1 });
+    file.recordGone('b');
+    file.recordGone('stranger');
     expect(store.text).toBeUndefined();
     await clock.advance(500);
     expect(store.text).toBe('alive: a 10.0.0.1:7946\nalive: b [::1]:1\nnot-alive: b\n');
@@ -46,7 +46,7 @@ describe('SnapshotFile', () => {
     const store = new MemorySnapshotStore();
     const first = newFile(store);
     await first.file.open();
-    first.file.memberAlive('a', A);
+    first.file.recordAlive('a', A);
     Object.assign(first.times, { clock: 4, eventClock: 8, queryClock: 2 });
     await first.file.close();
     expect(await newFile(store).file.open()).toEqual({
@@ -61,9 +61,9 @@ describe('SnapshotFile', () => {
     const store = new MemorySnapshotStore();
     const { file } = newFile(store);
     await file.open();
-    file.memberAlive('a', A);
+    file.recordAlive('a', A);
     file.leave();
-    file.memberGone('a');
+    file.recordGone('a');
     await file.close();
     expect(store.text).toBe('alive: a 10.0.0.1:7946\nleave\n');
     expect((await newFile(store).file.open()).alive.size).toBe(0);
@@ -82,8 +82,8 @@ describe('SnapshotFile', () => {
     const { file, clock } = newFile(store);
     await file.open();
     for (let i = 0; i < 4000; i += 1) {
-      file.memberAlive('a', A);
-      file.memberGone('a');
+      file.recordAlive('a', A);
+      file.recordGone('a');
     }
     await clock.advance(500);
     expect(store.compactions).toBe(1);
@@ -96,7 +96,7 @@ describe('SnapshotFile', () => {
     await file.open();
     const append = store.append.bind(store);
     store.append = () => Promise.reject(new Error('ENOSPC'));
-    file.memberAlive('a', A);
+    file.recordAlive('a', A);
     await clock.advance(500);
     expect(logger.lines).toMatchObject([{ level: 'error', fields: { error: 'ENOSPC' } }]);
     store.append = append;
@@ -121,8 +121,8 @@ describe('FileSnapshotStore', () => {
     if (size > 0) await truncate(path, size);
     const { file } = newFile(new FileSnapshotStore(path));
     await file.open();
-    file.memberAlive('b', A);
-    file.memberAlive('c\nleave\n', A);
+    file.recordAlive('b', A);
+    file.recordAlive('c\nleave\n', A);
     await file.close();
     expect(await readFile(path, 'utf8')).toBe(
       'alive: a 10.0.0.1:7946\nalive: b 10.0.0.1:7946\nclock: 0\nevent-clock: 0\nquery-clock: 0\n',

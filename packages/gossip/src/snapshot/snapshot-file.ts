@@ -72,7 +72,7 @@ export class SnapshotFile {
     return state;
   }
 
-  memberAlive(name: string, address: GossipAddress): void {
+  recordAlive(name: string, address: GossipAddress): void {
     // Peers choose their names, and the format cannot escape a line feed.
     if (name.includes('\n')) return;
     this.#alive.delete(name);
@@ -80,7 +80,7 @@ export class SnapshotFile {
     this.#note(aliveLine(name, address));
   }
 
-  memberGone(name: string): void {
+  recordGone(name: string): void {
     if (this.#alive.delete(name)) this.#note(notAliveLine(name));
   }
 
@@ -97,7 +97,7 @@ export class SnapshotFile {
     this.#ticker?.cancel();
     await this.#writing;
     await this.#flush();
-    await this.#deps.store.close().catch((error: unknown) => this.#failed(error));
+    await this.#deps.store.close().catch((error: unknown) => this.#handleFailure(error));
   }
 
   /** Waits until everything recorded so far has been written. */
@@ -163,11 +163,11 @@ export class SnapshotFile {
     } catch (error) {
       // The file may end with half a line, which only a rewrite can repair.
       this.#mustRewrite = true;
-      this.#failed(error);
+      this.#handleFailure(error);
     }
   }
 
-  #failed(error: unknown): void {
+  #handleFailure(error: unknown): void {
     this.#deps.logger.error('failed to write the snapshot', { error: errorMessage(error) });
   }
 }

@@ -176,7 +176,7 @@ export class NetTransport implements Transport {
     const socket = createSocket({
       type: this.#family === 6 ? 'udp6' : 'udp4',
       // The host is always an address, so no resolver and no extra tick are needed.
-      lookup: (target, _, callback) => this.#reachable(target, callback),
+      lookup: (target, _, callback) => this.#resolveReachable(target, callback),
     });
     socket.on('message', (bytes, { address, port: from }) => {
       handlers.onPacket(bytes, { host: unmapped(address), port: from });
@@ -194,7 +194,7 @@ export class NetTransport implements Transport {
     });
   }
 
-  #reachable(target: string, callback: (error: Error | null, address: string, family: number) => void): void {
+  #resolveReachable(target: string, callback: (error: Error | null, address: string, family: number) => void): void {
     const family = isIP(target);
     if (family === this.#family) callback(null, target, family);
     else if (family === 4) callback(null, MAPPED_PREFIX + target, 6);

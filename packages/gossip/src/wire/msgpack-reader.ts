@@ -75,52 +75,52 @@ export class MsgpackReader {
   }
 
   bool(): boolean {
-    const form = this.#byte();
+    const form = this.#readByte();
     if (form === 0xc3 || form === 0x01) return true;
     if (form !== 0xc2 && form !== 0x00 && form !== 0xc0) this.fail('malformed');
     return false;
   }
 
   uint8(): number {
-    return this.#unsigned(0xff);
+    return this.#readUnsigned(0xff);
   }
 
   uint16(): number {
-    return this.#unsigned(0xffff);
+    return this.#readUnsigned(0xffff);
   }
 
   uint32(): number {
-    return this.#unsigned(UINT32_MAX);
+    return this.#readUnsigned(UINT32_MAX);
   }
 
   /** A Lamport time or a count: 0 to 2^53 - 1. */
   uint53(): number {
-    return this.#unsigned(Number.MAX_SAFE_INTEGER);
+    return this.#readUnsigned(Number.MAX_SAFE_INTEGER);
   }
 
   /** A Go int64 of which only the magnitude matters. Beyond 2^53, returns the nearest double. */
   int64(): number {
-    return this.#integer(this.#byte());
+    return this.#readInteger(this.#readByte());
   }
 
   float(): number {
-    const form = this.#byte();
+    const form = this.#readByte();
     if (form === 0xcb) return this.#take(8) ? this.#data().getFloat64(this.#at - 8) : 0;
     if (form === 0xca) return this.#take(4) ? this.#data().getFloat32(this.#at - 4) : 0;
-    return this.#integer(form);
+    return this.#readInteger(form);
   }
 
   text(): string {
-    const length = this.#rawLength(this.#byte());
+    const length = this.#readRawLength(this.#readByte());
     if (!this.#take(length)) return '';
     return decodeText(this.#bytes, this.#at - length, this.#at);
   }
 
   /** Returns a copy. A list of small integers also counts as bytes. */
   bytes(): Uint8Array {
-    const form = this.#byte();
-    if (isArray(form)) return this.#listedBytes(this.#count(form, 0x90, 0xdc));
-    const length = this.#rawLength(form);
+    const form = this.#readByte();
+    if (isArray(form)) return this.#readListedBytes(this.#readCount(form, 0x90, 0xdc));
+    const length = this.#readRawLength(form);
     if (length === 0 || !this.#take(length)) return NO_BYTES;
     return copyOf(this.#bytes, this.#at - length, length);
   }
@@ -128,7 +128,7 @@ export class MsgpackReader {
   /** As {@link bytes}, but raw values share memory with the input. */
   bytesView(): Uint8Array {
     if (this.isArray()) return this.bytes();
-    const length = this.#rawLength(this.#byte());
+    const length = this.#readRawLength(this.#readByte());
     return this.#take(length) ? this.#bytes.subarray(this.#at - length, this.#at) : NO_BYTES;
   }
 
@@ -141,14 +141,14 @@ export class MsgpackReader {
 
   /** Number of items in the list that starts here; 0 for nil. */
   array(): number {
-    const form = this.#byte();
-    return form === 0xc0 ? 0 : this.#count(form, 0x90, 0xdc);
+    const form = this.#readByte();
+    return form === 0xc0 ? 0 : this.#readCount(form, 0x90, 0xdc);
   }
 
   /** Number of entries in the map that starts here; 0 for nil. */
   map(): number {
-    const form = this.#byte();
-    return form === 0xc0 ? 0 : this.#count(form, 0x80, 0xde);
+    const form = this.#readByte();
+    return form === 0xc0 ? 0 : this.#readCount(form, 0x80, 0xde);
   }
 
   /** Whether the next value is a list. */
@@ -158,7 +158,7 @@ export class MsgpackReader {
 
   /** Skips the key of a map entry. @returns its length; it ends at {@link position} */
   key(): number {
-    const length = this.#rawLength(this.#byte());
+    const length = this.#readRawLength(this.#readByte());
     return this.#take(length) ? length : 0;
   }
 
@@ -175,16 +175,16 @@ export class MsgpackReader {
       this.fail('too-deep');
       return;
     }
-    const form = this.#byte();
+    const form = this.#readByte();
     if (form < 0x80 || form >= 0xe0 || (form >= 0xc0 && form <= 0xc3 && form !== 0xc1)) return;
-    if (form < 0x90 || form === 0xde || form === 0xdf) this.#skipItems(2 * this.#count(form, 0x80, 0xde), depth);
-    else if (isArray(form)) this.#skipItems(this.#count(form, 0x90, 0xdc), depth);
-    else if (isRaw(form)) this.#take(this.#rawLength(form));
+    if (form < 0x90 || form === 0xde || form === 0xdf) this.#skipItems(2 * this.#readCount(form, 0x80, 0xde), depth);
+    else if (isArray(form)) this.#skipItems(this.#readCount(form, 0x90, 0xdc), depth);
+    else if (isRaw(form)) this.#take(this.#readRawLength(form));
     else if (form === 0xca) this.#take(4);
     else if (form === 0xcb) this.#take(8);
     else if (form >= 0xcc && form <= 0xd3) this.#take(1 << (form & 3));
     else if (form >= 0xd4 && form <= 0xd8) this.#take(1 + (1 << (form - 0xd4)));
-    else if (form >= 0xc7 && form <= 0xc9) this.#take(1 + this.#lengthOf(1 << (form - 0xc7)));
+    else if (form >= 0xc7 && form <= 0xc9) this.#take(1 + this.#readLength(1 << (form - 0xc7)));
     else this.fail('malformed');
   }
 
@@ -192,14 +192,14 @@ export class MsgpackReader {
     for (let i = 0; i < items && this.#failure === undefined; i += 1) this.skip(depth + 1);
   }
 
-  #unsigned(max: number): number {
-    const value = this.#integer(this.#byte());
+  #readUnsigned(max: number): number {
+    const value = this.#readInteger(this.#readByte());
     if (value >= 0 && value <= max) return value;
     this.fail('out-of-range');
     return 0;
   }
 
-  #integer(form: number): number {
+  #readInteger(form: number): number {
     if (form < 0x80) return form;
     if (form >= 0xe0) return form - 0x100;
     switch (form) {
@@ -232,37 +232,37 @@ export class MsgpackReader {
     }
   }
 
-  #listedBytes(length: number): Uint8Array {
+  #readListedBytes(length: number): Uint8Array {
     const bytes = new Uint8Array(length);
     for (let i = 0; i < length && this.#failure === undefined; i += 1) bytes[i] = this.uint8();
     return bytes;
   }
 
-  #rawLength(form: number): number {
+  #readRawLength(form: number): number {
     if (form >= 0xa0 && form <= 0xbf) return form & 0x1f;
     switch (form) {
       case 0xc0:
         return 0;
       case 0xd9:
       case 0xc4:
-        return this.#lengthOf(1);
+        return this.#readLength(1);
       case 0xda:
       case 0xc5:
-        return this.#lengthOf(2);
+        return this.#readLength(2);
       case 0xdb:
       case 0xc6:
-        return this.#lengthOf(4);
+        return this.#readLength(4);
       default:
         this.fail('malformed');
         return 0;
     }
   }
 
-  #count(form: number, fix: number, wide: number): number {
+  #readCount(form: number, fix: number, wide: number): number {
     let count = 0;
     if (form >= fix && form < fix + 16) count = form - fix;
-    else if (form === wide) count = this.#lengthOf(2);
-    else if (form === wide + 1) count = this.#lengthOf(4);
+    else if (form === wide) count = this.#readLength(2);
+    else if (form === wide + 1) count = this.#readLength(4);
     else this.fail('malformed');
     if (this.#failure !== undefined) return 0;
     if (count > MAX_ITEMS) {
@@ -274,13 +274,13 @@ export class MsgpackReader {
     return this.#has(bytes) ? count : 0;
   }
 
-  #lengthOf(width: number): number {
+  #readLength(width: number): number {
     if (!this.#take(width)) return 0;
     if (width === 1) return this.#bytes[this.#at - 1] as number;
     return width === 2 ? this.#data().getUint16(this.#at - 2) : this.#data().getUint32(this.#at - 4);
   }
 
-  #byte(): number {
+  #readByte(): number {
     return this.#take(1) ? (this.#bytes[this.#at - 1] as number) : 0xc0;
   }
 

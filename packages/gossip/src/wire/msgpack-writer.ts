@@ -96,14 +96,14 @@ export class MsgpackWriter {
 
   text(text: string): this {
     const length = textByteLength(text);
-    this.#rawHeader(length);
+    this.#writeRawHeader(length);
     this.#reserve(length);
     this.#length = writeText(text, this.#bytes, this.#length);
     return this;
   }
 
   bytes(bytes: Uint8Array): this {
-    this.#rawHeader(bytes.length);
+    this.#writeRawHeader(bytes.length);
     return this.raw(bytes);
   }
 
@@ -113,14 +113,14 @@ export class MsgpackWriter {
   }
 
   map(entries: number): this {
-    return this.#count(entries, 0x80, 0xde);
+    return this.#writeCount(entries, 0x80, 0xde);
   }
 
   array(items: number): this {
-    return this.#count(items, 0x90, 0xdc);
+    return this.#writeCount(items, 0x90, 0xdc);
   }
 
-  #count(count: number, fix: number, wide: number): this {
+  #writeCount(count: number, fix: number, wide: number): this {
     this.#reserve(5);
     if (count < 16) {
       this.#bytes[this.#length++] = fix | count;
@@ -136,7 +136,7 @@ export class MsgpackWriter {
     return this;
   }
 
-  #rawHeader(length: number): void {
+  #writeRawHeader(length: number): void {
     this.#reserve(5);
     if (length < 32) {
       this.#bytes[this.#length++] = 0xa0 | length;

@@ -54,36 +54,36 @@ export class StreamBody {
    */
   read(bytes: Uint8Array, end: number): StreamMessage | WireRejection | undefined {
     if (end < this.#needed) return undefined;
-    return this.#message(bytes, end) ?? this.#rejection;
+    return this.#readMessage(bytes, end) ?? this.#rejection;
   }
 
-  #message(bytes: Uint8Array, end: number): StreamMessage | undefined {
+  #readMessage(bytes: Uint8Array, end: number): StreamMessage | undefined {
     switch (bytes[this.#typeAt]) {
       case MEMBERLIST_TYPE.ping:
-        return this.#next(bytes, end, readPing);
+        return this.#readNext(bytes, end, readPing);
       case MEMBERLIST_TYPE.ack:
-        return this.#next(bytes, end, readAck);
+        return this.#readNext(bytes, end, readAck);
       case MEMBERLIST_TYPE.error:
-        return this.#next(bytes, end, readError);
+        return this.#readNext(bytes, end, readError);
       case MEMBERLIST_TYPE.user:
-        return this.#user(bytes, end);
+        return this.#readUser(bytes, end);
       case MEMBERLIST_TYPE.pushPull:
-        return this.#pushPull(bytes, end);
+        return this.#readPushPull(bytes, end);
       default:
         this.#reject('unknown-type');
         return undefined;
     }
   }
 
-  #user(bytes: Uint8Array, end: number): StreamMessage | undefined {
-    this.#userBytes ??= this.#next(bytes, end, readUserHeader);
-    const payload = this.#tail(bytes, end, this.#userBytes);
+  #readUser(bytes: Uint8Array, end: number): StreamMessage | undefined {
+    this.#userBytes ??= this.#readNext(bytes, end, readUserHeader);
+    const payload = this.#readTail(bytes, end, this.#userBytes);
     return payload && { type: 'user', payload };
   }
 
-  #pushPull(bytes: Uint8Array, end: number): StreamMessage | undefined {
+  #readPushPull(bytes: Uint8Array, end: number): StreamMessage | undefined {
     if (this.#header === undefined) {
-      const header = this.#next(bytes, end, readPushPullHeader);
+      const header = this.#readNext(bytes, end, readPushPullHeader);
       if (header === undefined) return undefined;
       if (header.nodes > this.#limits.maxNodes) {
         this.#reject('too-large');
@@ -93,16 +93,16 @@ export class StreamBody {
       this.#nodesLeft = header.nodes;
     }
     for (; this.#nodesLeft > 0; this.#nodesLeft -= 1) {
-      const node = this.#next(bytes, end, readPushPullNode);
+      const node = this.#readNext(bytes, end, readPushPullNode);
       if (this.#rejection !== undefined || this.#needed > end) return undefined;
       if (node !== undefined) this.#nodes.push(node);
     }
-    const userState = this.#tail(bytes, end, this.#header.userStateBytes);
+    const userState = this.#readTail(bytes, end, this.#header.userStateBytes);
     return userState && { type: 'push-pull', join: this.#header.join, nodes: this.#nodes, userState };
   }
 
   /** Returns the bytes at the end of a message, whose length was announced. They share memory with `bytes`. */
-  #tail(bytes: Uint8Array, end: number, length: number | undefined): Uint8Array | undefined {
+  #readTail(bytes: Uint8Array, end: number, length: number | undefined): Uint8Array | undefined {
     if (length === undefined) return undefined;
     if (length > this.#limits.maxUserBytes) {
       this.#reject('too-large');
@@ -113,7 +113,7 @@ export class StreamBody {
   }
 
   /** Reads the next element if it is complete. Otherwise, either `#needed` exceeds `end` or the message is rejected. */
-  #next<T>(bytes: Uint8Array, end: number, read: (reader: MsgpackReader) => T): T | undefined {
+  #readNext<T>(bytes: Uint8Array, end: number, read: (reader: MsgpackReader) => T): T | undefined {
     const reader = new MsgpackReader(bytes, this.#at, end);
     const value = read(reader);
     if (reader.failure === undefined) {

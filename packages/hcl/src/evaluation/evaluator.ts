@@ -126,13 +126,13 @@ export class Evaluator implements Evaluation {
   #compute(expression: Exclude<Expression, { readonly kind: 'literal' }>, scope: Scope): Value {
     switch (expression.kind) {
       case 'template':
-        return this.#template(expression, scope);
+        return this.#evaluateTemplate(expression, scope);
       case 'variable':
       case 'attribute':
       case 'index':
-        return this.#reference(expression, scope);
+        return this.#evaluateReference(expression, scope);
       case 'splat':
-        return this.#splat(expression, scope);
+        return this.#evaluateSplat(expression, scope);
       case 'call':
         return callFunction(expression, scope, this);
       case 'tuple': {
@@ -140,15 +140,15 @@ export class Evaluator implements Evaluation {
         return tuple(expression.items.map((item) => this.value(item, scope)));
       }
       case 'object':
-        return this.#object(expression, scope);
+        return this.#evaluateObject(expression, scope);
       case 'for':
-        return this.#for(expression, scope);
+        return this.#evaluateFor(expression, scope);
       case 'unary':
         return computeUnary(expression, this.value(expression.operand, scope), this);
       case 'binary':
-        return this.#binary(expression, scope);
+        return this.#evaluateBinary(expression, scope);
       case 'conditional':
-        return this.#conditional(expression, scope);
+        return this.#evaluateConditional(expression, scope);
       case 'parentheses':
         return this.value(expression.inner, scope);
     }
@@ -160,7 +160,7 @@ export class Evaluator implements Evaluation {
     return root !== undefined && scope.get(root) === undefined;
   }
 
-  #reference(
+  #evaluateReference(
     expression: Extract<Expression, { readonly kind: 'variable' | 'attribute' | 'index' }>,
     scope: Scope,
   ): Value {
@@ -195,7 +195,7 @@ export class Evaluator implements Evaluation {
     }
   }
 
-  #splat({ target, steps }: Splat, scope: Scope): Value {
+  #evaluateSplat({ target, steps }: Splat, scope: Scope): Value {
     const value = this.value(target, scope);
     if (value.kind === 'unknown') return value;
     const items = value.kind === 'null' ? [] : 'items' in value ? value.items : [value];
@@ -214,7 +214,7 @@ export class Evaluator implements Evaluation {
     );
   }
 
-  #template({ parts, isWrapper }: Template, scope: Scope): Value {
+  #evaluateTemplate({ parts, isWrapper }: Template, scope: Scope): Value {
     const [first] = parts;
     if (isWrapper && first?.kind === 'interpolation') {
       return this.#isForOthers(first.expression, scope)
@@ -290,7 +290,7 @@ export class Evaluator implements Evaluation {
     }
   }
 
-  #object({ items }: ObjectConstructor, scope: Scope): Value {
+  #evaluateObject({ items }: ObjectConstructor, scope: Scope): Value {
     this.options.budget.takeElements(items.length);
     const entries: [string, Value][] = [];
     let isKnown = true;
@@ -329,7 +329,7 @@ export class Evaluator implements Evaluation {
     }
   }
 
-  #for(expression: ForExpression, scope: Scope): Value {
+  #evaluateFor(expression: ForExpression, scope: Scope): Value {
     const { key, value, condition, groups } = expression;
     const iterations = this.#iterations(expression, scope);
     if (iterations === undefined) return unknown(ANY);
@@ -401,7 +401,7 @@ export class Evaluator implements Evaluation {
   }
 
   /** Chains such as `a + b + c` are nested on the left and evaluated in a loop, so that long ones need no deep stack. */
-  #binary(expression: Binary, scope: Scope): Value {
+  #evaluateBinary(expression: Binary, scope: Scope): Value {
     const chain: Binary[] = [];
     let first: Expression = expression;
     while (first.kind === 'binary') {
@@ -417,7 +417,7 @@ export class Evaluator implements Evaluation {
     return value;
   }
 
-  #conditional({ condition, whenTrue, whenFalse }: Conditional, scope: Scope): Value {
+  #evaluateConditional({ condition, whenTrue, whenFalse }: Conditional, scope: Scope): Value {
     const isTrue = this.#isTrue(condition, scope, CONDITION_TEXTS);
     const results = [this.attempt(whenTrue, scope), this.attempt(whenFalse, scope)] as const;
     const chosen = results[isTrue === true ? 0 : 1];

@@ -22,7 +22,7 @@ export function formatHcl(text: string, name = 'input.hcl'): FormattedHcl {
   alignColumn(lines, 'value');
   alignColumn(lines, 'comment');
   const lineEnd = source.text.includes('\r\n') ? '\r\n' : '\n';
-  return { formatted: lines.map(textOf).join(lineEnd), diagnostics };
+  return { formatted: lines.map(formatLine).join(lineEnd), diagnostics };
 }
 
 /** A line, split into the parts that are aligned with adjacent lines. */
@@ -111,7 +111,7 @@ const before = (line: Line, part: 'value' | 'comment'): string =>
 
 const code = ({ head, value, gap }: Line): string => head + ' '.repeat(gap.value) + value;
 
-const textOf = (line: Line): string => {
+const formatLine = (line: Line): string => {
   const text = code(line) + ' '.repeat(line.gap.comment) + line.comment;
   return text === '' ? '' : ' '.repeat(line.indentation) + text;
 };

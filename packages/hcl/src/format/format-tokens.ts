@@ -27,12 +27,12 @@ class Tokenizer {
   }
 
   lines(): readonly (readonly FormatToken[])[] {
-    while (this.#next() !== 'end') this.#take();
+    while (this.#readNext() !== 'end') this.#take();
     return this.#lines;
   }
 
   /** Moves to the next token, and records the comments in between. */
-  #next(): string {
+  #readNext(): string {
     const scanner = this.#scanner;
     const { end } = scanner;
     scanner.next();
@@ -49,16 +49,16 @@ class Tokenizer {
   #take(): void {
     const { kind, word } = this.#scanner;
     if (kind === 'newline') this.#lines.push([]);
-    else if (kind === 'quote') this.#template(/"/y, true);
+    else if (kind === 'quote') this.#readTemplate(/"/y, true);
     else if (kind === 'heredoc')
-      this.#template(new RegExp(`(?<=\\n)[ \\t]*${word.replace(/^<<-?/, '').trimEnd()}(?=\\r?\\n|$)`, 'uy'), false);
+      this.#readTemplate(new RegExp(`(?<=\\n)[ \\t]*${word.replace(/^<<-?/, '').trimEnd()}(?=\\r?\\n|$)`, 'uy'), false);
     else if (kind === 'identifier') this.#add('word', word);
     else if (kind === 'number') this.#add('number', word);
     else this.#add(OPENING.has(kind) ? 'open' : CLOSING.has(kind) ? 'close' : 'sign', word);
   }
 
   /** Reads to the end of the current quoted string or heredoc. */
-  #template(ending: RegExp, isQuoted: boolean): void {
+  #readTemplate(ending: RegExp, isQuoted: boolean): void {
     const scanner = this.#scanner;
     const { text } = scanner;
     let from = scanner.start;
@@ -76,19 +76,19 @@ class Tokenizer {
       else if (text[at] === '\\' && isQuoted) at += 2;
       else if (/^[$%]\{/.test(text.slice(at, at + 2))) {
         this.#add('text', text.slice(from, at));
-        from = at = this.#sequence(at);
+        from = at = this.#readSequence(at);
       } else at += 1;
     }
   }
 
   /** Reads `${ … }` or `%{ … }`. @returns the offset after it */
-  #sequence(start: number): number {
+  #readSequence(start: number): number {
     const scanner = this.#scanner;
     const opening = scanner.text.slice(start, start + (scanner.text[start + 2] === '~' ? 3 : 2));
     this.#add('begin', opening);
     scanner.jump(start + opening.length);
     for (let depth = 0; ; ) {
-      const kind = this.#next();
+      const kind = this.#readNext();
       if (depth === 0 && CLOSING.has(kind)) {
         this.#add('end', scanner.word);
         return scanner.end;

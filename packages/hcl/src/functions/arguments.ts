@@ -9,7 +9,7 @@ import { list, NULL, text, typeOf } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
 /** The value of a string argument. */
-export function textOf(value: Value | undefined): string {
+export function stringArgument(value: Value | undefined): string {
   if (value?.kind !== 'text') throw unconverted(value);
   return value.text;
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { BudgetError } from '../evaluation/budget.js';
 import { NUMBER, TEXT } from '../values/type.js';
 import { text } from '../values/value.js';
-import { countAt, textOf } from './arguments.js';
+import { countAt, stringArgument } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 import { loadBcrypt } from './libraries.cjs';
@@ -28,7 +28,7 @@ export function bcryptFunction({ maxCost = MAX_COST, maxCalls = Infinity }: Bcry
     rest: { name: 'cost', type: NUMBER },
     returns: TEXT,
     call: (args) => {
-      const password = textOf(args[0]);
+      const password = stringArgument(args[0]);
       if (args.length > 2) throw new FunctionError('bcrypt() takes no more than two arguments');
       const wanted = args.length === 1 ? DEFAULT_COST : countAt(args, 1);
       const cost = wanted < MIN_COST ? DEFAULT_COST : wanted;

@@ -44,8 +44,8 @@ class CsvReader {
     const rows: Row[] = [];
     while (this.#at < this.#source.length) {
       const line = this.#line;
-      const fields = [this.#field()];
-      while (this.#source[this.#at - 1] === ',') fields.push(this.#field());
+      const fields = [this.#readField()];
+      while (this.#source[this.#at - 1] === ',') fields.push(this.#readField());
       this.#line += 1;
       if (fields.length === 1 && fields[0] === '') continue;
       budget.takeElements(fields.length);
@@ -56,8 +56,8 @@ class CsvReader {
   }
 
   /** Reads a field and the following comma or newline. */
-  #field(): string {
-    const quoted = this.#source[this.#at] === '"' ? this.#quoted() : undefined;
+  #readField(): string {
+    const quoted = this.#source[this.#at] === '"' ? this.#readQuoted() : undefined;
     PLAIN_FIELD.lastIndex = this.#at;
     const plain = PLAIN_FIELD.exec(this.#source)?.[0] ?? '';
     this.#at += plain.length + 1;
@@ -68,7 +68,7 @@ class CsvReader {
   }
 
   /** Two quotes stand for one. */
-  #quoted(): string {
+  #readQuoted(): string {
     const start = this.#at + 1;
     let end = this.#source.indexOf('"', start);
     while (end !== -1 && this.#source[end + 1] === '"') end = this.#source.indexOf('"', end + 2);

@@ -1,7 +1,7 @@
 import { formatRfc3339, isSteppeError, parseGoDuration, parseRfc3339 } from '@steppe/values';
 import { TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
-import { textOf, textWithin } from './arguments.js';
+import { stringArgument, textWithin } from './arguments.js';
 import type { ClockTime } from './date-format.js';
 import { formatDate } from './date-format.js';
 import type { HclFunction } from './hcl-function.js';
@@ -14,7 +14,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
       { name: 'time', type: TEXT },
     ],
     returns: TEXT,
-    call: (args, { budget }) => textWithin(budget, formatDate(textOf(args[0]), clockTimeAt(args, 1))),
+    call: (args, { budget }) => textWithin(budget, formatDate(stringArgument(args[0]), clockTimeAt(args, 1))),
   },
   timeadd: {
     parameters: [
@@ -35,7 +35,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
 const PROBLEM = 'not a valid RFC3339 timestamp';
 
 function clockTimeAt(args: readonly Value[], position: number): ClockTime {
-  const source = textOf(args[position]);
+  const source = stringArgument(args[position]);
   const [clock = ''] = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(source) ?? [];
   const [zone = ''] = /(?:Z|[+-]\d\d:\d\d)$/.exec(source) ?? [];
   if (/^\d{4}-\d\d-\d\d(?!T)/.test(source)) {
@@ -46,7 +46,7 @@ function clockTimeAt(args: readonly Value[], position: number): ClockTime {
 }
 
 const durationAt = (args: readonly Value[], position: number): bigint =>
-  inWords(undefined, undefined, () => parseGoDuration(textOf(args[position])));
+  inWords(undefined, undefined, () => parseGoDuration(stringArgument(args[position])));
 
 /** Converts errors of parsers into errors of functions. */
 function inWords<T>(words: string | undefined, position: number | undefined, parse: () => T): T {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { decodeBase64 } from '@steppe/values';
 import { ANY, TEXT } from '../values/type.js';
 import { NULL, text } from '../values/value.js';
-import { textOf, textWithin } from './arguments.js';
+import { stringArgument, textWithin } from './arguments.js';
 import { parseCsv } from './csv.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
@@ -16,7 +16,7 @@ import { yamlText } from './yaml-text.js';
 const encoding = (work: (value: string) => string): HclFunction => ({
   parameters: [{ name: 'str', type: TEXT }],
   returns: TEXT,
-  call: ([str], { budget }) => textWithin(budget, work(textOf(str))),
+  call: ([str], { budget }) => textWithin(budget, work(stringArgument(str))),
 });
 
 const hash = (algorithm: string): HclFunction => encoding((value) => createHash(algorithm).update(value).digest('hex'));
@@ -29,7 +29,7 @@ export const ENCODING_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   },
   jsondecode: {
     parameters: [{ name: 'str', type: TEXT }],
-    call: ([str], { budget }) => parseJson(textOf(str), budget),
+    call: ([str], { budget }) => parseJson(stringArgument(str), budget),
   },
   yamlencode: {
     parameters: [{ name: 'value', type: ANY, allowsNull: true }],
@@ -38,11 +38,11 @@ export const ENCODING_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   },
   yamldecode: {
     parameters: [{ name: 'src', type: TEXT }],
-    call: ([source], { budget }) => parseYaml(textOf(source), budget),
+    call: ([source], { budget }) => parseYaml(stringArgument(source), budget),
   },
   csvdecode: {
     parameters: [{ name: 'str', type: TEXT }],
-    call: ([str], { budget }) => parseCsv(textOf(str), budget),
+    call: ([str], { budget }) => parseCsv(stringArgument(str), budget),
   },
   base64encode: encoding((value) => Buffer.from(value).toString('base64')),
   base64decode: encoding((value) => {

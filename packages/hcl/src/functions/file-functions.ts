@@ -6,7 +6,7 @@ import { ANY, BOOL, setOf, TEXT } from '../values/type.js';
 import { setOfValues } from '../values/equal.js';
 import type { Value } from '../values/value.js';
 import { bool, text } from '../values/value.js';
-import { textOf } from './arguments.js';
+import { stringArgument } from './arguments.js';
 import { findFiles } from './file-search.js';
 import { describeMode } from './file-mode.js';
 import type { FunctionContext, HclFunction, Parameter } from './hcl-function.js';
@@ -31,19 +31,24 @@ export function fileFunctions({ workingFolder, homeFolder }: FileFunctionOptions
   const pathFunction = (work: (path: string) => string): HclFunction => ({
     parameters: [PATH],
     returns: TEXT,
-    call: ([path]) => text(work(textOf(path))),
+    call: ([path]) => text(work(stringArgument(path))),
   });
   const reading = (work: (content: Buffer, path: string) => string): HclFunction => ({
     parameters: [PATH],
     returns: TEXT,
-    call: ([path], context) => text(work(read(textOf(path), locate(textOf(path)), context), textOf(path))),
+    call: ([path], context) =>
+      text(work(read(stringArgument(path), locate(stringArgument(path)), context), stringArgument(path))),
   });
   return new Map<string, HclFunction>([
     ['file', reading(decode)],
     ['filebase64', reading((content) => content.toString('base64'))],
     [
       'fileexists',
-      { parameters: [PATH], returns: BOOL, call: ([path]) => bool(exists(textOf(path), locate(textOf(path)))) },
+      {
+        parameters: [PATH],
+        returns: BOOL,
+        call: ([path]) => bool(exists(stringArgument(path), locate(stringArgument(path)))),
+      },
     ],
     [
       'fileset',
@@ -51,7 +56,7 @@ export function fileFunctions({ workingFolder, homeFolder }: FileFunctionOptions
         parameters: [PATH, { name: 'pattern', type: TEXT }],
         returns: setOf(TEXT),
         call: ([path, pattern], { budget }): Value =>
-          setOfValues(TEXT, findFiles(locate(textOf(path)), textOf(pattern), budget).map(text)),
+          setOfValues(TEXT, findFiles(locate(stringArgument(path)), stringArgument(pattern), budget).map(text)),
       },
     ],
     ['abspath', pathFunction((path) => resolve(workingFolder, path))],
@@ -75,7 +80,7 @@ export function disabledFileFunctions(): ReadonlyMap<string, HclFunction> {
 }
 
 function read(path: string, location: string, { budget }: FunctionContext): Buffer {
-  const found = statsOf(path, location);
+  const found = statFile(path, location);
   if (found === undefined) throw new FunctionError(`no file exists at ${normalize(path)}`);
   if (!found.isFile()) throw new FunctionError(`${path} is not a regular file, but "${describeMode(found)}"`);
   budget.takeText(found.size);
@@ -83,12 +88,12 @@ function read(path: string, location: string, { budget }: FunctionContext): Buff
 }
 
 function exists(path: string, location: string): boolean {
-  const found = statsOf(path, location);
+  const found = statFile(path, location);
   if (found === undefined || found.isFile()) return found !== undefined;
   throw new FunctionError(`${path} is not a regular file, but "${describeMode(found)}"`);
 }
 
-const statsOf = (path: string, location: string): Stats | undefined =>
+const statFile = (path: string, location: string): Stats | undefined =>
   inWords(path, () => statSync(location, { throwIfNoEntry: false }));
 
 function inWords<T>(path: string, access: () => T): T {

@@ -15,7 +15,7 @@ export function findFiles(root: string, pattern: string, budget: Budget): readon
   const found: string[] = [];
   const pending = [base === pattern ? '' : base];
   for (let directory = pending.pop(); directory !== undefined; directory = pending.pop()) {
-    for (const entry of entriesOf(join(root, directory))) {
+    for (const entry of listEntries(join(root, directory))) {
       budget.takeSteps(1);
       const name = directory === '' ? entry.name : `${directory}/${entry.name}`;
       if (entry.isDirectory()) {
@@ -27,7 +27,7 @@ export function findFiles(root: string, pattern: string, budget: Budget): readon
   return found;
 }
 
-function entriesOf(directory: string): readonly Dirent[] {
+function listEntries(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch {

@@ -10,7 +10,7 @@ import { ANY, BOOL, listOf, NUMBER, TEXT } from '../values/type.js';
 import type { Type } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { list } from '../values/value.js';
-import { itemsOf, numberOf, textOf, textWithin } from './arguments.js';
+import { itemsOf, numberOf, stringArgument, textWithin } from './arguments.js';
 import type { Directive } from './format-directives.js';
 import { parseFormat } from './format-directives.js';
 import type { HclFunction, Parameter } from './hcl-function.js';
@@ -25,14 +25,14 @@ export const FORMAT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     parameters: [FORMAT],
     rest: ARGS,
     returns: TEXT,
-    call: ([format, ...args], { budget }) => formatted(parseFormat(textOf(format)), args, budget),
+    call: ([format, ...args], { budget }) => formatted(parseFormat(stringArgument(format)), args, budget),
   },
   formatlist: {
     parameters: [FORMAT],
     rest: ARGS,
     returns: listOf(TEXT),
     call: ([format, ...args], { budget }) => {
-      const parts = parseFormat(textOf(format));
+      const parts = parseFormat(stringArgument(format));
       const columns = args.map((arg) => itemsOf(arg));
       const lengths = columns.flatMap((column, at) => (column === undefined ? [] : [{ length: column.length, at }]));
       const rows = lengths[0]?.length ?? 1;
@@ -93,11 +93,11 @@ function directive(part: Directive, value: Value, budget: Budget): string {
       if (!flags.includes('#') && value.kind === 'number') return padded(part, '', formatNumber(value.number));
       return padded(part, jsonText(value, budget));
     case 't':
-      return padded(part, textOf(convert(wanted(BOOL), TEXT)));
+      return padded(part, stringArgument(convert(wanted(BOOL), TEXT)));
     case 's':
-      return padded(part, cut(textOf(wanted(TEXT)), precision));
+      return padded(part, cut(stringArgument(wanted(TEXT)), precision));
     case 'q':
-      return padded(part, quoteJson(textOf(wanted(TEXT))));
+      return padded(part, quoteJson(stringArgument(wanted(TEXT))));
     default: {
       const given = numberOf(wanted(NUMBER));
       const number = verb in BASES ? truncated(given) : given;

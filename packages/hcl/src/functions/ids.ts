@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { TEXT } from '../values/type.js';
 import { text } from '../values/value.js';
-import { textOf } from './arguments.js';
+import { stringArgument } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -21,7 +21,7 @@ export const ID_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
       { name: 'name', type: TEXT },
     ],
     returns: TEXT,
-    call: ([namespace, name]) => text(namedUuid(namespaceId(textOf(namespace)), textOf(name))),
+    call: ([namespace, name]) => text(namedUuid(namespaceId(stringArgument(namespace)), stringArgument(name))),
   },
 };
 

@@ -32,11 +32,11 @@ class JsonReader {
   value(): Value {
     switch (this.#ahead()) {
       case '"':
-        return text(this.#text());
+        return text(this.#parseText());
       case '[':
-        return tuple(this.#sequence(']', () => this.value()));
+        return tuple(this.#parseSequence(']', () => this.value()));
       case '{':
-        return object(this.#sequence('}', () => this.#member()));
+        return object(this.#parseSequence('}', () => this.#parseMember()));
       default: {
         const word = this.#match(WORD);
         const value = WORDS[word];
@@ -52,14 +52,14 @@ class JsonReader {
     if (this.#ahead() !== undefined) throw this.#unexpected();
   }
 
-  #member(): [string, Value] {
+  #parseMember(): [string, Value] {
     if (this.#ahead() !== '"') throw this.#unexpected();
-    const name = this.#text().normalize('NFC');
+    const name = this.#parseText().normalize('NFC');
     this.#skip(':');
     return [name, this.value()];
   }
 
-  #sequence<T>(close: string, item: () => T): readonly T[] {
+  #parseSequence<T>(close: string, item: () => T): readonly T[] {
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH) throw new BudgetError(`JSON may be nested ${MAX_DEPTH} levels deep.`);
     this.#at += 1;
@@ -75,7 +75,7 @@ class JsonReader {
   }
 
   /** Reads a string: up to the first quote that is not preceded by an odd number of backslashes. */
-  #text(): string {
+  #parseText(): string {
     const start = this.#at;
     let end = start;
     let backslashes: number;

@@ -6,7 +6,7 @@ import { sameType } from '../values/same-type.js';
 import { ANY, BOOL, listOf, NUMBER, TEXT } from '../values/type.js';
 import type { ListValue, TupleValue, Value } from '../values/value.js';
 import { bool, list, NULL, number, tuple } from '../values/value.js';
-import { convertedAt, countAt, itemsOf, listAt, textOf } from './arguments.js';
+import { convertedAt, countAt, itemsOf, listAt, stringArgument } from './arguments.js';
 import type { HclFunction, Parameter } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -95,7 +95,7 @@ export const LIST_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     call: ([texts]) =>
       list(
         TEXT,
-        (itemsOf(texts) ?? []).filter((item) => item.kind !== 'null' && textOf(item) !== ''),
+        (itemsOf(texts) ?? []).filter((item) => item.kind !== 'null' && stringArgument(item) !== ''),
       ),
   },
   sort: {
@@ -107,7 +107,7 @@ export const LIST_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
       if (missing !== -1) throw new FunctionError(`element ${missing} is null; a null string cannot be sorted`, 0);
       return list(
         TEXT,
-        items.toSorted((a, b) => compareBytes(textOf(a), textOf(b))),
+        items.toSorted((a, b) => compareBytes(stringArgument(a), stringArgument(b))),
       );
     },
   },
@@ -156,7 +156,7 @@ function sequenceOf(source: Value | undefined, items: readonly Value[], budget: 
 function elementAt(args: readonly Value[]): Value {
   const [collection] = args;
   if (collection?.kind === 'map') {
-    const found = collection.entries.get(textOf(convertedAt(args, 1, TEXT)));
+    const found = collection.entries.get(stringArgument(convertedAt(args, 1, TEXT)));
     if (found === undefined) throw new FunctionError('the map does not have this key', 1);
     return found;
   }

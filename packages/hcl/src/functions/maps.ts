@@ -2,7 +2,7 @@ import { sameType } from '../values/same-type.js';
 import { ANY, listOf, TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { list, map, object, text, tuple } from '../values/value.js';
-import { convertedAt, entriesOf, itemsOf, textOf } from './arguments.js';
+import { convertedAt, entriesOf, itemsOf, stringArgument } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -14,7 +14,7 @@ export const MAP_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
       { name: 'default', type: ANY },
     ],
     call: (args) => {
-      const found = mappingAt(args, 0).get(textOf(args[1]));
+      const found = mappingAt(args, 0).get(stringArgument(args[1]));
       if (found !== undefined) return found;
       const [source] = args;
       return convertedAt(args, 2, source?.kind === 'map' ? source.element : ANY);

@@ -3,7 +3,7 @@ import type { Type } from '../values/type.js';
 import { listOf, NUMBER, TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { list, text } from '../values/value.js';
-import { countAt, numberOf, textOf } from './arguments.js';
+import { countAt, numberOf, stringArgument } from './arguments.js';
 import type { HclFunction, Parameter } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 import type { IpPrefix } from './ip-prefix.js';
@@ -75,7 +75,7 @@ export const NETWORK_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
 };
 
 function prefixAt(args: readonly Value[], position: number): IpPrefix {
-  const source = textOf(args[position]);
+  const source = stringArgument(args[position]);
   const prefix = parsePrefix(source);
   if (prefix === undefined) throw new FunctionError(`invalid CIDR address: ${source}`, position);
   return prefix;

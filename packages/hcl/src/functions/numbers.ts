@@ -13,7 +13,7 @@ import {
 } from '../values/big-float.js';
 import { NUMBER, TEXT, listOf } from '../values/type.js';
 import { list, number } from '../values/value.js';
-import { countAt, integerAt, numberOf, textOf } from './arguments.js';
+import { countAt, integerAt, numberOf, stringArgument } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -67,7 +67,7 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     ],
     returns: NUMBER,
     call: (args) => {
-      const digits = textOf(args[0]);
+      const digits = stringArgument(args[0]);
       const base = countAt(args, 1);
       if (base < 2 || base > 62) throw new FunctionError('base must be a whole number between 2 and 62 inclusive', 1);
       const value = parseDigits(digits, base);

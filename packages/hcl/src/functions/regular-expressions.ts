@@ -1,7 +1,7 @@
 import type { CompiledPattern } from '@steppe/values';
 import { patternOrProblem } from '@steppe/values';
 import { TEXT } from '../values/type.js';
-import { textOf, textWithin } from './arguments.js';
+import { stringArgument, textWithin } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -17,8 +17,8 @@ export const PATTERN_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     ],
     returns: TEXT,
     call: ([str, expression, replace], { budget }) => {
-      const [source, template] = [textOf(str), textOf(replace)];
-      const pattern = patternOrProblem(textOf(expression));
+      const [source, template] = [stringArgument(str), stringArgument(replace)];
+      const pattern = patternOrProblem(stringArgument(expression));
       if (typeof pattern === 'string') throw new FunctionError(pattern);
       if ((source.length + 1) * (template.length + 1) > SHORT) {
         budget.takeText(longestResult(pattern, source, template));

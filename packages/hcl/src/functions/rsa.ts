@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { decodeBase64 } from '@steppe/values';
 import { TEXT } from '../values/type.js';
-import { textOf, textWithin } from './arguments.js';
+import { stringArgument, textWithin } from './arguments.js';
 import type { HclFunction } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -17,12 +17,12 @@ export const rsaDecrypt: HclFunction = {
   ],
   returns: TEXT,
   call: ([ciphertext, key], { budget }) => {
-    const given = textOf(ciphertext);
+    const given = stringArgument(ciphertext);
     const encrypted = decodeBase64(given);
     if (encrypted === undefined) {
       throw new FunctionError(`failed to decode input ${JSON.stringify(given)}: cipher text must be base64-encoded`);
     }
-    const plain = decrypted(encrypted, readKey(textOf(key)));
+    const plain = decrypted(encrypted, readKey(stringArgument(key)));
     if (plain === undefined) throw new FunctionError('failed to decrypt: the key does not match the ciphertext');
     if (!isUtf8(plain)) throw new FunctionError('the decrypted text is not valid UTF-8');
     return textWithin(budget, plain.toString());

@@ -4,7 +4,7 @@ import { fromInteger } from '../values/big-float.js';
 import { listOf, NUMBER, TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { list, number, text } from '../values/value.js';
-import { countAt, itemsOf, textOf, textWithin } from './arguments.js';
+import { countAt, itemsOf, stringArgument, textWithin } from './arguments.js';
 import type { HclFunction, Parameter } from './hcl-function.js';
 import { FunctionError } from './hcl-function.js';
 
@@ -15,7 +15,7 @@ const textFunction = (names: readonly string[], work: (value: string, other: str
   parameters: names.map((name) => ({ name, type: TEXT })),
   returns: TEXT,
   call: ([value, other], { budget }) =>
-    textWithin(budget, work(textOf(value), other === undefined ? '' : textOf(other))),
+    textWithin(budget, work(stringArgument(value), other === undefined ? '' : stringArgument(other))),
 });
 
 const reversed = textFunction(['str'], (value) => characters(value).toReversed().join(''));
@@ -42,13 +42,13 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   strlen: {
     parameters: [STR],
     returns: NUMBER,
-    call: ([str]) => number(fromInteger(countCharacters(textOf(str)))),
+    call: ([str]) => number(fromInteger(countCharacters(stringArgument(str)))),
   },
   substr: {
     parameters: [STR, { name: 'offset', type: NUMBER }, { name: 'length', type: NUMBER }],
     returns: TEXT,
     call: (args, { budget }) => {
-      const all = characters(textOf(args[0]));
+      const all = characters(stringArgument(args[0]));
       const offset = countAt(args, 1);
       const length = countAt(args, 2);
       const start = offset < 0 ? Math.max(all.length + offset, 0) : offset;
@@ -61,7 +61,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     call: (args, { budget }) => {
       const spaces = countAt(args, 0);
       if (spaces < 0) throw new FunctionError('the number of spaces must not be negative', 0);
-      const value = textOf(args[1]);
+      const value = stringArgument(args[1]);
       budget.takeText(value.length + spaces * countOf(value, '\n'));
       return text(value.replaceAll('\n', `\n${' '.repeat(value.includes('\n') ? spaces : 0)}`));
     },
@@ -70,7 +70,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     parameters: [STR, { name: 'substr', type: TEXT }, { name: 'replace', type: TEXT }],
     returns: TEXT,
     call: ([str, substr, replace], { budget }) => {
-      const [value, part, replacement] = [textOf(str), textOf(substr), textOf(replace)];
+      const [value, part, replacement] = [stringArgument(str), stringArgument(substr), stringArgument(replace)];
       const count = part === '' ? value.length + 1 : countOf(value, part);
       budget.takeText(value.length + count * (replacement.length - part.length));
       if (part !== '') return text(value.replaceAll(part, () => replacement));
@@ -81,7 +81,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     parameters: [{ name: 'separator', type: TEXT }, STR],
     returns: listOf(TEXT),
     call: ([separator, str], { budget }) => {
-      const [between, value] = [textOf(separator), textOf(str)];
+      const [between, value] = [stringArgument(separator), stringArgument(str)];
       budget.takeElements(between === '' ? value.length : countOf(value, between) + 1);
       return list(TEXT, (between === '' ? Array.from(value) : value.split(between)).map(text));
     },
@@ -92,7 +92,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     returns: TEXT,
     call: ([separator, ...lists], { budget }) => {
       if (lists.length === 0) throw new FunctionError('at least one list is required');
-      const between = textOf(separator);
+      const between = stringArgument(separator);
       const parts = lists.flatMap((items, at) => textsOf(items, at + 1));
       budget.takeText(parts.reduce((sum, part) => sum + part.length + between.length, 0));
       return text(parts.join(between));
@@ -104,7 +104,7 @@ function textsOf(items: Value, argument: number): readonly string[] {
   return (itemsOf(items) ?? []).map((item, at) => {
     if (item.kind === 'null')
       throw new FunctionError(`element ${at} is null; cannot concatenate null values`, argument);
-    return textOf(item);
+    return stringArgument(item);
   });
 }
 

@@ -52,13 +52,13 @@ class YamlWriter {
         Array.from(entries, ([key, item]) => [`${quoteYaml(key)}:`, item]),
       );
     } else {
-      this.#line(`${place.head}${place.head === '' ? '' : ' '}${scalar(value, `${place.indent}  `)}`);
+      this.#writeLine(`${place.head}${place.head === '' ? '' : ' '}${scalar(value, `${place.indent}  `)}`);
     }
   }
 
   #writeAll({ head, indent, isBelowKey }: Place, more: string, items: readonly (readonly [string, Value])[]): void {
     const inner = head === '' ? '' : indent + more;
-    if (isBelowKey) this.#line(head);
+    if (isBelowKey) this.#writeLine(head);
     let start = isBelowKey || head === '' ? inner : `${head} `;
     for (const [name, item] of items) {
       this.write(item, { head: start + name, indent: inner, isBelowKey: name !== '-' });
@@ -66,7 +66,7 @@ class YamlWriter {
     }
   }
 
-  #line(line: string): void {
+  #writeLine(line: string): void {
     this.#budget.takeText(line.length + 1);
     this.#lines.push(`${line}\n`);
   }

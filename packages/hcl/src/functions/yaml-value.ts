@@ -4,7 +4,7 @@ import { BudgetError } from '../evaluation/budget.js';
 import { BOOL, NUMBER, TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { NULL, object, text, tuple, weightOf } from '../values/value.js';
-import { convertedAt, entriesOf, itemsOf, textOf } from './arguments.js';
+import { convertedAt, entriesOf, itemsOf, stringArgument } from './arguments.js';
 import { FunctionError } from './hcl-function.js';
 import { loadYaml } from './libraries.cjs';
 import { plainScalar } from './yaml-scalar.js';
@@ -59,7 +59,7 @@ class YamlReader {
     const { isAlias, isMap, isScalar, isSeq } = this.#yaml;
     if (isAlias(node)) return this.#copy(node.source);
     if (!isScalar(node) && !isMap(node) && !isSeq(node)) return NULL;
-    const value = isScalar(node) ? scalar(node) : this.#collection(node);
+    const value = isScalar(node) ? scalar(node) : this.#convertCollection(node);
     if (node.anchor !== undefined) this.#anchors.set(node.anchor, value);
     return value;
   }
@@ -73,22 +73,24 @@ class YamlReader {
     return value;
   }
 
-  #collection(node: YAMLMap | YAMLSeq): Value {
+  #convertCollection(node: YAMLMap | YAMLSeq): Value {
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH) throw tooDeep();
     this.#budget.takeElements(node.items.length);
-    const value = this.#yaml.isMap(node) ? this.#object(node) : tuple(node.items.map((item) => this.value(item)));
+    const value = this.#yaml.isMap(node)
+      ? this.#convertObject(node)
+      : tuple(node.items.map((item) => this.value(item)));
     this.#depth -= 1;
     return value;
   }
 
   /** Keys of the map itself take precedence over those merged with `<<`. */
-  #object(node: YAMLMap): Value {
+  #convertObject(node: YAMLMap): Value {
     const own: [string, Value][] = [];
     const merged: [string, Value][] = [];
     for (const { key, value } of node.items) {
       if (this.#yaml.isScalar(key) && key.value === '<<' && key.type === 'PLAIN') this.#merge(value, merged);
-      else own.push([this.#key(key), this.value(value)]);
+      else own.push([this.#convertKey(key), this.value(value)]);
     }
     return object([...merged, ...own]);
   }
@@ -104,10 +106,10 @@ class YamlReader {
     }
   }
 
-  #key(node: unknown): string {
+  #convertKey(node: unknown): string {
     const key = this.value(node);
     if (key.kind === 'null') throw new FunctionError('a key of a map must not be null');
-    return textOf(convertedAt([key], 0, TEXT));
+    return stringArgument(convertedAt([key], 0, TEXT));
   }
 }
 

@@ -38,7 +38,7 @@ class Hcl1Parser {
   parse(): Hcl1Object {
     const at: Position = { line: 1, column: 1 };
     const entries: Hcl1Entry[] = [];
-    while (!this.#stands('EOF')) entries.push(this.#entry());
+    while (!this.#stands('EOF')) entries.push(this.#parseEntry());
     return { kind: 'object', entries, at };
   }
 
@@ -54,16 +54,16 @@ class Hcl1Parser {
   }
 
   /** Reads one entry and an optional comma. */
-  #entry(): Hcl1Entry {
+  #parseEntry(): Hcl1Entry {
     const { at } = this.#token;
-    const [key, ...labels] = this.#keys();
-    const value = this.#stands('LBRACE') ? this.#object() : this.#assigned();
+    const [key, ...labels] = this.#parseKeys();
+    const value = this.#stands('LBRACE') ? this.#parseObject() : this.#parseAssigned();
     if (this.#stands('COMMA')) this.#take();
     return { key: key as string, labels, value, at };
   }
 
   /** Reads one or more keys, up to a brace or an equals sign. */
-  #keys(): readonly string[] {
+  #parseKeys(): readonly string[] {
     const keys: Token[] = [];
     try {
       this.#collectKeys(keys);
@@ -97,18 +97,18 @@ class Hcl1Parser {
     }
   }
 
-  #assigned(): Hcl1Value {
+  #parseAssigned(): Hcl1Value {
     this.#take();
-    return this.#value();
+    return this.#parseValue();
   }
 
-  #value(): Hcl1Value {
+  #parseValue(): Hcl1Value {
     const { kind, text, at } = this.#token;
     switch (kind) {
       case 'LBRACE':
-        return this.#object();
+        return this.#parseObject();
       case 'LBRACK':
-        return this.#list();
+        return this.#parseList();
       case 'STRING':
       case 'HEREDOC':
         this.#take();
@@ -128,18 +128,18 @@ class Hcl1Parser {
     }
   }
 
-  #object(): Hcl1Object {
+  #parseObject(): Hcl1Object {
     const { at } = this.#open();
     const entries: Hcl1Entry[] = [];
     while (!this.#stands('RBRACE')) {
       if (this.#stands('EOF')) throw syntaxError(this.#token.at, 'object expected closing RBRACE got: EOF');
-      entries.push(this.#entry());
+      entries.push(this.#parseEntry());
     }
     this.#close();
     return { kind: 'object', entries, at };
   }
 
-  #list(): Hcl1Value {
+  #parseList(): Hcl1Value {
     const { at } = this.#open();
     const items: Hcl1Value[] = [];
     while (!this.#stands('RBRACK')) {
@@ -149,7 +149,7 @@ class Hcl1Parser {
         continue;
       }
       if (this.#stands('EOF')) throw syntaxError(this.#token.at, 'unexpected token while parsing list: EOF');
-      items.push(this.#value());
+      items.push(this.#parseValue());
       if (!this.#stands('COMMA') && !this.#stands('RBRACK'))
         throw syntaxError(this.#token.at, `error parsing list, expected comma or list end, got: ${this.#token.kind}`);
     }

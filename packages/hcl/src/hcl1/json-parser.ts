@@ -54,17 +54,17 @@ class JsonParser {
     const at = cursor.position();
     switch (cursor.peek()) {
       case '{':
-        return { kind: 'object', entries: this.#members(), at };
+        return { kind: 'object', entries: this.#parseMembers(), at };
       case '[':
-        return { kind: 'list', items: this.#sequence(']', () => this.value()), at };
+        return { kind: 'list', items: this.#parseSequence(']', () => this.value()), at };
       case '"':
-        return { kind: 'string', text: this.#string(), at };
+        return { kind: 'string', text: this.#parseString(), at };
       default:
-        return this.#scalar();
+        return this.#parseScalar();
     }
   }
 
-  #scalar(): Hcl1Value {
+  #parseScalar(): Hcl1Value {
     const cursor = this.#cursor;
     const at = cursor.position();
     const word = cursor.take(WORD);
@@ -75,11 +75,11 @@ class JsonParser {
     return { kind: 'number', value: Number(number), text: number, at };
   }
 
-  #members(): readonly Hcl1Entry[] {
-    return this.#sequence('}', () => {
+  #parseMembers(): readonly Hcl1Entry[] {
+    return this.#parseSequence('}', () => {
       this.#skip();
       const at = this.#cursor.position();
-      const key = this.#string();
+      const key = this.#parseString();
       this.#skip();
       if (this.#cursor.peek() !== ':') throw this.#unexpected("':'");
       this.#cursor.offset += 1;
@@ -88,7 +88,7 @@ class JsonParser {
   }
 
   /** Reads comma-separated items up to `close`, starting at the opening bracket. */
-  #sequence<T>(close: string, item: () => T): readonly T[] {
+  #parseSequence<T>(close: string, item: () => T): readonly T[] {
     const cursor = this.#cursor;
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH) throw syntaxError(cursor.position(), `nested deeper than ${MAX_DEPTH} levels`);
@@ -114,7 +114,7 @@ class JsonParser {
     return items;
   }
 
-  #string(): string {
+  #parseString(): string {
     const at = this.#cursor.position();
     const literal = this.#cursor.take(STRING);
     if (literal === undefined)

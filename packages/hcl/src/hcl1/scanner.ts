@@ -75,35 +75,35 @@ export class Scanner {
     const at = cursor.position();
     const char = cursor.peek();
     if (char === '') return { kind: 'EOF', text: '', at: this.#end(at) };
-    if (char === '"') return { kind: 'STRING', text: this.#quoted(), at };
+    if (char === '"') return { kind: 'STRING', text: this.#scanQuoted(), at };
     const kind = PUNCTUATION[char];
     if (kind !== undefined && !(MAY_START_NUMBER.has(kind) && DIGIT.test(cursor.peek(1)))) {
       cursor.offset += 1;
       return { kind, text: char, at };
     }
-    return this.#word(at) ?? this.#number(at) ?? this.#heredoc(at, char);
+    return this.#scanWord(at) ?? this.#scanNumber(at) ?? this.#scanHeredoc(at, char);
   }
 
-  #word(at: Position): Token | undefined {
+  #scanWord(at: Position): Token | undefined {
     const text = this.#cursor.take(IDENTIFIER);
     if (text === undefined) return undefined;
     this.#ranIntoEnd = this.#cursor.done;
     return { kind: text === 'true' || text === 'false' ? 'BOOL' : 'IDENT', text, at };
   }
 
-  #number(at: Position): Token | undefined {
+  #scanNumber(at: Position): Token | undefined {
     const text = this.#cursor.take(NUMBER);
     if (text === undefined) return undefined;
     this.#ranIntoEnd = this.#cursor.done;
     return { kind: /^-?0[xX]|^-?\d+$/.test(text) ? 'NUMBER' : 'FLOAT', text, at };
   }
 
-  #heredoc(at: Position, char: string): Token {
+  #scanHeredoc(at: Position, char: string): Token {
     if (this.#cursor.startsWith('<<')) return { kind: 'HEREDOC', text: readHeredoc(this.#cursor), at };
     throw syntaxError(at, char === '/' ? "expected '/' for comment" : `illegal char${LOOKALIKES[char] ?? ''}`);
   }
 
-  #quoted(): string {
+  #scanQuoted(): string {
     const plain = this.#cursor.take(PLAIN_TEXT);
     return plain === undefined ? readQuoted(this.#cursor) : plain.slice(1, -1);
   }
@@ -125,7 +125,7 @@ export class Scanner {
           break;
         case '#':
         case '/':
-          if (!this.#comment()) return;
+          if (!this.#scanComment()) return;
           break;
         default:
           return;
@@ -134,7 +134,7 @@ export class Scanner {
   }
 
   /** Skips a comment; returns false if a slash does not start one. */
-  #comment(): boolean {
+  #scanComment(): boolean {
     const cursor = this.#cursor;
     if (cursor.startsWith('/*')) {
       const close = cursor.text.indexOf('*/', cursor.offset + 2);

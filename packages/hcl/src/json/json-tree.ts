@@ -48,11 +48,11 @@ class JsonParser {
     this.#take(BLANK);
     const start = this.#at;
     const character = this.#source.text[start];
-    if (character === '"') return this.#string();
+    if (character === '"') return this.#parseString();
     if (character === '{')
-      return { kind: 'object', members: this.#sequence('}', () => this.#member()), start, end: this.#at };
+      return { kind: 'object', members: this.#parseSequence('}', () => this.#parseMember()), start, end: this.#at };
     if (character === '[')
-      return { kind: 'array', items: this.#sequence(']', () => this.value()), start, end: this.#at };
+      return { kind: 'array', items: this.#parseSequence(']', () => this.value()), start, end: this.#at };
     const word = this.#take(WORD);
     if (word === 'true' || word === 'false' || word === 'null') return { kind: 'word', word, start, end: this.#at };
     const digits = this.#take(NUMBER) ?? '';
@@ -78,7 +78,7 @@ class JsonParser {
     return found;
   }
 
-  #member(): JsonMember {
+  #parseMember(): JsonMember {
     this.#take(BLANK);
     if (this.#source.text[this.#at] !== '"') {
       throw this.#problem(
@@ -86,7 +86,7 @@ class JsonParser {
         'A JSON object property name must be a string in double quotes.',
       );
     }
-    const key = this.#string();
+    const key = this.#parseString();
     this.#take(BLANK);
     if (this.#source.text[this.#at] !== ':') {
       throw this.#problem(
@@ -99,7 +99,7 @@ class JsonParser {
   }
 
   /** Reads items up to the closing bracket, starting at the opening one. */
-  #sequence<T>(closing: '}' | ']', item: () => T): readonly T[] {
+  #parseSequence<T>(closing: '}' | ']', item: () => T): readonly T[] {
     const { text } = this.#source;
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH)
@@ -155,7 +155,7 @@ class JsonParser {
     this.#take(BLANK);
   }
 
-  #string(): JsonText {
+  #parseString(): JsonText {
     const start = this.#at;
     const literal = this.#take(STRING);
     if (literal === undefined) {

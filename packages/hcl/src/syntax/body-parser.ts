@@ -42,7 +42,7 @@ class BodyParser {
     const blocks: Block[] = [];
     try {
       reader.take();
-      this.#items('end', attributes, blocks);
+      this.#parseItems('end', attributes, blocks);
     } catch (error) {
       if (!(error instanceof TooComplexError)) throw error;
       this.#diagnostics.push(error.diagnostic);
@@ -55,7 +55,7 @@ class BodyParser {
   }
 
   /** Reads up to the closing brace or the end of the file, which is not consumed. */
-  #items(closing: '}' | 'end', attributes: Attribute[], blocks: Block[]): void {
+  #parseItems(closing: '}' | 'end', attributes: Attribute[], blocks: Block[]): void {
     const reader = this.#reader;
     const seen = new Map<string, Attribute>();
     for (;;) {
@@ -63,7 +63,7 @@ class BodyParser {
       if (reader.at(closing) || reader.at('end')) return;
       const { nesting } = reader;
       try {
-        const item = this.#item();
+        const item = this.#parseItem();
         if ('body' in item) blocks.push(item);
         else {
           this.#assertNew(item, seen);
@@ -147,7 +147,7 @@ class BodyParser {
     if (problem instanceof TokenProblem && !isKnown) this.#report(problem);
   }
 
-  #item(): Attribute | Block {
+  #parseItem(): Attribute | Block {
     const reader = this.#reader;
     if (reader.at('quote')) {
       throw reader.unexpected('Invalid argument name', 'Argument names must not be quoted.');
@@ -169,23 +169,23 @@ class BodyParser {
       case '{':
       case 'quote':
       case 'identifier':
-        return this.#block(name, nameSpan);
+        return this.#parseBlock(name, nameSpan);
       default:
         throw reader.unexpected('Argument or block definition required', NEEDS_VALUE, nameSpan);
     }
   }
 
-  #block(type: string, typeSpan: Span): Block {
+  #parseBlock(type: string, typeSpan: Span): Block {
     const reader = this.#reader;
     const labels: Label[] = [];
-    while (!reader.at('{')) labels.push(this.#label());
+    while (!reader.at('{')) labels.push(this.#parseLabel());
     const openBrace = reader.span;
     const attributes: Attribute[] = [];
     const blocks: Block[] = [];
     let closeBrace = openBrace;
     reader.inside(false, () => {
-      if (reader.at('newline')) this.#items('}', attributes, blocks);
-      else if (!reader.at('}')) attributes.push(this.#onlyArgument());
+      if (reader.at('newline')) this.#parseItems('}', attributes, blocks);
+      else if (!reader.at('}')) attributes.push(this.#parseOnlyArgument());
       if (!reader.at('}')) {
         throw new SyntaxProblem(
           reader.problem(
@@ -202,7 +202,7 @@ class BodyParser {
     return { type, typeEnd: typeSpan.end, labels, body, start: typeSpan.start, end: closeBrace.end };
   }
 
-  #label(): Label {
+  #parseLabel(): Label {
     const reader = this.#reader;
     if (reader.at('identifier')) {
       const text = reader.scanner.word;
@@ -226,7 +226,7 @@ class BodyParser {
   }
 
   /** Reads the content of a single-line block. */
-  #onlyArgument(): Attribute {
+  #parseOnlyArgument(): Attribute {
     const reader = this.#reader;
     const { start } = reader.span;
     const name = reader.scanner.word;

@@ -45,7 +45,7 @@ export class ExpressionParser {
   }
 
   parse(): Expression {
-    const condition = this.#binary(1);
+    const condition = this.#parseBinary(1);
     const reader = this.#reader;
     if (!reader.at('?')) return condition;
     this.#lengthenChain();
@@ -63,8 +63,8 @@ export class ExpressionParser {
     return { kind: 'conditional', condition, whenTrue, whenFalse, start: condition.start, end: whenFalse.end };
   }
 
-  #binary(least: number): Expression {
-    let left = this.#unary();
+  #parseBinary(least: number): Expression {
+    let left = this.#parseUnary();
     let length = 0;
     for (;;) {
       const operator = this.#reader.kind;
@@ -73,32 +73,32 @@ export class ExpressionParser {
       this.#lengthenChain();
       length += 1;
       this.#reader.take();
-      const right = this.#binary(binding + 1);
+      const right = this.#parseBinary(binding + 1);
       left = { kind: 'binary', operator: operator as BinaryOperator, left, right, start: left.start, end: right.end };
     }
     this.#chain -= length;
     return left;
   }
 
-  #unary(): Expression {
+  #parseUnary(): Expression {
     const reader = this.#reader;
     const { kind } = reader;
-    if (kind !== '!' && kind !== '-') return this.#steps(this.#primary());
+    if (kind !== '!' && kind !== '-') return this.#parseSteps(this.#parsePrimary());
     this.#lengthenChain();
     const { start } = reader.take();
-    const operand = this.#unary();
+    const operand = this.#parseUnary();
     this.#chain -= 1;
     return { kind: 'unary', operator: kind, operand, start, end: operand.end };
   }
 
   /** Reads `.name`, `[key]` and splats after an expression. */
-  #steps(first: Expression): Expression {
+  #parseSteps(first: Expression): Expression {
     const reader = this.#reader;
     let target = first;
     let length = 0;
     for (;;) {
-      if (reader.at('.')) target = this.#dotted(target);
-      else if (reader.at('[')) target = this.#bracketed(target);
+      if (reader.at('.')) target = this.#parseDotted(target);
+      else if (reader.at('[')) target = this.#parseBracketed(target);
       else break;
       this.#lengthenChain();
       length += 1;
@@ -107,13 +107,13 @@ export class ExpressionParser {
     return target;
   }
 
-  #dotted(target: Expression): Expression {
+  #parseDotted(target: Expression): Expression {
     const reader = this.#reader;
     const dot = reader.take();
     const { kind, scanner } = reader;
     if (kind === '*') {
       const star = reader.take();
-      return this.#splat(target, { start: dot.start, end: star.end }, false);
+      return this.#parseSplat(target, { start: dot.start, end: star.end }, false);
     }
     const name = scanner.word;
     if (kind === 'number') {
@@ -124,7 +124,7 @@ export class ExpressionParser {
       let at = span.start;
       for (const part of parts) {
         const step = { start: at - 1, end: at + part.length };
-        const key = this.#number(part, { start: at, end: step.end });
+        const key = this.#parseNumber(part, { start: at, end: step.end });
         result = { kind: 'index', target: result, key, step, root: rootOf(result), start: target.start, end: step.end };
         at = step.end + 1;
       }
@@ -138,7 +138,7 @@ export class ExpressionParser {
     return { kind: 'attribute', target, name, step, root: rootOf(target), start: target.start, end };
   }
 
-  #bracketed(target: Expression): Expression {
+  #parseBracketed(target: Expression): Expression {
     const reader = this.#reader;
     const { start } = reader.span;
     let end = 0;
@@ -155,11 +155,11 @@ export class ExpressionParser {
       ({ end } = reader.span);
     });
     const step = { start, end };
-    if (key === undefined) return this.#splat(target, step, true);
-    return this.#index(target, key, step);
+    if (key === undefined) return this.#parseSplat(target, step, true);
+    return this.#parseIndex(target, key, step);
   }
 
-  #index(target: Expression, key: Expression, step: Span): Index {
+  #parseIndex(target: Expression, key: Expression, step: Span): Index {
     const isLiteral = key.kind === 'literal';
     return {
       kind: 'index',
@@ -173,7 +173,7 @@ export class ExpressionParser {
   }
 
   /** @param takesIndexes - whether subsequent `[key]` accesses also apply to each element */
-  #splat(target: Expression, step: Span, takesIndexes: boolean): Splat {
+  #parseSplat(target: Expression, step: Span, takesIndexes: boolean): Splat {
     const reader = this.#reader;
     const steps: Splat['steps'][number][] = [];
     let { end } = step;
@@ -182,7 +182,7 @@ export class ExpressionParser {
     const goesOn = (): boolean => reader.at('.') || (takesIndexes && reader.at('['));
     while (goesOn()) {
       this.#lengthenChain();
-      const found = reader.at('.') ? this.#dotted(element) : this.#bracketed(element);
+      const found = reader.at('.') ? this.#parseDotted(element) : this.#parseBracketed(element);
       ({ end } = found);
       if (found.kind === 'attribute') steps.push({ kind: 'attribute', name: found.name, step: found.step });
       else if (found.kind === 'index') steps.push({ kind: 'index', key: found.key, step: found.step });
@@ -200,25 +200,25 @@ export class ExpressionParser {
     return { kind: 'splat', target, steps, step, start: target.start, end };
   }
 
-  #primary(): Expression {
+  #parsePrimary(): Expression {
     const reader = this.#reader;
     switch (reader.kind) {
       case 'number': {
         const { word } = reader.scanner;
-        return this.#number(word, reader.take());
+        return this.#parseNumber(word, reader.take());
       }
       case 'quote':
-        return this.#nested(() => this.#templates.quoted());
+        return this.#parseNested(() => this.#templates.quoted());
       case 'heredoc':
-        return this.#nested(() => this.#templates.heredoc());
+        return this.#parseNested(() => this.#templates.heredoc());
       case 'identifier':
-        return this.#named();
+        return this.#parseNamed();
       case '(':
-        return this.#parentheses();
+        return this.#parseParentheses();
       case '[':
-        return this.#tuple();
+        return this.#parseTuple();
       case '{':
-        return this.#object();
+        return this.#parseObject();
       default:
         throw reader.unexpected(
           'Invalid expression',
@@ -227,14 +227,14 @@ export class ExpressionParser {
     }
   }
 
-  #nested<T>(parse: () => T): T {
+  #parseNested<T>(parse: () => T): T {
     this.#reader.enter();
     const result = parse();
     this.#reader.leave();
     return result;
   }
 
-  #number(word: string, span: Span): Expression {
+  #parseNumber(word: string, span: Span): Expression {
     try {
       const value = parseNumber(word);
       if (value !== undefined) return { kind: 'literal', value: numberValue(value), ...span };
@@ -247,11 +247,11 @@ export class ExpressionParser {
     );
   }
 
-  #named(): Expression {
+  #parseNamed(): Expression {
     const reader = this.#reader;
     const name = reader.scanner.word;
     const span = reader.take();
-    if (reader.at('(') || reader.at('::')) return this.#call(name, span);
+    if (reader.at('(') || reader.at('::')) return this.#parseCall(name, span);
     switch (name) {
       case 'true':
         return { kind: 'literal', value: TRUE, ...span };
@@ -264,7 +264,7 @@ export class ExpressionParser {
     }
   }
 
-  #call(first: string, firstSpan: Span): Call {
+  #parseCall(first: string, firstSpan: Span): Call {
     const reader = this.#reader;
     let name = first;
     let { end } = firstSpan;
@@ -318,7 +318,7 @@ export class ExpressionParser {
     };
   }
 
-  #parentheses(): Expression {
+  #parseParentheses(): Expression {
     const reader = this.#reader;
     const { start } = reader.span;
     let end = 0;
@@ -336,12 +336,12 @@ export class ExpressionParser {
     return { kind: 'parentheses', inner, start, end };
   }
 
-  #tuple(): Expression {
+  #parseTuple(): Expression {
     const reader = this.#reader;
     const { start } = reader.span;
     let end = 0;
     const found = reader.inside(true, (): ForExpression | readonly Expression[] => {
-      const loop = this.#isFor() ? this.#for(start, ']') : undefined;
+      const loop = this.#isFor() ? this.#parseFor(start, ']') : undefined;
       if (loop !== undefined) return loop;
       const items: Expression[] = [];
       while (!reader.at(']')) {
@@ -363,17 +363,17 @@ export class ExpressionParser {
     return new SyntaxProblem(this.#reader.problem({ start, end: start + 1 }, summary, detail));
   }
 
-  #object(): Expression {
+  #parseObject(): Expression {
     const reader = this.#reader;
     const { start } = reader.span;
     let end = 0;
     const found = reader.inside(false, (): ForExpression | ObjectConstructor['items'] => {
       reader.skipNewlines();
-      const loop = this.#isFor() ? this.#for(start, '}') : undefined;
+      const loop = this.#isFor() ? this.#parseFor(start, '}') : undefined;
       if (loop !== undefined) return loop;
       const items: ObjectConstructor['items'][number][] = [];
       while (!reader.at('}')) {
-        items.push(this.#item(start));
+        items.push(this.#parseItem(start));
         const isSeparated = reader.takeIf(',') || reader.at('newline');
         if (!isSeparated && !reader.at('}')) {
           throw reader.at('end')
@@ -391,12 +391,12 @@ export class ExpressionParser {
     return 'kind' in found ? found : { kind: 'object', items: found, start, end };
   }
 
-  #item(objectStart: number): ObjectConstructor['items'][number] {
+  #parseItem(objectStart: number): ObjectConstructor['items'][number] {
     const reader = this.#reader;
     if (reader.at('end')) {
       throw this.#unterminated(objectStart, 'Unterminated object constructor expression', 'object constructor');
     }
-    const key = this.#key(this.parse());
+    const key = this.#parseKey(this.parse());
     if (!reader.at('=') && !reader.at(':')) {
       throw reader.at('newline') || reader.at(',') || reader.at('}')
         ? new SyntaxProblem(
@@ -416,7 +416,7 @@ export class ExpressionParser {
   }
 
   /** A bare name or number used as a key stands for itself. */
-  #key(key: Expression): Expression {
+  #parseKey(key: Expression): Expression {
     const { source } = this.#reader;
     const span = { start: key.start, end: key.end };
     if (key.kind === 'variable') return { kind: 'literal', value: textValue(key.name), ...span };
@@ -431,13 +431,13 @@ export class ExpressionParser {
   }
 
   /** Parses `for … ]` or `for … }` without consuming the closing bracket. */
-  #for(start: number, closing: ']' | '}'): ForExpression {
+  #parseFor(start: number, closing: ']' | '}'): ForExpression {
     const reader = this.#reader;
     const { scanner } = reader;
     scanner.skipsNewlines = true;
     reader.take();
-    const first = this.#forName();
-    const second = reader.takeIf(',') ? this.#forName() : undefined;
+    const first = this.#parseForName();
+    const second = reader.takeIf(',') ? this.#parseForName() : undefined;
     if (!reader.atWord('in')) {
       throw reader.unexpected(
         "Invalid 'for' expression",
@@ -478,7 +478,7 @@ export class ExpressionParser {
     return { kind: 'for', keyName, itemName, collection, key, value, condition, groups, start, end: reader.span.end };
   }
 
-  #forName(): string {
+  #parseForName(): string {
     const reader = this.#reader;
     if (!reader.at('identifier')) {
       throw reader.unexpected("Invalid 'for' expression", "For expression requires variable name after 'for'.");

@@ -44,7 +44,7 @@ export class TemplateParser {
       scanner.next();
       return { kind: 'literal', value: textValue(plain), isQuoted: true, start, end: plainEnd + 1 };
     }
-    const { items, end } = this.#items(
+    const { items, end } = this.#parseItems(
       contentStart,
       {
         at: (offset) => (text[offset] === '"' ? offset + 1 : undefined),
@@ -53,7 +53,7 @@ export class TemplateParser {
     );
     scanner.jump(end);
     scanner.next();
-    return this.#template(items, { start, end }, 'quoted');
+    return this.#parseTemplate(items, { start, end }, 'quoted');
   }
 
   /** Parses a heredoc, starting at its opening line. */
@@ -64,7 +64,7 @@ export class TemplateParser {
     const isFlush = opening.startsWith('<<-');
     const marker = opening.slice(isFlush ? 3 : 2).trimEnd();
     const closing = new RegExp(`[ \\t]*${marker}[ \\t]*(?=\\r?\\n|$)`, 'uy');
-    const { items, end } = this.#items(
+    const { items, end } = this.#parseItems(
       scanner.end,
       {
         at: (offset) => {
@@ -84,16 +84,16 @@ export class TemplateParser {
     );
     scanner.jump(end);
     scanner.next();
-    return this.#template(isFlush ? flushIndentation(items) : items, { start, end }, 'heredoc');
+    return this.#parseTemplate(isFlush ? flushIndentation(items) : items, { start, end }, 'heredoc');
   }
 
   /** Parses a part of the source as a template without escapes, such as a JSON string. */
   between(start: number, end: number): Literal | Template {
-    const { items } = this.#items(start, { at: (offset) => (offset >= end ? offset : undefined) }, false, end);
-    return this.#template(items, { start, end }, 'bare');
+    const { items } = this.#parseItems(start, { at: (offset) => (offset >= end ? offset : undefined) }, false, end);
+    return this.#parseTemplate(items, { start, end }, 'bare');
   }
 
-  #template(items: readonly TemplateItem[], span: Span, form: 'quoted' | 'heredoc' | 'bare'): Literal | Template {
+  #parseTemplate(items: readonly TemplateItem[], span: Span, form: 'quoted' | 'heredoc' | 'bare'): Literal | Template {
     const trimmed = trimItems(items, form === 'heredoc');
     const isQuoted = form === 'quoted';
     const [first] = trimmed;
@@ -107,7 +107,7 @@ export class TemplateParser {
   }
 
   /** Reads everything up to the end, and returns the offset after it. */
-  #items(
+  #parseItems(
     from: number,
     ending: Ending,
     isQuoted: boolean,
@@ -141,7 +141,7 @@ export class TemplateParser {
       }
       if (isQuoted && character === '\\') {
         literal += text.slice(copied, at);
-        const [value, after] = this.#escape(at);
+        const [value, after] = this.#parseEscape(at);
         literal += value;
         copied = at = after;
       } else if (character === '$' || character === '%') {
@@ -149,7 +149,7 @@ export class TemplateParser {
         if (text[at + 1] === '{') {
           flush();
           reader.enterText(ending.after);
-          const item = sign === '$' ? this.#interpolation(at) : this.#directive(at);
+          const item = sign === '$' ? this.#parseInterpolation(at) : this.#parseDirective(at);
           reader.leaveText();
           items.push(item);
           copied = at = item.end;
@@ -162,7 +162,7 @@ export class TemplateParser {
   }
 
   /** @returns the decoded value of the escape at an offset, and the offset after it */
-  #escape(at: number): readonly [value: string, after: number] {
+  #parseEscape(at: number): readonly [value: string, after: number] {
     const { text } = this.#reader.scanner;
     const letter = String.fromCodePoint(text.codePointAt(at + 1) ?? 0);
     const simple = Object.hasOwn(ESCAPES, letter) ? ESCAPES[letter] : undefined;
@@ -180,8 +180,8 @@ export class TemplateParser {
     return [String.fromCodePoint(Number.parseInt(code, 16)), at + 2 + digits];
   }
 
-  #interpolation(start: number): TemplateItem & Span {
-    const { trimsLeft, trimsRight, end, value } = this.#sequence(
+  #parseInterpolation(start: number): TemplateItem & Span {
+    const { trimsLeft, trimsRight, end, value } = this.#parseSequence(
       start,
       () => this.#parseExpression(),
       (found) => {
@@ -194,9 +194,9 @@ export class TemplateParser {
     return { kind: 'interpolation', expression: value, trimsLeft, trimsRight, start, end };
   }
 
-  #directive(start: number): TemplateItem & Span {
+  #parseDirective(start: number): TemplateItem & Span {
     const reader = this.#reader;
-    const { trimsLeft, trimsRight, end, value } = this.#sequence(
+    const { trimsLeft, trimsRight, end, value } = this.#parseSequence(
       start,
       () => {
         if (!reader.at('identifier')) {
@@ -211,7 +211,7 @@ export class TemplateParser {
           case 'if':
             return { keyword, condition: this.#parseExpression() } as const;
           case 'for':
-            return { keyword, ...this.#loop() } as const;
+            return { keyword, ...this.#parseLoop() } as const;
           case 'else':
           case 'endif':
           case 'endfor':
@@ -232,10 +232,10 @@ export class TemplateParser {
   }
 
   /** Parses `K, V in COLLECTION` after the word `for`. */
-  #loop(): { readonly key: string | undefined; readonly item: string; readonly collection: Expression } {
+  #parseLoop(): { readonly key: string | undefined; readonly item: string; readonly collection: Expression } {
     const reader = this.#reader;
-    const first = this.#loopName();
-    const second = reader.takeIf(',') ? this.#loopName() : undefined;
+    const first = this.#parseLoopName();
+    const second = reader.takeIf(',') ? this.#parseLoopName() : undefined;
     if (!reader.atWord('in')) {
       throw reader.unexpected("Invalid 'for' directive", "For directive requires 'in' keyword after names.");
     }
@@ -246,7 +246,7 @@ export class TemplateParser {
       : { key: first, item: second, collection };
   }
 
-  #loopName(): string {
+  #parseLoopName(): string {
     const reader = this.#reader;
     if (!reader.at('identifier')) {
       throw reader.unexpected("Invalid 'for' directive", "For directive requires variable name after 'for'.");
@@ -257,7 +257,7 @@ export class TemplateParser {
   }
 
   /** Parses `${ … }` or `%{ … }`, including trim markers. */
-  #sequence<T>(
+  #parseSequence<T>(
     start: number,
     parse: () => T,
     extra: (found: string) => string,

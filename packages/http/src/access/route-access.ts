@@ -41,9 +41,9 @@ export class RouteAccess implements CallerAccess {
   }
 
   caller(): ResolvedCaller | Promise<ResolvedCaller> {
-    const caller = this.#resolved();
+    const caller = this.#resolveCaller();
     if (!this.#isCheckPending || this.#context.rule?.strict === true) return caller;
-    return whenReady(caller, (resolved) => observed(resolved, () => this.noteInspection()));
+    return whenReady(caller, (resolved) => observeCaller(resolved, () => this.noteInspection()));
   }
 
   /** Runs the rule's `precheck`, which does not count as the handler's check. @throws PERMISSION_DENIED */
@@ -59,7 +59,7 @@ export class RouteAccess implements CallerAccess {
   }
 
   async permissions(): Promise<Acl> {
-    const { acl } = await this.#resolved();
+    const { acl } = await this.#resolveCaller();
     this.#isCheckPending = false;
     return acl;
   }
@@ -98,13 +98,13 @@ export class RouteAccess implements CallerAccess {
     }
   }
 
-  #resolved(): ResolvedCaller | Promise<ResolvedCaller> {
+  #resolveCaller(): ResolvedCaller | Promise<ResolvedCaller> {
     return this.#caller ?? whenReady(this.#gate.caller(this.#context.call), (caller) => (this.#caller ??= caller));
   }
 }
 
 /** A caller that reports when one of its fields is read. */
-const observed = (caller: ResolvedCaller, onRead: () => void): ResolvedCaller =>
+const observeCaller = (caller: ResolvedCaller, onRead: () => void): ResolvedCaller =>
   new Proxy(caller, {
     get: (target, field): unknown => {
       // `await` probes for `then`, which must not count as a read.

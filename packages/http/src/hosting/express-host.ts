@@ -58,7 +58,7 @@ export class ExpressHost {
   readonly handler: RequestHandler = (request, response, next) => {
     const { shortcut, routes } = this.#deps;
     if (this.#hasShortcut && request.url?.startsWith('/v1/') === true && shortcut(request, response)) return;
-    const fallThrough = next ?? ((): void => notFound(response));
+    const fallThrough = next ?? ((): void => sendNotFound(response));
     if (this.#app === undefined) {
       routes(request, response, fallThrough);
       return;
@@ -97,7 +97,7 @@ export class ExpressHost {
     app.use((request, response, next) => {
       // Express answers OPTIONS for its own routes once no layer is left.
       if (shouldYield(response) || request.method === 'OPTIONS') next();
-      else notFound(response);
+      else sendNotFound(response);
     });
     const onError: ErrorRequestHandler = (error, _request, response, next) => {
       if (shouldYield(response)) next(error);
@@ -119,7 +119,7 @@ function sendError(response: ServerResponse, error: unknown, logger: Logger): vo
   response.writeHead(code, { 'Content-Type': 'text/plain; charset=utf-8' }).end(STATUS_CODES[code]);
 }
 
-function notFound(response: ServerResponse): void {
+function sendNotFound(response: ServerResponse): void {
   response.statusCode = 404;
   response.end();
 }

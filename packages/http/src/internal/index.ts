@@ -45,7 +45,7 @@ export { whenReady } from '../pipeline/when-ready.js';
 export { JSON_HEADERS, JSON_TYPE } from '../reply/reply.js';
 export { StreamSlots } from '../reply/stream-slots.js';
 export type { StreamSlotsOptions } from '../reply/stream-slots.js';
-export { bodyText, decodeJsonObject, fieldsOf, SMALL_BODY } from '../request/body.js';
+export { bodyText, decodeJsonObject, fieldsByLowerCaseName, SMALL_BODY } from '../request/body.js';
 export { flagParameter } from '../request/flag-parameter.js';
 export { encodePageToken } from '../request/page-token.js';
 export { MountedRoutes } from '../routing/mounted-routes.js';

@@ -33,13 +33,13 @@ export class ConnectionMistakes {
   }
 
   /** @param start - the first bytes of a connection that speaks another protocol than the port */
-  wrongProtocol(address: string, start: Buffer, isTlsPort: boolean): void {
+  reportWrongProtocol(address: string, start: Buffer, isTlsPort: boolean): void {
     if (start.toString('latin1', 0, 10) === 'STEPPE-RPC') this.#log(address, RPC_ON_HTTP);
     else if (isTlsPort) this.#log(address, PLAIN_ON_TLS);
     else if (start[0] === 0x16 && start[1] === 0x03) this.#log(address, TLS_ON_PLAIN);
   }
 
-  handshakeFailed(address: string, code: string): void {
+  reportHandshakeFailure(address: string, code: string): void {
     const mistake = TLS_MISTAKES[code];
     if (mistake !== undefined) this.#log(address, mistake);
   }

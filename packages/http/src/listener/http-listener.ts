@@ -188,7 +188,7 @@ export class HttpListener implements Startable {
       if (first === null) return;
       if (first[0] !== TLS_HANDSHAKE) {
         const rest = (socket.read() as Buffer | null) ?? Buffer.alloc(0);
-        this.#mistakes.wrongProtocol(socket.remoteAddress ?? '', Buffer.concat([first, rest]), true);
+        this.#mistakes.reportWrongProtocol(socket.remoteAddress ?? '', Buffer.concat([first, rest]), true);
         socket.end(PLAIN_ON_TLS);
         return;
       }
@@ -247,7 +247,7 @@ export class HttpListener implements Startable {
       this.#deps.logger.debug('tls handshake failed', { error });
       // An error code, although it is typed as an `Error`.
       const verification = socket.authorizationError as unknown as string | null;
-      this.#mistakes.handshakeFailed(rawSocket(socket).remoteAddress ?? '', verification ?? error.code ?? '');
+      this.#mistakes.reportHandshakeFailure(rawSocket(socket).remoteAddress ?? '', verification ?? error.code ?? '');
     });
     return server;
   }
@@ -263,7 +263,8 @@ export class HttpListener implements Startable {
 
   /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */
   #rejectMalformed(error: Error & { readonly rawPacket?: Buffer }, socket: Duplex): void {
-    if (error.rawPacket) this.#mistakes.wrongProtocol((socket as Socket).remoteAddress ?? '', error.rawPacket, false);
+    if (error.rawPacket)
+      this.#mistakes.reportWrongProtocol((socket as Socket).remoteAddress ?? '', error.rawPacket, false);
     const responses = this.#guard.openResponses(socket as Socket);
     if (responses.some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
     else this.#deps.onParseError(error, socket);

@@ -39,7 +39,7 @@ export function schemaOfWire({ wire, form, change }: WireShape): JsonSchema {
 
 /** The schema of a field in responses. */
 function outputOf(field: AnyWireField, form: 'full' | 'sparse'): Shape {
-  const shape = isText(field) ? textOf(field.type) : shapeOf(field.type, 'output');
+  const shape = isText(field) ? stringSchema(field.type) : shapeOf(field.type, 'output');
   return form === 'full' && field.encode(field.absent) === null ? orNull(shape) : shape;
 }
 
@@ -51,7 +51,7 @@ const inputOf = (field: AnyWireField): Shape =>
 const isText = ({ type: { kind }, encode }: AnyWireField): boolean =>
   (kind === 'time' || kind === 'duration') && typeof encode(1) === 'string';
 
-const textOf = ({ kind }: WireType): JsonSchema => (kind === 'time' ? TIME : TEXT);
+const stringSchema = ({ kind }: WireType): JsonSchema => (kind === 'time' ? TIME : TEXT);
 
 function shapeOf(type: WireType, direction: 'input' | 'output'): Shape {
   switch (type.kind) {

@@ -103,7 +103,7 @@ async function writeStream(
   const { signal } = options;
   const out = openBody(res, { status: 200, headers, isShared }, options);
   try {
-    await run(sinkOf(out), { signal: signal() });
+    await run(createSink(out), { signal: signal() });
   } catch (error) {
     // The reader is stalled and would not receive the end of the stream either.
     if (isSteppeError(error, 'READER_STALLED')) res.destroy();
@@ -129,7 +129,7 @@ async function writeChunks(
     for await (const chunk of body) {
       if (res.destroyed) return;
       if (res.req.method === 'HEAD') break;
-      if (!out.write(chunk)) await drained(out, res);
+      if (!out.write(chunk)) await waitForDrain(out, res);
     }
     if (!res.destroyed) out.end();
   } catch {
@@ -140,7 +140,7 @@ async function writeChunks(
   }
 }
 
-function drained(out: Writable, res: ServerResponse): Promise<void> {
+function waitForDrain(out: Writable, res: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       out.off('drain', done);
@@ -176,7 +176,7 @@ function openBody(
   return out;
 }
 
-const sinkOf = (out: Writable): ByteSink => ({
+const createSink = (out: Writable): ByteSink => ({
   write: (chunk) => out.destroyed || out.write(chunk),
   onDrain: (callback) => void out.once('drain', callback),
 });

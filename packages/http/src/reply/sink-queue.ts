@@ -37,10 +37,10 @@ export class SinkQueue implements ByteSink {
         this.#ended = true;
         this.#wake?.();
       });
-    return this.#chunksUntil(ended, scope);
+    return this.#readChunksUntil(ended, scope);
   }
 
-  async *#chunksUntil(ended: Promise<void>, scope: AbortScope): AsyncGenerator<Uint8Array> {
+  async *#readChunksUntil(ended: Promise<void>, scope: AbortScope): AsyncGenerator<Uint8Array> {
     try {
       for (;;) {
         const chunks = this.#take();

@@ -52,7 +52,7 @@ export function decodeJsonObject(body: Buffer): ReadonlyMap<string, unknown> {
   if (text === '') throw apiError('BODY_EMPTY');
   const value = parseFirstValue(text);
   if (value === null) return new Map();
-  const fields = fieldsOf(value);
+  const fields = fieldsByLowerCaseName(value);
   if (fields !== undefined) return fields;
   throw apiError(
     'BODY_INVALID',
@@ -61,7 +61,7 @@ export function decodeJsonObject(body: Buffer): ReadonlyMap<string, unknown> {
 }
 
 /** The fields of a decoded JSON object by lower-case name, without `null` values; `undefined` for other values. */
-export function fieldsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+export function fieldsByLowerCaseName(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (!isObject(value)) return undefined;
   return new Map(
     Object.entries(value)

@@ -114,7 +114,7 @@ export class BoundedCall implements ApiCall {
     try {
       for (;;) {
         const askedAtMs = clock.monotonic();
-        const next = await (this.#isInteractive ? chunks.next() : this.#within(MAX_LAG_MS - lagMs, chunks.next()));
+        const next = await (this.#isInteractive ? chunks.next() : this.#readWithin(MAX_LAG_MS - lagMs, chunks.next()));
         if (next.done === true) return;
         const earnedMs = (next.value.length / 1_024 / MIN_KIB_PER_SECOND) * 1_000;
         lagMs = Math.max(0, lagMs + clock.monotonic() - askedAtMs - earnedMs);
@@ -130,7 +130,7 @@ export class BoundedCall implements ApiCall {
   }
 
   /** A plain timer, because `raceDeadline` would create an abort signal for every chunk. */
-  #within<T>(timeoutMs: number, read: Promise<T>): Promise<T> {
+  #readWithin<T>(timeoutMs: number, read: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const expire = (): void => reject(apiError('BODY_TOO_SLOW', MAX_LAG_MS / 1_000, MIN_KIB_PER_SECOND));
       const timer = this.#deps.clock.setTimer(Math.max(0, timeoutMs), expire);

@@ -5,10 +5,10 @@ import { RouteTable } from './route-table.js';
 
 const route = (path: string) =>
   defineRoute({ path, methods: ['GET'], summary: path, acl: undefined, handle: () => empty() });
-const tableOf = (...paths: readonly string[]) => new RouteTable([{ routes: paths.map(route) }]);
+const createTable = (...paths: readonly string[]) => new RouteTable([{ routes: paths.map(route) }]);
 
 describe('RouteTable', () => {
-  const table = tableOf(
+  const table = createTable(
     '/v1/nodes',
     '/v1/node/:id',
     '/v1/node/:id/drain',
@@ -58,7 +58,7 @@ describe('RouteTable', () => {
   );
 
   test('refuses two contributions with the same method and path by name', () => {
-    expect(() => tableOf('/v1/nodes', '/v1/nodes')).toThrow(
+    expect(() => createTable('/v1/nodes', '/v1/nodes')).toThrow(
       'two contributions to HttpRouteContribution declare GET /v1/nodes',
     );
   });

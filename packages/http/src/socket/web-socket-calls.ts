@@ -49,7 +49,7 @@ export class WebSocketCalls {
   }
 
   /** @param prefix - where the API is mounted; empty for the root */
-  handlerAt(prefix: string): UpgradeHandler {
+  createHandlerAt(prefix: string): UpgradeHandler {
     const mountedAt = prefix.replace(/(?<!\/)\/+$/, '');
     return (request, socket, head) => {
       const whole = request.url ?? '/';
@@ -96,7 +96,7 @@ export class WebSocketCalls {
       close(
         client,
         status === 200 ? NORMAL_CLOSURE : status < 500 ? POLICY_VIOLATION : INTERNAL_ERROR,
-        status === 200 ? '' : await textOf(body),
+        status === 200 ? '' : await readText(body),
       );
     } catch (error) {
       close(client, error instanceof HandshakeError ? POLICY_VIOLATION : INTERNAL_ERROR, errorMessage(error));
@@ -158,7 +158,7 @@ async function sendLines(client: WebSocket, body: AsyncIterable<Uint8Array>): Pr
 const send = (client: WebSocket, text: string): Promise<void> =>
   new Promise((resolve, reject) => client.send(text, (error) => (error instanceof Error ? reject(error) : resolve())));
 
-async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of body) chunks.push(chunk);
   return Buffer.concat(chunks).toString('utf8').trim();

@@ -39,8 +39,8 @@ export function pinoDestination(logger: Logger): PinoDestination {
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;
       const message = typeof msg === 'string' ? msg : '';
       const time = timeOf(record['time']);
-      if (time !== undefined && takesTime(named)) named.logAt(time, levelOf(level), message, fieldsOf(record));
-      else named[levelOf(level)](message, fieldsOf(record));
+      if (time !== undefined && takesTime(named)) named.logAt(time, levelOf(level), message, extraFields(record));
+      else named[levelOf(level)](message, extraFields(record));
     },
   };
 }
@@ -62,7 +62,7 @@ function levelOf(level: unknown): RecordLevel {
   return ['trace', 'debug', 'info', 'warn', 'error'].find((name): name is RecordLevel => name === level) ?? 'info';
 }
 
-const fieldsOf = (record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
+const extraFields = (record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(record)
       .filter(([key]) => !OWN_KEYS.has(key))

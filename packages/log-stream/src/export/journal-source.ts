@@ -60,11 +60,11 @@ export class JournalSource implements LogSource {
     } catch (error) {
       throw unavailable(error);
     }
-    return output(child, signal);
+    return readOutput(child, signal);
   }
 }
 
-function output(child: Journalctl, signal: AbortSignal): AsyncIterable<Uint8Array> {
+function readOutput(child: Journalctl, signal: AbortSignal): AsyncIterable<Uint8Array> {
   const kill = (): void => void child.kill('SIGKILL');
   // Failing to kill a process that has already exited is not an error.
   child.on('error', () => undefined);

@@ -26,7 +26,7 @@ afterEach(() => {
   abort.abort();
 });
 
-const exportOf = async (plain = false): Promise<MemorySink> => {
+const exportLog = async (plain = false): Promise<MemorySink> => {
   const sink = new MemorySink();
   await exportLogFile(path, sink, { plain, signal: abort.signal, clock: new SimClock() });
   return sink;
@@ -35,7 +35,7 @@ const exportOf = async (plain = false): Promise<MemorySink> => {
 describe('exporting the log file', () => {
   test('sends 11 bytes as one frame', async () => {
     await writeFile(path, 'hello world');
-    expect((await exportOf()).text).toBe('{"Data":"aGVsbG8gd29ybGQ=","Offset":11}');
+    expect((await exportLog()).text).toBe('{"Data":"aGVsbG8gd29ybGQ=","Offset":11}');
   });
 
   test.each([
@@ -47,7 +47,7 @@ describe('exporting the log file', () => {
   ])('sends %d bytes in frames with the offsets %j', async (size, offsets, last) => {
     const content = Buffer.from(Array.from({ length: size }, (_, i) => i % 256));
     await writeFile(path, content);
-    const { frames } = await exportOf();
+    const { frames } = await exportLog();
     expect(frames.map((frame) => frame.offset)).toEqual(offsets);
     expect(frames.at(-1)?.data).toHaveLength(last);
     expect(Buffer.concat(frames.map((frame) => frame.data)).equals(content)).toBe(true);
@@ -56,7 +56,7 @@ describe('exporting the log file', () => {
 
   test('sends a million bytes in 977 frames, the last of 576 bytes', async () => {
     await writeFile(path, Buffer.alloc(1_000_000, 'x'));
-    const { frames } = await exportOf();
+    const { frames } = await exportLog();
     expect(frames).toHaveLength(977);
     expect(frames.at(-1)?.data).toHaveLength(576);
     expect(frames.map((frame) => frame.offset)).toEqual(frames.map((_, i) => 512 + i * 1_024));
@@ -64,15 +64,15 @@ describe('exporting the log file', () => {
 
   test('sends an empty body for an empty file or a directory', async () => {
     await writeFile(path, '');
-    expect((await exportOf()).writes).toHaveLength(0);
+    expect((await exportLog()).writes).toHaveLength(0);
     path = directory;
-    expect((await exportOf()).writes).toHaveLength(0);
+    expect((await exportLog()).writes).toHaveLength(0);
   });
 
   test('sends the file unchanged if plain', async () => {
     const content = Buffer.from(Array.from({ length: 200_000 }, (_, i) => (i * 7) % 256));
     await writeFile(path, content);
-    expect(Buffer.concat((await exportOf(true)).writes).equals(content)).toBe(true);
+    expect(Buffer.concat((await exportLog(true)).writes).equals(content)).toBe(true);
   });
 
   test('waits for a slow reader', async () => {

@@ -122,7 +122,7 @@ export class RotatingLogFile implements LogSink {
   #rotate(): void {
     try {
       // Missing if another program moved it, or an earlier attempt failed after this step.
-      if (existsSync(this.currentPath)) renameSync(this.currentPath, this.#archivePath());
+      if (existsSync(this.currentPath)) renameSync(this.currentPath, this.#findArchivePath());
       this.#replace();
       this.#prune();
     } catch {
@@ -164,7 +164,7 @@ export class RotatingLogFile implements LogSink {
     void closed.then(() => this.#closing.delete(closed));
   }
 
-  #archivePath(): string {
+  #findArchivePath(): string {
     const { directory, stem, extension } = this.#parts();
     for (let nanoseconds = msToNanoseconds(this.#clock.now()); ; nanoseconds += 1n) {
       const path = join(directory, `${stem}-${nanoseconds}${extension}`);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { compilePattern } from '@steppe/values';
 import { createTempDirectory, SimClock } from '@steppe/testing';
-import { closeRings, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
+import { closeRings, hubWith, readItems, ringIn, shown } from '../testing/feed-tools.js';
 import { MemorySink } from '../testing/memory-sink.js';
 import type { FollowOptions } from './follow-stream.js';
 import { FollowStream } from './follow-stream.js';
@@ -172,7 +172,7 @@ describe('filtering by', () => {
     hub.logger('http').info('request', { code: 404 });
     const live: string[] = [];
     for (let item = queue.take(); item !== undefined; item = queue.take()) live.push(...(shown([item]) as string[]));
-    const past = shown(await itemsOf({ clock, hub, history }, wanted as never)) as string[];
+    const past = shown(await readItems({ clock, hub, history }, wanted as never)) as string[];
     const short = (lines: readonly string[]): string[] =>
       lines.map((line) => ['joined', 'probe', 'nomadic', 'request'].find((word) => line.includes(`: ${word}`)) ?? line);
     expect(short(live)).toEqual(expected);

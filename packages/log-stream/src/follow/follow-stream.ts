@@ -1,6 +1,6 @@
 import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { ByteSink } from '../monitor/byte-sink.js';
-import { itemWriter } from './item-writer.js';
+import { createItemWriter } from './item-writer.js';
 import type { FollowEncoding } from './item-writer.js';
 import type { FeedDeps, FeedOptions } from './log-feed.js';
 import { LogFeed } from './log-feed.js';
@@ -42,7 +42,7 @@ export class FollowStream {
       },
       onDrain: (callback) => sink.onDrain(callback),
     };
-    const writer = itemWriter(encoding, { json }, { clock, sink: guarded });
+    const writer = createItemWriter(encoding, { json }, { clock, sink: guarded });
     const scope = new AbortScope({ signals: [signal, failed.signal] });
     const over = scope.signal;
     onAbort(over, () => writer.close());

@@ -28,7 +28,7 @@ export interface ItemWriterDeps {
   readonly sink: ByteSink;
 }
 
-export function itemWriter(
+export function createItemWriter(
   encoding: FollowEncoding,
   { json }: { readonly json: boolean },
   deps: ItemWriterDeps,
@@ -128,15 +128,15 @@ class FramedItems implements ItemWriter {
     for (const item of items) {
       const line = item.kind === 'line' ? item.line : Buffer.from(this.#json ? gapObject(item) : gapLine(item));
       for (let at = 0; at < line.length && !this.#gate.isClosed; ) {
-        await this.#unblocked();
+        await this.#waitUntilUnblocked();
         at = this.#frames.add(line, at, 0);
       }
     }
-    await this.#unblocked();
+    await this.#waitUntilUnblocked();
   }
 
   async end(): Promise<void> {
-    await this.#unblocked();
+    await this.#waitUntilUnblocked();
     if (!this.#gate.isClosed) this.#frames.flush();
   }
 
@@ -145,7 +145,7 @@ class FramedItems implements ItemWriter {
     this.#gate.close();
   }
 
-  async #unblocked(): Promise<void> {
+  async #waitUntilUnblocked(): Promise<void> {
     if (!this.#frames.blocked) return;
     this.#gate.shut();
     await this.#gate.passed();

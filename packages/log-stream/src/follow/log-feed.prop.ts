@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { closeRings, feedOf, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
+import { closeRings, createFeed, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing } from '../history/log-ring.js';
 import type { FeedItem } from '../hub/record-queue.js';
@@ -53,7 +53,7 @@ class Reader {
   }
 
   #open(setup: FeedSetup): AsyncIterator<readonly FeedItem[]> {
-    const feed = feedOf(setup, {
+    const feed = createFeed(setup, {
       start: { kind: 'sequence', sequence: this.next },
       maxRecords: 16,
       ...(this.#wanted === 'even' ? { fields: [['even', 'true']] } : {}),

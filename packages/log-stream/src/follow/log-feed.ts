@@ -95,13 +95,13 @@ export class LogFeed {
     const onAbort = (): void => this.close();
     signal.addEventListener('abort', onAbort, { once: true });
     try {
-      const from = await this.#from(signal);
-      if (from < this.#live) yield* this.#between({ from, to: this.#live - 1 }, signal);
+      const from = await this.#findFirstSequence(signal);
+      if (from < this.#live) yield* this.#readRange({ from, to: this.#live - 1 }, signal);
       while (this.#queue !== undefined && !signal.aborted) {
         const item = this.#queue.take();
         if (item === undefined) await this.#pause.wait();
-        else if (item.kind === 'gap') yield* this.#recovered(item, signal);
-        else yield* this.#batch(item, signal);
+        else if (item.kind === 'gap') yield* this.#recoverGap(item, signal);
+        else yield* this.#readBatch(item, signal);
       }
     } finally {
       signal.removeEventListener('abort', onAbort);
@@ -109,16 +109,16 @@ export class LogFeed {
     }
   }
 
-  async #from(signal: AbortSignal): Promise<number> {
+  async #findFirstSequence(signal: AbortSignal): Promise<number> {
     const { tail } = this.#options;
     const { history } = this.#deps;
-    const from = await this.#startOf(signal);
+    const from = await this.#findStart(signal);
     if (tail === undefined) return from;
     const accepts = (stored: StoredRecord): boolean => this.#wants(stored);
     return history?.tail(tail, { from, to: this.#live - 1, accepts }, { signal }) ?? this.#live;
   }
 
-  async #startOf(signal: AbortSignal): Promise<number> {
+  async #findStart(signal: AbortSignal): Promise<number> {
     const { start, tail } = this.#options;
     const { history } = this.#deps;
     switch (start.kind) {
@@ -135,7 +135,7 @@ export class LogFeed {
   }
 
   /** Reads a range of records from the history, with gaps for missing ones. */
-  async *#between(range: SequenceRange, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
+  async *#readRange(range: SequenceRange, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
     const { clock, history } = this.#deps;
     const slicer = new TimeSlicer(clock, SLICE_MS);
     let next = range.from;
@@ -165,19 +165,19 @@ export class LogFeed {
   }
 
   /** Recovers records that exceeded the buffer from the history, if it still has them. */
-  async *#recovered(gap: FeedGap, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
+  async *#recoverGap(gap: FeedGap, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
     if (this.#deps.history === undefined) yield [gap];
-    else yield* this.#between(gap, signal);
+    else yield* this.#readRange(gap, signal);
   }
 
-  async *#batch(first: FeedItem, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
+  async *#readBatch(first: FeedItem, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
     const items = [first];
     while (items.length < BATCH) {
       const item = this.#queue?.take();
       if (item === undefined) break;
       if (item.kind === 'gap') {
         yield items;
-        yield* this.#recovered(item, signal);
+        yield* this.#recoverGap(item, signal);
         return;
       }
       items.push(item);

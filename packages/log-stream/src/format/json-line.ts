@@ -13,11 +13,11 @@ export function jsonFormat(time: LocalTime): LineFormat {
       const all = new Map(members);
       for (const [key, value] of record.implied) all.set(key, encodeJsonValue(value));
       for (const key in record.fields) all.set(key, encodeJsonValue(record.fields[key]));
-      return encodeMembers(numbered(all, sequence));
+      return encodeMembers(addSequenceNumber(all, sequence));
     } catch {
       // Whatever the cause, including a `toJSON` that throws: a log call must not fail because of its values.
       members.set('@warn', '"logging contained values that don\'t serialize to json"');
-      return encodeMembers(numbered(members, sequence));
+      return encodeMembers(addSequenceNumber(members, sequence));
     }
   };
 }
@@ -35,7 +35,7 @@ function ownMembers(record: LogRecord, time: LocalTime, location: boolean): Map<
 }
 
 /** Adds the sequence number last, so that no field can imitate it or the report of a gap. */
-function numbered(members: Map<string, string>, sequence: number | undefined): Map<string, string> {
+function addSequenceNumber(members: Map<string, string>, sequence: number | undefined): Map<string, string> {
   if (sequence === undefined) return members;
   members.delete('@gap');
   return members.set('@seq', `${sequence}`);

@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { closeRings, feedOf, hubWith, itemsOf, ringIn, shown } from '../testing/feed-tools.js';
+import { closeRings, createFeed, hubWith, readItems, ringIn, shown } from '../testing/feed-tools.js';
 import type { FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing, LogRingOptions } from './log-ring.js';
 import { LogRing as Ring } from './log-ring.js';
@@ -44,7 +44,7 @@ describe('LogRing', () => {
   test('records can be read in order as soon as they are logged', async () => {
     const run = start();
     logMany(run, 0, 1_000);
-    expect(shown(await itemsOf(run))).toEqual(Array.from({ length: 1_000 }, (_, i) => `${i}`));
+    expect(shown(await readItems(run))).toEqual(Array.from({ length: 1_000 }, (_, i) => `${i}`));
     await run.history.close();
   });
 
@@ -54,7 +54,7 @@ describe('LogRing', () => {
     mkdirSync(join(directory, names[1]));
     const run = start({ maxAgeMs: 0 });
     logMany(run, 0, 2);
-    expect(shown(await itemsOf(run)).slice(-2)).toEqual(['0', '1']);
+    expect(shown(await readItems(run)).slice(-2)).toEqual(['0', '1']);
     expect(files().slice(0, 2)).toEqual([`${names[0]}.unreadable`, names[1]]);
     await run.history.close();
   });
@@ -77,7 +77,7 @@ describe('LogRing', () => {
     appendFileSync(join(directory, files()[0] ?? ''), filler.repeat(5 * 2 ** 20) + end);
     const second = start(options);
     logMany(second, 2, 3);
-    expect(shown(await itemsOf(second))).toEqual(['0', '1', '2']);
+    expect(shown(await readItems(second))).toEqual(['0', '1', '2']);
     await second.history.close();
   });
 
@@ -90,8 +90,8 @@ describe('LogRing', () => {
     const second = start();
     logMany(second, 3, 5);
     expect(second.hub.nextSequence).toBeGreaterThan(seen + 3);
-    expect(shown(await itemsOf(second))).toEqual(['0', '1', '2', '3', '4']);
-    const resumed = await itemsOf(second, { start: { kind: 'sequence', sequence: seen + 1 } });
+    expect(shown(await readItems(second))).toEqual(['0', '1', '2', '3', '4']);
+    const resumed = await readItems(second, { start: { kind: 'sequence', sequence: seen + 1 } });
     expect(shown(resumed)).toEqual(['3', '4']);
     await second.history.close();
   });
@@ -100,7 +100,7 @@ describe('LogRing', () => {
     const first = start();
     logMany(first, 0, 6);
     // Reading writes pending records first.
-    await itemsOf(first);
+    await readItems(first);
     const seen = first.hub.nextSequence - 1;
     await clock.advance(10);
     // Simulates a crash: the ring is never closed, and its last line is cut off.
@@ -110,7 +110,7 @@ describe('LogRing', () => {
     const second = start();
     expect(second.history.firstSequence).toBeGreaterThan(seen);
     logMany(second, 6, 8);
-    const resumed = await itemsOf(second, { start: { kind: 'sequence', sequence: seen - 3 } });
+    const resumed = await readItems(second, { start: { kind: 'sequence', sequence: seen - 3 } });
     expect(shown(resumed)).toEqual(['2', '3', [seen - 1, second.history.firstSequence - 1], '6', '7']);
     await second.history.close();
   });
@@ -127,7 +127,7 @@ describe('LogRing', () => {
     await clock.advance(5);
     const last = start();
     logMany(last, 9, 10);
-    const resumed = shown(await itemsOf(last, { start: { kind: 'sequence', sequence: seen + 1 } }));
+    const resumed = shown(await readItems(last, { start: { kind: 'sequence', sequence: seen + 1 } }));
     expect(resumed).toEqual([[seen + 2_001 + 3_000 - 1, last.history.firstSequence - 1], '9']);
     expect(files()).toHaveLength(3);
     await last.history.close();
@@ -142,7 +142,7 @@ describe('LogRing', () => {
     const second = start();
     logMany(second, 3, 4);
     expect(second.hub.nextSequence - 1).toBeGreaterThan(seen);
-    expect(shown(await itemsOf(second))).toEqual(['0', '1', '2', '3']);
+    expect(shown(await readItems(second))).toEqual(['0', '1', '2', '3']);
     await second.history.close();
   });
 
@@ -156,13 +156,13 @@ describe('LogRing', () => {
       await run.history.sequenceAt(0, { signal: never });
       expect(bytesOnDisk()).toBeLessThanOrEqual(maxBytes + 64 * 1024);
     }
-    const [gap, ...rest] = shown(await itemsOf(run, { start: { kind: 'sequence', sequence: first } }));
+    const [gap, ...rest] = shown(await readItems(run, { start: { kind: 'sequence', sequence: first } }));
     const kept = rest.map((message) => Number((message as string).replace(filler, '')));
     expect(gap).toEqual([first, first + (kept[0] ?? 0) - 1]);
     expect(kept.length).toBeGreaterThan(300);
     expect(kept).toEqual(Array.from({ length: kept.length }, (_, i) => 3_000 - kept.length + i));
     // A reader that starts with the oldest available record misses nothing.
-    expect((await itemsOf(run))[0]).toMatchObject({ kind: 'line', sequence: first + (kept[0] ?? 0) });
+    expect((await readItems(run))[0]).toMatchObject({ kind: 'line', sequence: first + (kept[0] ?? 0) });
     await run.history.close();
   });
 
@@ -174,13 +174,13 @@ describe('LogRing', () => {
       await clock.advance(10_000);
     }
     // At 200 s, the records from 120 s onwards remain.
-    expect(shown(await itemsOf(run))).toEqual(['12', '13', '14', '15', '16', '17', '18', '19']);
+    expect(shown(await readItems(run))).toEqual(['12', '13', '14', '15', '16', '17', '18', '19']);
     expect(files().length).toBeLessThan(12);
     await run.history.close();
     await clock.advance(81_000);
     const again = start({ maxAgeMs: 80_000 });
     expect(files()).toHaveLength(1);
-    expect(await itemsOf(again)).toEqual([]);
+    expect(await readItems(again)).toEqual([]);
     await again.history.close();
   });
 
@@ -191,16 +191,16 @@ describe('LogRing', () => {
       await clock.advance(1_000);
     }
     const now = clock.now();
-    const since = await itemsOf(run, { start: { kind: 'time', unixMs: now - 3_000 } });
+    const since = await readItems(run, { start: { kind: 'time', unixMs: now - 3_000 } });
     expect(shown(since)).toEqual(['odd: 7', 'even: 8', 'odd: 9']);
-    expect(shown(await itemsOf(run, { tail: 2 }))).toEqual(['even: 8', 'odd: 9']);
-    expect(shown(await itemsOf(run, { tail: 2, loggers: ['even'] }))).toEqual(['even: 6', 'even: 8']);
-    expect(shown(await itemsOf(run, { tail: 99, loggers: ['odd'] }))).toHaveLength(5);
-    expect(await itemsOf(run, { tail: 0 })).toEqual([]);
-    expect(await itemsOf(run, { tail: 5, loggers: ['none'] })).toEqual([]);
-    const both = await itemsOf(run, { tail: 9, start: { kind: 'time', unixMs: now - 2_000 } });
+    expect(shown(await readItems(run, { tail: 2 }))).toEqual(['even: 8', 'odd: 9']);
+    expect(shown(await readItems(run, { tail: 2, loggers: ['even'] }))).toEqual(['even: 6', 'even: 8']);
+    expect(shown(await readItems(run, { tail: 99, loggers: ['odd'] }))).toHaveLength(5);
+    expect(await readItems(run, { tail: 0 })).toEqual([]);
+    expect(await readItems(run, { tail: 5, loggers: ['none'] })).toEqual([]);
+    const both = await readItems(run, { tail: 9, start: { kind: 'time', unixMs: now - 2_000 } });
     expect(shown(both)).toEqual(['even: 8', 'odd: 9']);
-    expect(await itemsOf(run, { start: { kind: 'time', unixMs: now + 1 } })).toEqual([]);
+    expect(await readItems(run, { start: { kind: 'time', unixMs: now + 1 } })).toEqual([]);
     await run.history.close();
   });
 
@@ -217,7 +217,7 @@ describe('LogRing', () => {
     appendFileSync(join(directory, 'log-0000000000000001.ndjson'), 'none of ours');
     await clock.advance(1);
     const again = start();
-    expect(shown(await itemsOf(again)).slice(0, 3)).toEqual(['0', [first + 1, first + 1], '2']);
+    expect(shown(await readItems(again)).slice(0, 3)).toEqual(['0', [first + 1, first + 1], '2']);
     expect(files()).toContain('notes.txt');
     expect(files()).not.toContain('log-0000000000000001.ndjson');
     await again.history.close();
@@ -232,11 +232,11 @@ describe('LogRing', () => {
     run.hub.logger('').info('x'.repeat(2 * 1024 * 1024));
     logMany(run, 2, 3);
     const first = run.hub.nextSequence - 3;
-    expect(shown(await itemsOf(run))).toEqual(['0', [first + 1, first + 1], '2']);
+    expect(shown(await readItems(run))).toEqual(['0', [first + 1, first + 1], '2']);
     // The directory disappears while the ring is in use.
     rmSync(directory, { recursive: true });
     logMany(run, 3, 4);
-    const all = await itemsOf(run, { start: { kind: 'sequence', sequence: first } });
+    const all = await readItems(run, { start: { kind: 'sequence', sequence: first } });
     expect(shown(all)).toEqual([[first, first + 3]]);
     await history.close();
     expect(lost).toBe(1);
@@ -268,12 +268,12 @@ describe('LogRing', () => {
     const run = { clock, hub, history };
     hub.logger('').debug('fine');
     hub.logger('').trace('too fine');
-    const reader = feedOf(run, { level: 'trace' });
+    const reader = createFeed(run, { level: 'trace' });
     hub.logger('').trace('finest');
     reader.close();
     hub.logger('').trace('too fine again');
-    expect(shown(await itemsOf(run, { level: 'trace' }))).toEqual(['fine', 'finest']);
-    expect(shown(await itemsOf(run, { level: 'debug' }))).toEqual(['fine']);
+    expect(shown(await readItems(run, { level: 'trace' }))).toEqual(['fine', 'finest']);
+    expect(shown(await readItems(run, { level: 'debug' }))).toEqual(['fine']);
     expect(lines).toEqual([]);
     await history.close();
   });

@@ -97,7 +97,7 @@ export class LogRing implements RecordSink, LogHistory {
       const used = Math.max(last?.endedAt ?? 0, (last?.last ?? 0) + 1);
       this.firstSequence = Math.max(Math.floor(clock.now()) * 1_000, used);
       this.#next = this.firstSequence;
-      this.#current = this.#newSegment(this.firstSequence);
+      this.#current = this.#createSegment(this.firstSequence);
       // Created now, so that a crash before the first record does not look like a graceful stop.
       writeFileSync(this.#current.path, '', { mode: FILE_MODE });
     } catch (error) {
@@ -200,7 +200,7 @@ export class LogRing implements RecordSink, LogHistory {
     this.#closed = true;
     await this.#flush();
     try {
-      if (this.#current !== undefined) await (await this.#fileOf(this.#current)).appendFile(endLine(this.#next));
+      if (this.#current !== undefined) await (await this.#openFile(this.#current)).appendFile(endLine(this.#next));
     } catch {
       this.#countLoss();
     }
@@ -236,7 +236,7 @@ export class LogRing implements RecordSink, LogHistory {
     return undefined;
   }
 
-  #newSegment(first: number): RingSegment {
+  #createSegment(first: number): RingSegment {
     const now = this.#clock.now();
     const path = join(this.#options.path, segmentName(first));
     const segment = { path, first, last: first - 1, begunAt: now, lastTime: now, bytes: 0 };
@@ -256,7 +256,7 @@ export class LogRing implements RecordSink, LogHistory {
 
   async #writePending(): Promise<void> {
     while (this.#pending.length > 0) {
-      const batch = this.#nextBatch();
+      const batch = this.#takeBatch();
       try {
         await this.#append(batch);
       } catch {
@@ -269,7 +269,7 @@ export class LogRing implements RecordSink, LogHistory {
   }
 
   /** The pending records that fit into one file. */
-  #nextBatch(): readonly Pending[] {
+  #takeBatch(): readonly Pending[] {
     let bytes = 0;
     let count = 0;
     for (const pending of this.#pending) {
@@ -288,8 +288,8 @@ export class LogRing implements RecordSink, LogHistory {
     if (first === undefined || last === undefined) return;
     const bytes = batch.reduce((sum, pending) => sum + pending.bytes, 0);
     if (this.#current !== undefined && this.#isFull(this.#current, bytes)) await this.#finishFile();
-    const segment = (this.#current ??= this.#newSegment(first.sequence));
-    await (await this.#fileOf(segment)).appendFile(batch.map(({ line }) => line).join(''));
+    const segment = (this.#current ??= this.#createSegment(first.sequence));
+    await (await this.#openFile(segment)).appendFile(batch.map(({ line }) => line).join(''));
     segment.last = last.sequence;
     // A record from an adapter has its own time, which must not make the segment expire early.
     segment.lastTime = Math.max(segment.lastTime, last.time);
@@ -303,7 +303,7 @@ export class LogRing implements RecordSink, LogHistory {
     return maxAgeMs > 0 && this.#clock.now() - begunAt > maxAgeMs / SEGMENTS;
   }
 
-  async #fileOf({ path }: RingSegment): Promise<FileHandle> {
+  async #openFile({ path }: RingSegment): Promise<FileHandle> {
     return (this.#file ??= await open(path, 'a', FILE_MODE));
   }
 

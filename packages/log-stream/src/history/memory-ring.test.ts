@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
-import { hubWith, itemsOf, shown } from '../testing/feed-tools.js';
+import { hubWith, readItems, shown } from '../testing/feed-tools.js';
 import { MemoryRing } from './memory-ring.js';
 import { encodeStoredRecord } from './stored-record.js';
 
@@ -19,7 +19,7 @@ test('reads the newest records that fit, in order', async () => {
   const fitting = Math.floor(4_000 / encodeStoredRecord(run.history.firstSequence, record).length);
   expect(fitting).toBeGreaterThan(20);
   expect(fitting).toBeLessThan(200);
-  expect(shown(await itemsOf(run))).toEqual(messages.slice(-fitting));
+  expect(shown(await readItems(run))).toEqual(messages.slice(-fitting));
 });
 
 test('finds records since a given time, and the last matching ones', async () => {
@@ -30,7 +30,7 @@ test('finds records since a given time, and the last matching ones', async () =>
   run.hub.logger('').warn('b');
   const { history, clock } = run;
   const first = await history.sequenceAt(clock.now() - 1_000);
-  expect(shown(await itemsOf(run, { start: { kind: 'sequence', sequence: first } }))).toEqual(['a', 'b']);
+  expect(shown(await readItems(run, { start: { kind: 'sequence', sequence: first } }))).toEqual(['a', 'b']);
   const range = { from: 0, to: first + 10 };
   expect(await history.tail(1, { ...range, accepts: ({ record }) => record.level === 'info' })).toBe(first);
   await clock.advance(30_000);

@@ -13,14 +13,14 @@ function hubWith(sinks: readonly LogSink[], recordSinks: readonly RecordSink[] =
   const metrics: Metrics = { ...noMetrics, incrCounter: () => void (errors.count += 1) };
   const hub = new LogHubImpl({ level: 'info' }, { clock, metrics });
   const lines: string[] = [];
-  hub.addSink({ write: (line) => void lines.push(textOf(line)) });
+  hub.addSink({ write: (line) => void lines.push(messageText(line)) });
   const bound = new BoundSinks({ sinks, recordSinks, clock, metrics });
   bound.attach(hub);
   return { bound, clock, errors, hub, lines, logger: hub.logger('test') };
 }
 
 /** The line without time and level. */
-const textOf = (line: string): string => line.trim().replace(/^\S+ \[\w+\] +/, '');
+const messageText = (line: string): string => line.trim().replace(/^\S+ \[\w+\] +/, '');
 
 /** Drains the microtask queue. */
 const settle = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
@@ -33,7 +33,7 @@ class SlowSink implements LogSink {
   write(line: string): Promise<void> {
     return new Promise((resolve) => {
       this.#waiting.push(() => {
-        this.written.push(textOf(line));
+        this.written.push(messageText(line));
         resolve();
       });
     });
@@ -55,7 +55,7 @@ test('passes on lines and records of the wanted levels', () => {
   const lines: string[] = [];
   const records: [RecordLevel, unknown][] = [];
   const { logger } = hubWith(
-    [{ level: 'warn', write: (line) => void lines.push(textOf(line)) }],
+    [{ level: 'warn', write: (line) => void lines.push(messageText(line)) }],
     [{ level: 'debug', write: ({ record }) => void records.push([record.level, record.fields['n']]) }],
   );
   logger.trace('a', { n: 1 });

@@ -58,23 +58,25 @@ export class BoundSinks {
   }
 
   #attachLines(sink: LogSink, hub: LogHub, report: Report): Attached {
-    const output = this.#paced(report, ([line, level]: readonly [string, RecordLevel]) => sink.write(line, level));
+    const output = this.#createPacedOutput(report, ([line, level]: readonly [string, RecordLevel]) =>
+      sink.write(line, level),
+    );
     const detach = hub.addSink({ ...levelOf(sink), write: (line, level) => output.push([line, level]) });
-    return { sink, report, detach, flushed: () => output.flushed() };
+    return { sink, report, detach, flushed: () => output.waitUntilFlushed() };
   }
 
   #attachRecords(sink: RecordSink, hub: LogHub, report: Report): Attached {
-    const output = this.#paced(report, (record: PublishedRecord) => sink.write(record));
+    const output = this.#createPacedOutput(report, (record: PublishedRecord) => sink.write(record));
     const { firstSequence } = sink;
     const detach = hub.addRecordSink({
       ...levelOf(sink),
       ...(firstSequence === undefined ? {} : { firstSequence }),
       write: (record) => output.push(record),
     });
-    return { sink, report, detach, flushed: () => output.flushed() };
+    return { sink, report, detach, flushed: () => output.waitUntilFlushed() };
   }
 
-  #paced<Item>(report: Report, write: (item: Item) => unknown): PacedOutput<Item> {
+  #createPacedOutput<Item>(report: Report, write: (item: Item) => unknown): PacedOutput<Item> {
     return new PacedOutput({
       write,
       onError: (error) => report('log sink failed', { error: errorMessage(error) }),

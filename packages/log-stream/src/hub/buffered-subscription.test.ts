@@ -5,7 +5,7 @@ import type { SubscribeOptions } from './subscription.js';
 
 const REPORT = /^\[WARN\] Monitor dropped (\d+) logs during monitor request\n$/;
 
-const subscriptionOf = (options: Partial<SubscribeOptions>): BufferedSubscription =>
+const createSubscription = (options: Partial<SubscribeOptions>): BufferedSubscription =>
   new BufferedSubscription({ level: 'info', ...options }, { onClose: () => undefined, onReport: () => undefined });
 
 const takeAll = (subscription: BufferedSubscription): string[] => {
@@ -18,7 +18,7 @@ const takeAll = (subscription: BufferedSubscription): string[] => {
 
 describe('BufferedSubscription', () => {
   test('counts records that do not fit, and replaces the oldest one with the report', () => {
-    const subscription = subscriptionOf({ maxRecords: 3 });
+    const subscription = createSubscription({ maxRecords: 3 });
     for (let i = 0; i < 10; i += 1) subscription.push(Buffer.from(`${i}\n`));
     expect(subscription.dropped).toBe(7);
     subscription.reportDropped();
@@ -29,7 +29,7 @@ describe('BufferedSubscription', () => {
   });
 
   test('limits the buffer in bytes, too', () => {
-    const subscription = subscriptionOf({ maxBytes: 10 });
+    const subscription = createSubscription({ maxBytes: 10 });
     for (const line of ['12345', '1234567890', '12345', '1']) subscription.push(Buffer.from(line));
     expect(subscription.dropped).toBe(2);
     expect(takeAll(subscription)).toEqual(['12345', '12345']);
@@ -37,7 +37,7 @@ describe('BufferedSubscription', () => {
 
   test('asks the reader to empty a full buffer before dropping records', () => {
     const taken: (Uint8Array | undefined)[] = [];
-    const subscription: BufferedSubscription = subscriptionOf({
+    const subscription: BufferedSubscription = createSubscription({
       maxRecords: 2,
       onFull: () => void taken.push(subscription.take()),
     });
@@ -48,7 +48,7 @@ describe('BufferedSubscription', () => {
 
   test('notifies once when there is something to read', () => {
     let told = 0;
-    const subscription = subscriptionOf({ onReadable: () => (told += 1) });
+    const subscription = createSubscription({ onReadable: () => (told += 1) });
     subscription.push(Buffer.from('a'));
     subscription.push(Buffer.from('b'));
     expect(told).toBe(1);
@@ -61,7 +61,7 @@ describe('BufferedSubscription', () => {
     const step = record({ action: constantFrom('push', 'take', 'report'), times: integer({ min: 1, max: 20 }) });
     assert(
       property(array(step, { maxLength: 40 }), integer({ min: 1, max: 12 }), (steps, maxRecords) => {
-        const subscription = subscriptionOf({ maxRecords });
+        const subscription = createSubscription({ maxRecords });
         const taken: number[] = [];
         let sent = 0;
         let lost = 0;

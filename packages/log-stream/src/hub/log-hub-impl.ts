@@ -144,7 +144,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
       push: (record) => queue.push(record),
     };
     this.#subscribers.add(subscriber);
-    this.#subscribersChanged();
+    this.#handleSubscribersChanged();
     return queue;
   }
 
@@ -160,7 +160,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
       push: (record) => subscription.push(record.bytes(style)),
     };
     this.#subscribers.add(subscriber);
-    this.#subscribersChanged();
+    this.#handleSubscribersChanged();
     return subscription;
   }
 
@@ -189,7 +189,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
       );
       this.#nextSequence += 1;
       if (rank >= sinkRank) this.#writeToSinks(rank, record);
-      for (const sink of this.#recordSinks) this.#guarded(() => sink.write(record));
+      for (const sink of this.#recordSinks) this.#writeGuarded(() => sink.write(record));
       for (const subscriber of this.#subscribers) if (rank >= subscriber.rank) subscriber.push(record);
     } finally {
       this.#publishing = false;
@@ -199,11 +199,11 @@ export class LogHubImpl implements LogHub, RecordIntake {
   #writeToSinks(rank: number, record: FormattedRecord): void {
     for (const sink of this.#sinks) {
       if (sink.level !== undefined && rank < rankOf(sink.level)) continue;
-      this.#guarded(() => sink.write(record.line(this.#sinkStyle), record.record.level));
+      this.#writeGuarded(() => sink.write(record.line(this.#sinkStyle), record.record.level));
     }
   }
 
-  #guarded(write: () => unknown): void {
+  #writeGuarded(write: () => unknown): void {
     // These errors cannot be logged, because logging itself failed.
     const count = (): void => this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'hub' });
     try {
@@ -215,10 +215,10 @@ export class LogHubImpl implements LogHub, RecordIntake {
 
   #unsubscribe(subscriber: Subscriber): void {
     this.#subscribers.delete(subscriber);
-    this.#subscribersChanged();
+    this.#handleSubscribersChanged();
   }
 
-  #subscribersChanged(): void {
+  #handleSubscribersChanged(): void {
     this.#metrics.setGauge(LOG_METRICS.subscribers, this.#subscribers.size);
     this.#computeRanks();
   }

@@ -32,7 +32,7 @@ export class PacedOutput<Item> {
   }
 
   /** Resolves when the output has finished all records. */
-  async flushed(): Promise<void> {
+  async waitUntilFlushed(): Promise<void> {
     while (this.#working !== undefined) await this.#working;
   }
 

@@ -54,7 +54,7 @@ export class LoggerLevels {
     const timer = this.#clock.setTimer(ms, () => this.clear(logger));
     const made = { logger, level, expiresAt: this.#clock.now() + ms };
     this.#levels.set(logger, { ...made, rank: rankOf(level), timer });
-    this.#changed();
+    this.#resetRanks();
     return made;
   }
 
@@ -62,7 +62,7 @@ export class LoggerLevels {
   clear(logger: string): boolean {
     this.#levels.get(logger)?.timer.cancel();
     const was = this.#levels.delete(logger);
-    if (was) this.#changed();
+    if (was) this.#resetRanks();
     return was;
   }
 
@@ -81,7 +81,7 @@ export class LoggerLevels {
     return this.#levels.get('')?.rank;
   }
 
-  #changed(): void {
+  #resetRanks(): void {
     this.#ranks.clear();
     this.#lowestRank = Math.min(NOBODY, ...Array.from(this.#levels.values(), ({ rank }) => rank));
     this.#onChange();

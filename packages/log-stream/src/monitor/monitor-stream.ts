@@ -89,7 +89,7 @@ class MonitorPump {
     });
     this.#frames = new FrameWriter(
       { plain, fileEvent: 'log', wholeCharacters: true },
-      { clock, sink: this.#guarded(sink), onUnblocked: () => this.#drain() },
+      { clock, sink: this.guardSink(sink), onUnblocked: () => this.#drain() },
     );
     this.#reporter = clock.setTicker(REPORT_DROPPED_MS, () => this.#subscription.reportDropped());
   }
@@ -106,7 +106,7 @@ class MonitorPump {
   }
 
   /** An error of the sink must end the stream, not fail the log call or timer that triggered the write. */
-  #guarded(sink: ByteSink): ByteSink {
+  guardSink(sink: ByteSink): ByteSink {
     return {
       write: (bytes) => {
         try {

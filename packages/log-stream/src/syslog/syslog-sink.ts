@@ -104,12 +104,14 @@ export class SyslogSink implements LogSink {
     program.stdin.on('error', () => undefined);
     program.once('spawn', () => (this.#hasFailed = false));
     program.once('error', (error: NodeJS.ErrnoException) =>
-      this.#ended(error.code === 'ENOENT' ? `exec: "${COMMAND}": executable file not found in $PATH` : error.message),
+      this.#handleEnded(
+        error.code === 'ENOENT' ? `exec: "${COMMAND}": executable file not found in $PATH` : error.message,
+      ),
     );
-    program.once('exit', (code, signal) => this.#ended(`${COMMAND} ended: ${signal ?? code}`));
+    program.once('exit', (code, signal) => this.#handleEnded(`${COMMAND} ended: ${signal ?? code}`));
   }
 
-  #ended(reason: string): void {
+  #handleEnded(reason: string): void {
     if (this.#closed) return;
     this.#program = undefined;
     this.#restart?.cancel();

@@ -35,14 +35,14 @@ export interface FeedSetup {
   readonly history: LogHistory | undefined;
 }
 
-export const feedOf = (setup: FeedSetup, options: Partial<FeedOptions> = {}): LogFeed =>
+export const createFeed = (setup: FeedSetup, options: Partial<FeedOptions> = {}): LogFeed =>
   new LogFeed({ level: 'info', json: false, location: false, start: { kind: 'now' }, follow: true, ...options }, setup);
 
 /** Reads all items of a feed that does not follow. */
-export async function itemsOf(setup: FeedSetup, options: Partial<FeedOptions> = {}): Promise<FeedItem[]> {
+export async function readItems(setup: FeedSetup, options: Partial<FeedOptions> = {}): Promise<FeedItem[]> {
   const items: FeedItem[] = [];
   const signal = new AbortController().signal;
-  const feed = feedOf(setup, { start: { kind: 'oldest' }, follow: false, ...options });
+  const feed = createFeed(setup, { start: { kind: 'oldest' }, follow: false, ...options });
   for await (const batch of feed.read({ signal })) items.push(...batch);
   return items;
 }

@@ -31,7 +31,7 @@ export function flameTree(profile: StackProfile, base?: StackProfile): FlameTree
   const table = new FrameTable();
   const frames: Frame[] = [];
   const numberOf = (frame: Frame): number => {
-    const number = table.idOf(frame) - 1;
+    const number = table.intern(frame) - 1;
     if (number === frames.length) frames.push(frame);
     return number;
   };
@@ -42,7 +42,7 @@ export function flameTree(profile: StackProfile, base?: StackProfile): FlameTree
     let box = root;
     add(box, value, growth);
     for (const frame of stack) {
-      box = childOf(box, numberOf(frame));
+      box = ensureChild(box, numberOf(frame));
       add(box, value, growth);
     }
   }
@@ -69,7 +69,7 @@ function comparedStacks(profile: StackProfile, base: StackProfile | undefined): 
     const type = shownTypeOf(from);
     for (const sample of from.samples) {
       const stack = drawnStack(sample);
-      const key = stack.map((frame) => table.idOf(frame)).join();
+      const key = stack.map((frame) => table.intern(frame)).join();
       const compared = stacks.get(key) ?? { stack, before: 0, after: 0 };
       compared[side] += sample.values[type] ?? 0;
       stacks.set(key, compared);
@@ -82,7 +82,7 @@ function comparedStacks(profile: StackProfile, base: StackProfile | undefined): 
 
 const newBox = (frame: number): Box => ({ frame, value: 0, growth: 0, children: new Map() });
 
-function childOf(box: Box, frame: number): Box {
+function ensureChild(box: Box, frame: number): Box {
   let child = box.children.get(frame);
   if (child === undefined) box.children.set(frame, (child = newBox(frame)));
   return child;

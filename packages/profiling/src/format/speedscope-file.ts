@@ -36,7 +36,7 @@ export function speedscopeFile(profile: StackProfile, name: string): SpeedscopeF
   const table = new FrameTable();
   const numbersOf = ({ stack }: StackSample): number[] =>
     stack.toReversed().map((frame) => {
-      const number = table.idOf(frame) - 1;
+      const number = table.intern(frame) - 1;
       const { functionName, file, line } = frame;
       if (number === frames.length) frames.push({ name: functionName, ...(file === '' ? {} : { file, line }) });
       return number;

@@ -40,7 +40,7 @@ export class GoroutineProfile implements ProfileContribution {
   }
 
   async collect({ debug, signal }: ProfileRequest): Promise<StackProfile | string> {
-    const activities = [...(await this.#threads(signal)), ...this.#tasks(), ...this.#resources()];
+    const activities = [...(await this.#captureThreads(signal)), ...this.#tasks(), ...this.#resources()];
     if (debug >= 2) return panicForm(activities);
     const samples = activities.map(({ kind, state, count, stack, labels }): StackSample => {
       return { stack, values: [count], labels: { kind, state, ...labels } };
@@ -60,7 +60,7 @@ export class GoroutineProfile implements ProfileContribution {
     };
   }
 
-  async #threads(signal: AbortSignal): Promise<Activity[]> {
+  async #captureThreads(signal: AbortSignal): Promise<Activity[]> {
     const { clock, positions } = this.#deps;
     const threads = await captureCpu(LOOK, { clock, signal });
     return threads.map((thread) => {

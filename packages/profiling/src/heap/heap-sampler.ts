@@ -41,7 +41,7 @@ export class HeapSampler implements Startable {
   /** Starts sampling. An agent that cannot be inspected runs without heap profiles. */
   async start(): Promise<void> {
     try {
-      await this.#session();
+      await this.#ensureSession();
     } catch (error) {
       this.#deps.logger.warn('heap profiles are not available', { error });
     }
@@ -62,24 +62,24 @@ export class HeapSampler implements Startable {
    * @throws PROFILING_UNAVAILABLE
    */
   async read({ collectGarbage }: { readonly collectGarbage: boolean }): Promise<HeapSnapshot> {
-    const session = await this.#session();
+    const session = await this.#ensureSession();
     if (collectGarbage) await session.post('HeapProfiler.collectGarbage');
     let profile: SampledHeap;
     try {
-      profile = await sampledHeap(session);
+      profile = await readSampledHeap(session);
     } catch (error) {
       this.#deps.logger.warn('restarting the heap sampler, which another inspector client had stopped', {
         error: errorMessage(error),
       });
       await this.#startSampling(session);
       this.#restarted = true;
-      profile = await sampledHeap(session);
+      profile = await readSampledHeap(session);
     }
     return { profile, sinceMs: this.#sinceMs, restarted: this.#restarted };
   }
 
   /** Kept open permanently, because closing the session that started the sampler would stop it. */
-  #session(): Promise<Session> {
+  #ensureSession(): Promise<Session> {
     this.#opening ??= this.#open();
     return this.#opening;
   }
@@ -101,7 +101,7 @@ export class HeapSampler implements Startable {
   }
 }
 
-async function sampledHeap(session: Session): Promise<SampledHeap> {
+async function readSampledHeap(session: Session): Promise<SampledHeap> {
   const { profile } = await session.post('HeapProfiler.getSamplingProfile');
   // The type definitions of Node.js lack the ids and samples.
   return profile as typeof profile & SampledHeap;

@@ -31,7 +31,7 @@ beforeAll(async () => {
   await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
 });
 
-const outcomeOf = async (...flags: string[]): Promise<Outcome> => {
+const runProgram = async (...flags: string[]): Promise<Outcome> => {
   const { stdout } = await run(process.execPath, [...flags, '--no-warnings', bundle], { maxBuffer: 16_777_216 });
   return JSON.parse(stdout) as Outcome;
 };
@@ -41,7 +41,7 @@ describe('a program built with source maps', () => {
     ['source maps loaded by Node.js', ['--enable-source-maps']],
     ['the source map beside the script', []],
   ])('frames show the TypeScript sources with %s', async (_, flags) => {
-    const { profile = '' } = await outcomeOf(...flags);
+    const { profile = '' } = await runProgram(...flags);
     const stacks = decodeProfile(Buffer.from(profile, 'base64')).samples.flatMap(({ stack }) => stack);
     const hot = stacks.filter((place) => place.startsWith('burnInHotFunction '));
     expect(hot.length).toBeGreaterThan(0);
@@ -52,7 +52,7 @@ describe('a program built with source maps', () => {
   });
 
   test('reports a clear error under the permission model, and the program continues', async () => {
-    const { code, message, warnings } = await outcomeOf('--experimental-permission', '--allow-fs-read=*');
+    const { code, message, warnings } = await runProgram('--experimental-permission', '--allow-fs-read=*');
     expect(code).toBe('PROFILING_UNAVAILABLE');
     expect(message).toBe('profiling is not available: Access to this API has been restricted');
     expect(warnings).toEqual(['heap profiles are not available']);
@@ -60,7 +60,7 @@ describe('a program built with source maps', () => {
 
   test('frames show the built files without a source map', async () => {
     await rm(`${bundle}.map`);
-    const { profile = '' } = await outcomeOf();
+    const { profile = '' } = await runProgram();
     const stacks = decodeProfile(Buffer.from(profile, 'base64')).samples.flatMap(({ stack }) => stack);
     expect(stacks.join('\n')).toMatch(/burnInHotFunction \/\S+\/program\.mjs:\d+/);
   });

@@ -4,7 +4,7 @@ import type { Frame } from './stack-profile.js';
 export class FrameTable {
   readonly #ids = new Map<string, number>();
 
-  idOf(frame: Frame): number {
+  intern(frame: Frame): number {
     const key = `${frame.functionName}\0${frame.file}\0${frame.line}`;
     const known = this.#ids.get(key);
     if (known !== undefined) return known;

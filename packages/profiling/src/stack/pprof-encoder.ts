@@ -65,7 +65,7 @@ class PprofEncoder {
 
   #sample({ stack, values, labels = {} }: StackSample): Sample {
     return new Sample({
-      locationId: stack.map((frame) => this.#locationId(frame)),
+      locationId: stack.map((frame) => this.#ensureLocationId(frame)),
       value: [...values],
       label: Object.entries(labels).map(
         ([key, value]) => new Label({ key: this.#strings.dedup(key), str: this.#strings.dedup(value) }),
@@ -73,16 +73,16 @@ class PprofEncoder {
     });
   }
 
-  #locationId(frame: Frame): number {
-    const id = this.#frames.idOf(frame);
+  #ensureLocationId(frame: Frame): number {
+    const id = this.#frames.intern(frame);
     if (id > this.#locations.length) {
-      const line = new Line({ functionId: this.#functionId(frame), line: frame.line });
+      const line = new Line({ functionId: this.#ensureFunctionId(frame), line: frame.line });
       this.#locations.push(new Location({ id, mappingId: 1, address: addressOf(id), line: [line] }));
     }
     return id;
   }
 
-  #functionId({ functionName, file }: Frame): number {
+  #ensureFunctionId({ functionName, file }: Frame): number {
     const key = `${functionName}\0${file}`;
     const known = this.#functionIds.get(key);
     if (known !== undefined) return known;

@@ -9,13 +9,13 @@ import { SourceMapFiles } from './source-map-files.js';
 import { SourceMap } from './source-map.js';
 
 const URL_OF_MAP = 'file:///app/dist/a.js.map';
-const mapOf = (mappings: string, more: object = {}) =>
+const createMap = (mappings: string, more: object = {}) =>
   new SourceMap(JSON.stringify({ version: 3, sources: ['../src/a.ts', 'b.ts'], mappings, ...more }), URL_OF_MAP);
 
 describe('SourceMap', () => {
   test('finds the entry at or before a position, with source URLs relative to the map', () => {
     // Line 0: columns 0 and 4 of a.ts lines 0 and 2; line 1 has none; line 2: column 2 of b.ts line 1.
-    const map = mapOf('AAAA,IAEA;;ECDA');
+    const map = createMap('AAAA,IAEA;;ECDA');
     const a = { generatedLine: 0, originalSource: 'file:///app/src/a.ts' };
     expect(map.findEntry(0, 3)).toEqual({ ...a, originalLine: 0 });
     expect(map.findEntry(0, 99)).toEqual({ ...a, originalLine: 2 });
@@ -29,9 +29,9 @@ describe('SourceMap', () => {
   });
 
   test('returns an empty entry if there is no source', () => {
-    expect(mapOf('A').findEntry(0, 0)).toEqual({});
-    expect(mapOf('').findEntry(3, 0)).toEqual({});
-    expect(mapOf('AAAA').findEntry(-1, 0)).toEqual({});
+    expect(createMap('A').findEntry(0, 0)).toEqual({});
+    expect(createMap('').findEntry(3, 0)).toEqual({});
+    expect(createMap('AAAA').findEntry(-1, 0)).toEqual({});
   });
 
   test.each(['', '{}', '{"version":3,"sources":[],"mappings":1}', '{"version":2,"sources":[],"mappings":""}'])(
@@ -42,8 +42,8 @@ describe('SourceMap', () => {
   );
 
   test('rejects an invalid digit with its position', () => {
-    expect(() => mapOf('AA!A')).toThrow('invalid mappings at 2');
-    expect(() => mapOf('gggggggggA')).toThrow('invalid mappings at 0');
+    expect(() => createMap('AA!A')).toThrow('invalid mappings at 2');
+    expect(() => createMap('gggggggggA')).toThrow('invalid mappings at 0');
   });
 
   test('agrees with the source map support of Node.js for a compiled script', () => {

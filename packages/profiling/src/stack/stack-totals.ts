@@ -17,7 +17,7 @@ export class StackTotals {
   }
 
   add(sample: StackSample): void {
-    const total = this.#totalOf(sample);
+    const total = this.#ensureTotal(sample);
     for (const [type, value] of sample.values.entries()) total.values[type] = (total.values[type] ?? 0) + value;
   }
 
@@ -25,7 +25,7 @@ export class StackTotals {
     return [...this.#totals.values()].map(({ sample, values }) => ({ ...sample, values: [...values] }));
   }
 
-  #totalOf(sample: StackSample): { readonly values: number[] } {
+  #ensureTotal(sample: StackSample): { readonly values: number[] } {
     const own = keyOf(sample);
     const key = this.#totals.has(own) || this.#totals.size < this.#limit ? own : '';
     const known = this.#totals.get(key);

@@ -9,7 +9,7 @@ export function textRecords(samples: readonly StackSample[], values: (sample: St
   const frames = new FrameTable();
   return samples
     .map((sample) => {
-      const addresses = sample.stack.map((frame) => `0x${addressOf(frames.idOf(frame)).toString(16)}`);
+      const addresses = sample.stack.map((frame) => `0x${addressOf(frames.intern(frame)).toString(16)}`);
       const lines = sample.stack.map(
         ({ functionName, file, line }, i) => `#\t${addresses[i]}\t${functionName}+0x0\t${file}:${line}\n`,
       );

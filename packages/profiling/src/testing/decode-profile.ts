@@ -26,7 +26,7 @@ export interface DecodedProfile {
 type Field = readonly [number: number, value: number | Uint8Array];
 
 /** Reads a message in the Protocol Buffers wire format: field numbers with integers or bytes. */
-function fieldsOf(bytes: Uint8Array): Field[] {
+function decodeFields(bytes: Uint8Array): Field[] {
   const fields: Field[] = [];
   let at = 0;
   const varint = (): number => {
@@ -72,13 +72,13 @@ function packed(bytes: Uint8Array): number[] {
     tagged.push(byte);
     start = byte < 0x80;
   }
-  return fieldsOf(Uint8Array.from(tagged)).map(([, value]) => value as number);
+  return decodeFields(Uint8Array.from(tagged)).map(([, value]) => value as number);
 }
 
 /** Decodes a gzipped profile.proto according to the published schema, without the library that encoded it. */
 export function decodeProfile(bytes: Uint8Array): DecodedProfile {
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) throw new Error('not gzip');
-  const profile = fieldsOf(gunzipSync(bytes));
+  const profile = decodeFields(gunzipSync(bytes));
   const strings = messages(profile, 6).map((text) => Buffer.from(text).toString());
   const text = (index: number): string => {
     const found = strings[index];
@@ -86,35 +86,35 @@ export function decodeProfile(bytes: Uint8Array): DecodedProfile {
     return found;
   };
   const type = (message: Uint8Array): string => {
-    const fields = fieldsOf(message);
+    const fields = decodeFields(message);
     return `${text(one(fields, 1))}/${text(one(fields, 2))}`;
   };
   const functions = new Map(
     messages(profile, 5).map((message) => {
-      const fields = fieldsOf(message);
+      const fields = decodeFields(message);
       return [one(fields, 1), { name: text(one(fields, 2)), file: text(one(fields, 4)) }];
     }),
   );
   const addresses: number[] = [];
   const locations = new Map(
     messages(profile, 4).map((message) => {
-      const fields = fieldsOf(message);
+      const fields = decodeFields(message);
       addresses.push(one(fields, 3));
       if (one(fields, 1) === 0 || one(fields, 2) !== 1) throw new Error('a location without id or mapping');
-      const [line] = messages(fields, 4).map(fieldsOf);
+      const [line] = messages(fields, 4).map(decodeFields);
       const where = functions.get(one(line ?? [], 1));
       if (line === undefined || where === undefined) throw new Error('a location without a function');
       return [one(fields, 1), { name: where.name, place: `${where.name} ${where.file}:${one(line, 2)}` }];
     }),
   );
   const samples = messages(profile, 2).map((message): DecodedSample => {
-    const fields = fieldsOf(message);
+    const fields = decodeFields(message);
     const stack = numbers(fields, 1).map((id) => {
       const location = locations.get(id);
       if (location === undefined) throw new Error(`no location ${id}`);
       return location;
     });
-    const labels = messages(fields, 3).map(fieldsOf);
+    const labels = messages(fields, 3).map(decodeFields);
     return {
       stack: stack.map(({ place }) => place),
       functions: stack.map(({ name }) => name),
@@ -130,7 +130,7 @@ export function decodeProfile(bytes: Uint8Array): DecodedProfile {
     timeNanos: one(profile, 9),
     durationNanos: one(profile, 10),
     comments: numbers(profile, 13).map(text),
-    mappings: messages(profile, 3).map((message) => text(one(fieldsOf(message), 5))),
+    mappings: messages(profile, 3).map((message) => text(one(decodeFields(message), 5))),
     samples,
     firstString: text(0),
     addresses,

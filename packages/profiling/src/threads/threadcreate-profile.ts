@@ -22,7 +22,7 @@ export class ThreadcreateProfile implements ProfileContribution {
   }
 
   async collect({ debug }: ProfileRequest): Promise<StackProfile | string> {
-    const samples = await this.#samples();
+    const samples = await this.#collectSamples();
     if (debug > 0) {
       const total = samples.reduce((sum, { values }) => sum + (values[0] ?? 0), 0);
       return `threadcreate profile: total ${total}\n${textRecords(samples, ({ values }) => `${values[0]}`)}`;
@@ -38,8 +38,8 @@ export class ThreadcreateProfile implements ProfileContribution {
     };
   }
 
-  async #samples(): Promise<StackSample[]> {
-    const javascript = [MAIN_THREAD, ...(await workerNames())];
+  async #collectSamples(): Promise<StackSample[]> {
+    const javascript = [MAIN_THREAD, ...(await readWorkerNames())];
     const others = ((await this.#deps.process.threadCount()) ?? javascript.length) - javascript.length;
     const samples: StackSample[] = javascript.map((thread) => ({
       stack: [{ functionName: thread, file: '', line: 0 }],
@@ -50,7 +50,7 @@ export class ThreadcreateProfile implements ProfileContribution {
   }
 }
 
-async function workerNames(): Promise<string[]> {
+async function readWorkerNames(): Promise<string[]> {
   const session = await openSession();
   try {
     const sessions = new WorkerSessions(session);

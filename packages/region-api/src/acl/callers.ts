@@ -5,7 +5,7 @@ import { apiError } from '@steppe/http';
 import { aclError } from './errors.js';
 
 /** Resolves the caller; every invalid credential is `Permission denied`, whatever the reason. */
-export async function knownCaller(request: ApiRequest): Promise<ResolvedCaller> {
+export async function resolveKnownCaller(request: ApiRequest): Promise<ResolvedCaller> {
   try {
     return await request.caller();
   } catch (error) {
@@ -18,7 +18,7 @@ export async function knownCaller(request: ApiRequest): Promise<ResolvedCaller> 
  * Nomad: routes that read tokens report an invalid credential as a server error with the reason; an unknown one is
  * denied.
  */
-export async function tokenLookupCaller(request: ApiRequest): Promise<ResolvedCaller> {
+export async function resolveTokenLookupCaller(request: ApiRequest): Promise<ResolvedCaller> {
   try {
     return await request.caller();
   } catch (error) {

@@ -8,7 +8,7 @@ import { ownPolicyNames } from '@steppe/region';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import { knownCaller } from './callers.js';
+import { resolveKnownCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { policyContracts } from './policy-contract.js';
 import { POLICY_BODY } from './requests.js';
@@ -37,15 +37,15 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
       throw isUuid(request.token.reveal()) ? aclError('ACL_DISABLED') : apiError('PERMISSION_DENIED');
     }
     // Nomad: a workload has no policies here.
-    if ((await knownCaller(request)).token === undefined) throw apiError('PERMISSION_DENIED');
+    if ((await resolveKnownCaller(request)).token === undefined) throw apiError('PERMISSION_DENIED');
     return this.#list(request, null);
   }
 
   async readPolicy(request: ApiRequest): Promise<Reply> {
     const name = nameOf(request);
-    await knownCaller(request);
+    await resolveKnownCaller(request);
     const read = await readRows(this.#deps.reads, request, [{ table: ACL_POLICIES, key: name }]);
-    const caller = await knownCaller(request);
+    const caller = await resolveKnownCaller(request);
     const policy = read.value.get(ACL_POLICIES, name);
     const isOwn = caller.acl.isManagement() || name === 'anonymous' || caller.token?.policies.includes(name) === true;
     // A policy that comes from a role only counts while it exists.
@@ -70,14 +70,14 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
   /** @param none - the value returned if there are no policies */
   async #list(request: ApiRequest, none: readonly [] | null): Promise<Reply> {
     const { prefix } = request.common;
-    const { acl, token } = await knownCaller(request);
+    const { acl, token } = await resolveKnownCaller(request);
     // Other callers see only the policies of their token and its roles.
     const grants = acl.isManagement()
       ? []
       : [{ table: ACL_ROLES }, { table: ACL_TOKENS, key: token?.accessorId ?? '' }];
     const read = await readRows(this.#deps.reads, request, [{ table: ACL_POLICIES, prefix }, ...grants]);
     // Resolves the caller again, because its token may have expired during the wait.
-    const caller = await knownCaller(request);
+    const caller = await resolveKnownCaller(request);
     const own = caller.acl.isManagement() ? undefined : ownPolicyNames(caller, read.value);
     const stubs = Array.from(read.value.range(ACL_POLICIES, { prefix }))
       .filter(({ name }) => own?.has(name) !== false)

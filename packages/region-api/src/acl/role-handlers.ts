@@ -8,7 +8,7 @@ import type { StateReader, WatchTarget } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import { knownCaller } from './callers.js';
+import { resolveKnownCaller } from './callers.js';
 import { aclError } from './errors.js';
 import { ROLE_BODY } from './requests.js';
 import type { roleContracts } from './role-contract.js';
@@ -28,9 +28,9 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
 
   async listRoles(request: ApiRequest): Promise<Reply> {
     const prefix = request.common.prefix.toLowerCase();
-    await knownCaller(request);
+    await resolveKnownCaller(request);
     const read = await readRows(this.#deps.reads, request, [{ table: ACL_ROLES, prefix }]);
-    const caller = await knownCaller(request);
+    const caller = await resolveKnownCaller(request);
     const own = caller.acl.isManagement() ? undefined : ownRoleIds(caller);
     const roles = Array.from(read.value.range(ACL_ROLES, { prefix }));
     return json(roles.filter(({ id }) => own?.has(id) !== false).map(encodeAclRole), readHeaders(read));
@@ -68,9 +68,9 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
     target: WatchTarget,
     find: (reader: StateReader) => AclRole | undefined,
   ): Promise<Reply> {
-    await knownCaller(request);
+    await resolveKnownCaller(request);
     const read = await readRows(this.#deps.reads, request, [target]);
-    const caller = await knownCaller(request);
+    const caller = await resolveKnownCaller(request);
     const role = find(read.value);
     const isOwn = caller.acl.isManagement() || (role !== undefined && ownRoleIds(caller).has(role.id));
     if (!isOwn) throw apiError('PERMISSION_DENIED');

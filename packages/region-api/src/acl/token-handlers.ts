@@ -12,7 +12,7 @@ import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import { knownCaller, tokenLookupCaller } from './callers.js';
+import { resolveKnownCaller, resolveTokenLookupCaller } from './callers.js';
 import { aclError } from './errors.js';
 import { EXCHANGE_BODY, TOKEN_BODY } from './requests.js';
 import type { tokenContracts } from './token-contract.js';
@@ -51,7 +51,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
 
   async readToken(request: ApiRequest): Promise<Reply> {
     const accessor = accessorOf(request);
-    const caller = await tokenLookupCaller(request);
+    const caller = await resolveTokenLookupCaller(request);
     if (accessor.length !== UUID_LENGTH) throw aclError('ACL_TOKEN_LOOKUP_FAILED', MALFORMED_ID);
     const read = await readRows(this.#deps.reads, request, (snapshot) => tokenTargets(snapshot, accessor));
     const token = read.value.get(ACL_TOKENS, accessor);
@@ -64,7 +64,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   }
 
   async readOwnToken(request: ApiRequest): Promise<Reply> {
-    const { token } = await tokenLookupCaller(request);
+    const { token } = await resolveTokenLookupCaller(request);
     if (token === undefined) throw aclError('ACL_TOKEN_UNKNOWN');
     const read = await readRows(this.#deps.reads, request, (snapshot) => tokenTargets(snapshot, token.accessorId));
     // Built-in tokens have no row.
@@ -89,7 +89,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
 
   async createOneTimeToken(request: ApiRequest): Promise<Reply> {
     if (request.token === undefined) throw aclError('ACL_TOKEN_LOOKUP_FAILED', 'missing secret id');
-    const { token, nodeId } = await knownCaller(request);
+    const { token, nodeId } = await resolveKnownCaller(request);
     if (token === undefined || nodeId !== undefined) throw apiError('PERMISSION_DENIED');
     const { index, value } = await this.#deps.oneTime.create(token);
     return json({ Index: index, OneTimeToken: encodeOneTimeToken(value) }, writeHeaders(index));

@@ -9,7 +9,7 @@ import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { asAuthor } from '../jobs/job-author.js';
+import { writeAsAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
@@ -133,7 +133,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
     if (deployment === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
     await WRITE_DEPLOYMENT[action].authorize(request, deployment.namespace);
-    const written = await asAuthor(request, (author) => write(id, author));
+    const written = await writeAsAuthor(request, (author) => write(id, author));
     return json(encodeDeploymentWrite(written), { 'X-Nomad-Index': `${written.index}` });
   }
 }

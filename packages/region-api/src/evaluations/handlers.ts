@@ -16,7 +16,7 @@ import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
-import { queryMeta, readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { queryMeta, readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { listed, ofJob } from '../shared/watch-targets.js';
 import type { EVALUATIONS_API } from './contract.js';
@@ -73,7 +73,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   async count(request: ApiRequest): Promise<Reply> {
     const selected = selectionOf(request);
     const read = await readRows(this.#deps.reads, request, listTargets(request));
-    const options = listOptions(selected, await visibleNamespaces(request, READ_JOBS));
+    const options = listOptions(selected, await resolveVisibleNamespaces(request, READ_JOBS));
     const { filter, prefix } = request.common;
     const page = listSteps(read.value, EVALUATIONS, { filter, prefix: prefix.toLowerCase() }, options);
     const { rows } = await REQUEST_SLICER.run(page, request);

@@ -31,7 +31,7 @@ const BY_TOPIC: AclRule = withChecks(
       forTopics(
         READ_JOB_EVENTS.required(({ query }) => namespaceOf(query)),
         'jobs, evaluations, allocations, deployments and services',
-        (query) => filterOf(query).hasNamespaced,
+        (query) => createFilter(query).hasNamespaced,
       ),
       forTopics(
         READ_VOLUME_EVENTS.required(({ query }) => namespaceOf(query)),
@@ -41,7 +41,7 @@ const BY_TOPIC: AclRule = withChecks(
       forTopics(
         READ_NODES.required(() => undefined),
         'nodes',
-        (query) => filterOf(query).hasNodes,
+        (query) => createFilter(query).hasNodes,
       ),
       forTopics(
         MANAGE.required(() => undefined),
@@ -87,12 +87,12 @@ const isVolumeTopic = (topic: string): boolean => /^HostVolume(:|$)/.test(topic)
 export const hasVolumes = (query: Query): boolean => query.all('topic').some(isVolumeTopic);
 
 function needsManagement(query: Query): boolean {
-  if (!hasVolumes(query)) return filterOf(query).hasOthers;
-  return query.all('topic').some((topic) => !isVolumeTopic(topic) && filterOf(query, [topic]).hasOthers);
+  if (!hasVolumes(query)) return createFilter(query).hasOthers;
+  return query.all('topic').some((topic) => !isVolumeTopic(topic) && createFilter(query, [topic]).hasOthers);
 }
 
 /** @throws EVENT_TOPIC_INVALID */
-export function filterOf(query: Query, topics: readonly string[] = query.all('topic')): EventFilter {
+export function createFilter(query: Query, topics: readonly string[] = query.all('topic')): EventFilter {
   try {
     return new EventFilter(topics);
   } catch (error) {

@@ -12,7 +12,7 @@ import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { LIST_VARIABLE } from '../variables/contract.js';
 import type { EVENTS_API } from './contract.js';
-import { filterOf, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS } from './contract.js';
+import { createFilter, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS } from './contract.js';
 import { eventError } from './errors.js';
 
 interface EventHandlersDeps {
@@ -37,7 +37,7 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     if (!this.#deps.isEnabled) throw eventError('EVENT_BROKER_DISABLED');
     const { query, common } = request;
     const { state } = this.#deps;
-    const filter = filterOf(query);
+    const filter = createFilter(query);
     const namespace = namespaceOf(query);
     const mayRead = (name: string): Promise<boolean> => READ_JOB_EVENTS.allows(request, name);
     const mayReadVolumes = (name: string): Promise<boolean> => READ_VOLUME_EVENTS.allows(request, name);

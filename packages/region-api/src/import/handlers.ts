@@ -8,7 +8,7 @@ import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { mapLimit } from '@steppe/runtime/internal';
 import { JOBS } from '@steppe/state';
-import { asAuthor } from '../jobs/job-author.js';
+import { writeAsAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
@@ -85,7 +85,7 @@ export class ImportHandlers implements HandlersOf<typeof IMPORT_API> {
       throw importError('IMPORT_REQUEST_INVALID', `a request has at most ${MAX_OBJECTS} objects, got ${items.length}`);
     }
     const slicer = new TimeSlicer(this.#deps.clock);
-    const results = await asAuthor(request, (author) =>
+    const results = await writeAsAuthor(request, (author) =>
       mapLimit(items, CONCURRENCY, async (item) => {
         while (slicer.isOver) await slicer.next();
         request.signal.throwIfAborted();

@@ -1,7 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import { DEFAULT_NAMESPACE, flag, goQuote, list, text, wireSchema } from '@steppe/domain';
 import { jsonBody } from '@steppe/http';
-import { decodedBody, fieldsOf } from '@steppe/http/internal';
+import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
 import { importError } from './errors.js';
 import { IMPORT_KINDS, IMPORT_REQUEST, RELEASE_REQUEST } from './schemas.js';
 
@@ -17,7 +17,7 @@ export const IMPORT_BODY = decodedBody(
     const body = jsonBody(bytes);
     const { kind: name, overwrite } = IMPORT_WIRE.decode(body, 'Request');
     const kind = requireKind(name);
-    const objects = fieldsOf(body)?.get('objects');
+    const objects = fieldsByLowerCaseName(body)?.get('objects');
     if (!Array.isArray(objects)) throw importError('IMPORT_REQUEST_INVALID', 'Objects must be a list');
     return { kind, overwrite, objects: objects as readonly unknown[] };
   },

@@ -15,7 +15,7 @@ import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { causeReader, withCausesFor } from '../evaluations/shown-causes.js';
 import type { CHECK_ROUTES } from './check-contract.js';
 import { PLAN_JOB, VALIDATE_JOB } from './check-contract.js';
-import { admissionCaller } from './job-author.js';
+import { resolveAdmissionCaller } from './job-author.js';
 import { PARSE_BODY, PLAN_BODY, VALIDATE_BODY } from './job-requests.js';
 
 interface CheckHandlersDeps {
@@ -41,7 +41,7 @@ export const checkHandlers = ({
     validate(request, async (job) =>
       examineWithRules(
         job,
-        { caller: await admissionCaller(request), callerSignal: () => request.signal },
+        { caller: await resolveAdmissionCaller(request), callerSignal: () => request.signal },
         { settings, state, admissions },
       ),
     ),
@@ -63,7 +63,7 @@ export const checkHandlers = ({
     const plan = await plans.plan(job, {
       diff,
       signal: request.signal,
-      caller: await admissionCaller(request),
+      caller: await resolveAdmissionCaller(request),
       callerSignal: () => request.signal,
     });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));

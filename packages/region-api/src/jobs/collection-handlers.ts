@@ -13,7 +13,7 @@ import type { COLLECTION_ROUTES } from './collection-contract.js';
 import { REGISTER_JOB } from './collection-contract.js';
 import { countHandler } from './count-handler.js';
 import type { HealthDeps } from './health-read.js';
-import { asAuthor } from './job-author.js';
+import { writeAsAuthor } from './job-author.js';
 import { REGISTER_BODY } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
@@ -39,7 +39,7 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
   async function register(request: ApiRequest): Promise<Reply> {
     const { job, ...options } = await REGISTER_BODY.read(request);
     await REGISTER_JOB.authorize(request, job.namespace);
-    return jobWritten(await asAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
+    return jobWritten(await writeAsAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
   }
 
   return {

@@ -7,7 +7,7 @@ import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import { LIST_JOBS } from '../shared/permissions.js';
 import { blockingReadOptions, readOptions } from '../shared/read-options.js';
-import { visibleNamespaces } from '../shared/scheduling-reads.js';
+import { resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 
 export interface HealthDeps {
   readonly reads: StateReads;
@@ -33,8 +33,8 @@ export async function readHealthList(
   statuses: readonly string[],
   deps: HealthDeps,
 ): Promise<{ readonly read: StateRead<StateSnapshot>; readonly isVisible: (namespace: string) => boolean }> {
-  const wasVisible = await visibleNamespaces(request, LIST_JOBS);
+  const wasVisible = await resolveVisibleNamespaces(request, LIST_JOBS);
   const read = await readHealth(request, { indexNow: () => deps.health.listIndex(wasVisible, statuses) }, deps);
   // The caller's policies may have changed during the wait.
-  return { read, isVisible: await visibleNamespaces(request, LIST_JOBS) };
+  return { read, isVisible: await resolveVisibleNamespaces(request, LIST_JOBS) };
 }

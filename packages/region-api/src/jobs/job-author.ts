@@ -15,7 +15,7 @@ class MissingCapability extends Error {
 }
 
 /** The caller as admission rules see it: without its token, which contains the secret. */
-export async function admissionCaller(request: ApiRequest): Promise<NonNullable<JobAuthor['caller']>> {
+export async function resolveAdmissionCaller(request: ApiRequest): Promise<NonNullable<JobAuthor['caller']>> {
   const { accessorId, name, acl, workload } = await request.caller();
   return Object.freeze({ accessorId, name, acl, workload });
 }
@@ -25,8 +25,8 @@ export async function admissionCaller(request: ApiRequest): Promise<NonNullable<
  * there is it certain which version is stored.
  * @throws PERMISSION_DENIED, and what the write throws
  */
-export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor) => Promise<T>): Promise<T> {
-  const caller = await admissionCaller(request);
+export async function writeAsAuthor<T>(request: ApiRequest, write: (author: JobAuthor) => Promise<T>): Promise<T> {
+  const caller = await resolveAdmissionCaller(request);
   const { acl } = caller;
   const authorize = (job: Job): void => {
     const missing = deniedMount(job, MOUNT_VOLUME.predicate(request, acl));

@@ -17,7 +17,7 @@ import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { ofJob } from '../shared/watch-targets.js';
 import { jobError } from './errors.js';
-import { asAuthor } from './job-author.js';
+import { writeAsAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
 import { jobIn } from './job-in-path.js';
 import { EVALUATE_BODY, integerParameter, keyOf, REVERT_BODY, SCALE_BODY, submissionVersion } from './job-requests.js';
@@ -116,13 +116,13 @@ export const jobHandlers = (
   revert: async (request) => {
     const key = keyOf(request);
     const options = await REVERT_BODY.read(request);
-    return jobWritten(await asAuthor(request, (author) => jobs.revert(key, { ...options, ...author })));
+    return jobWritten(await writeAsAuthor(request, (author) => jobs.revert(key, { ...options, ...author })));
   },
 
   scale: async (request) => {
     const key = keyOf(request);
     const options = await SCALE_BODY.read(request);
-    return jobWritten(await asAuthor(request, (author) => jobs.scale(key, { ...options, ...author })));
+    return jobWritten(await writeAsAuthor(request, (author) => jobs.scale(key, { ...options, ...author })));
   },
 
   scaleStatus: async (request) => {

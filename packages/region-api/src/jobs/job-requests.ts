@@ -16,7 +16,7 @@ import {
 import { jobSizeProblem, unknownFieldWarnings } from '@steppe/domain/internal';
 import type { ApiRequest, Query } from '@steppe/http';
 import { apiError, jsonBody, namespaceOf } from '@steppe/http';
-import { decodedBody, fieldsOf, RequestBody } from '@steppe/http/internal';
+import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
@@ -144,9 +144,9 @@ function decodeRegister(body: Buffer, query: Query, { prefersJobNamespace = fals
     json,
     'Request',
   );
-  const given = fieldsOf(json)?.get('job');
+  const given = fieldsByLowerCaseName(json)?.get('job');
   if (given === undefined) throw jobError('JOB_MISSING');
-  const groups = fieldsOf(given)?.get('taskgroups');
+  const groups = fieldsByLowerCaseName(given)?.get('taskgroups');
   if (Array.isArray(groups) && groups.length > MAX_GROUPS) {
     throw jobError('JOB_GROUPS_TOO_MANY', groups.length, MAX_GROUPS);
   }

@@ -1,7 +1,7 @@
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region';
-import { asAuthor } from './job-author.js';
+import { writeAsAuthor } from './job-author.js';
 import { DISPATCH_BODY, keyOf, PAYLOAD_BODY } from './job-requests.js';
 import type { LAUNCH_ROUTES } from './launch-contract.js';
 
@@ -13,7 +13,7 @@ interface LaunchHandlersDeps {
 export function launchHandlers({ periodic, dispatches }: LaunchHandlersDeps): RouteHandlers<typeof LAUNCH_ROUTES> {
   async function dispatch(request: ApiRequest, given: Omit<DispatchRequest, 'idempotencyToken'>): Promise<Reply> {
     const idempotencyToken = request.query.get('idempotency_token');
-    const { jobId, evalId, evalCreateIndex, jobCreateIndex, index } = await asAuthor(request, (author) =>
+    const { jobId, evalId, evalCreateIndex, jobCreateIndex, index } = await writeAsAuthor(request, (author) =>
       dispatches.dispatch(keyOf(request), { ...given, idempotencyToken }, author),
     );
     return written(
@@ -24,7 +24,7 @@ export function launchHandlers({ periodic, dispatches }: LaunchHandlersDeps): Ro
 
   return {
     forcePeriodic: async (request) => {
-      const { evalId, evalCreateIndex, index } = await asAuthor(request, (author) =>
+      const { evalId, evalCreateIndex, index } = await writeAsAuthor(request, (author) =>
         periodic.force(keyOf(request), author),
       );
       return written({ EvalID: evalId, EvalCreateIndex: evalCreateIndex }, index);

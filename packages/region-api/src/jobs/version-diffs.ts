@@ -30,7 +30,7 @@ const GROUPS_PER_SLICE = 50;
  * Compares versions of a job, of which the newest comes first.
  * @throws JOB_COMPARISON_UNKNOWN if the version to compare with does not exist
  */
-export async function versionDiffs(versions: readonly Job[], comparison: Comparison): Promise<readonly JobDiff[]> {
+export async function diffVersions(versions: readonly Job[], comparison: Comparison): Promise<readonly JobDiff[]> {
   if (!comparison.isWanted) return [];
   const reference = referenceOf(versions, comparison);
   const kept = versions.map(normalizeStoredJob);
@@ -40,7 +40,7 @@ export async function versionDiffs(versions: readonly Job[], comparison: Compari
       : kept.map((each) => [normalizeStoredJob(reference), each] as const);
   const differences: JobDiff[] = [];
   for (const [before, after] of pairs) {
-    differences.push(await difference(before, after));
+    differences.push(await diffPair(before, after));
     await nextTurn();
   }
   return differences;
@@ -58,7 +58,7 @@ function referenceOf(versions: readonly Job[], { tag, version }: Comparison): Jo
   return numbered;
 }
 
-async function difference(before: Job | undefined, after: Job): Promise<JobDiff> {
+async function diffPair(before: Job | undefined, after: Job): Promise<JobDiff> {
   const steps = jobDiffSteps(before, after);
   for (let groups = 1; ; groups += 1) {
     const step = steps.next();

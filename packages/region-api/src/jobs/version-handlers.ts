@@ -6,11 +6,11 @@ import { jobVersions, readJob } from '@steppe/region';
 import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import { jobError } from './errors.js';
-import { asAuthor } from './job-author.js';
+import { writeAsAuthor } from './job-author.js';
 import { keyOf, STABLE_BODY, TAG_BODY } from './job-requests.js';
 import { jobRow } from './job-targets.js';
 import type { VERSION_ROUTES } from './version-contract.js';
-import { comparisonOf, versionDiffs } from './version-diffs.js';
+import { comparisonOf, diffVersions } from './version-diffs.js';
 
 interface VersionHandlersDeps {
   readonly reads: StateReads;
@@ -29,14 +29,14 @@ export const versionHandlers = ({ reads, jobs }: VersionHandlersDeps): RouteHand
     const shown = versions.map((each) =>
       JOB_WIRE.encode({ ...each, createIndex, status: each.version === version ? status : '' }),
     );
-    const diffs = await versionDiffs(versions, comparison);
+    const diffs = await diffVersions(versions, comparison);
     return json({ Versions: shown, Diffs: diffs.length > 0 ? diffs : null, ...queryMeta(read) }, readHeaders(read));
   },
 
   setStable: async (request) => {
     const key = keyOf(request);
     const mark = await STABLE_BODY.read(request);
-    const { index } = await asAuthor(request, ({ authorize }) => jobs.setStable(key, { ...mark, authorize }));
+    const { index } = await writeAsAuthor(request, ({ authorize }) => jobs.setStable(key, { ...mark, authorize }));
     return json({ Index: index }, { 'X-Nomad-Index': `${index}` });
   },
 

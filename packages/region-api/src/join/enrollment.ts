@@ -17,7 +17,7 @@ import type { EnrollmentRequest } from './requests.js';
 
 interface EnrollmentDeps {
   readonly config: () => AgentConfig;
-  readonly issuer: Pick<CertificateIssuer, 'authority' | 'issue' | 'ownNames'>;
+  readonly issuer: Pick<CertificateIssuer, 'authority' | 'issue' | 'readOwnNames'>;
   readonly tokens: JoinTokens;
   readonly state: Pick<StateStore, 'catchUp' | 'snapshot' | 'isLoaded'>;
   readonly membership: Pick<Membership, 'members' | 'localKeys'>;
@@ -61,7 +61,7 @@ export class Enrollment {
   async enroll(asked: EnrollmentRequest, from: string): Promise<Enrolled> {
     const { tokens, logger } = this.#deps;
     const { id, secret } = parseJoinToken(asked.token.reveal());
-    const state = await this.#confirmedState();
+    const state = await this.#readConfirmedState();
     const token = tokens.find(state, id, new Secret(secret));
     if (token === undefined) throw joinError('JOIN_TOKEN_UNKNOWN');
     const fields = { role: asked.role, name: asked.name, from, join_token_id: id };
@@ -70,24 +70,26 @@ export class Enrollment {
       logger.warn('refused a joining machine', { ...fields, error: refusal.message });
       throw refusal;
     }
-    const enrolled = await (token.role === 'server' ? this.#forServer(asked) : this.#forNewNode(asked, token, from));
+    const enrolled = await (token.role === 'server'
+      ? this.#enrollServer(asked)
+      : this.#enrollNewNode(asked, token, from));
     logger.info('issued a certificate to a joining machine', fields);
     return enrolled;
   }
 
   /** @throws RENEWAL_REFUSED, STATE_UNCONFIRMED, CERTIFICATE_REQUEST_INVALID, ISSUER_MISSING */
   async renew({ nodeId, secretId, request }: RenewalRequest, from: string): Promise<IssuedCertificate> {
-    const state = await this.#confirmedState();
+    const state = await this.#readConfirmedState();
     const applicant = { node: { id: nodeId, name: '', nodePool: '' }, digest: secretDigest(new Secret(secretId)) };
     // A node that was off until its certificate expired has usually been garbage-collected too.
     if (admittedPool(state, applicant, this.#deps.clock.now()) === undefined) throw joinError('RENEWAL_REFUSED');
-    const issued = await this.#forClient(request, from);
+    const issued = await this.#issueClientCertificate(request, from);
     this.#deps.logger.info('renewed the certificate of a node', { node_id: nodeId, from });
     return issued;
   }
 
   /** A server that lags behind would accept a revoked token, or a purged node. */
-  async #confirmedState(): Promise<StateReader> {
+  async #readConfirmedState(): Promise<StateReader> {
     const { state } = this.#deps;
     await state.catchUp().catch((error: unknown) => {
       throw isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE') ? joinError('STATE_UNCONFIRMED') : error;
@@ -110,7 +112,7 @@ export class Enrollment {
       : joinError('SERVER_NAME_TAKEN', name, namesake.address);
   }
 
-  async #forServer({ request, hosts }: EnrollmentRequest): Promise<Enrolled> {
+  async #enrollServer({ request, hosts }: EnrollmentRequest): Promise<Enrolled> {
     const { issuer, membership, config } = this.#deps;
     const { region, server } = config();
     const { secretFile } = server.state;
@@ -126,8 +128,8 @@ export class Enrollment {
     };
   }
 
-  async #forNewNode({ name, request }: EnrollmentRequest, joinToken: JoinToken, from: string): Promise<Enrolled> {
-    const issued = await this.#forClient(request, from);
+  async #enrollNewNode({ name, request }: EnrollmentRequest, joinToken: JoinToken, from: string): Promise<Enrolled> {
+    const issued = await this.#issueClientCertificate(request, from);
     const { introductions, clock } = this.#deps;
     const { id: joinTokenId, nodePool, expiresAtMs } = joinToken;
     const ttlMs = Math.min(Math.max(expiresAtMs - clock.now(), INTRODUCTION_TTL_MS.min), INTRODUCTION_TTL_MS.max);
@@ -135,13 +137,13 @@ export class Enrollment {
     return { ...issued, introduction: { token, nodePool } };
   }
 
-  async #forClient(request: string, from: string): Promise<IssuedCertificate> {
+  async #issueClientCertificate(request: string, from: string): Promise<IssuedCertificate> {
     const { issuer, membership, config } = this.#deps;
     const authority = await issuer.authority();
     const ofServers = [
       ...membership.members().flatMap(({ address, tags }) => [address, tags['rpc_addr'] ?? '']),
       // These include the address of a load balancer, through which the client may have come.
-      ...(await issuer.ownNames()).addresses,
+      ...(await issuer.readOwnNames()).addresses,
     ];
     return issuer.issue(request, agentNames('client', config().region, clientAddresses(from, ofServers)), authority);
   }

@@ -32,7 +32,7 @@ interface JoinHandlersDeps {
   readonly tokens: JoinTokens;
   readonly endpoints: JoinEndpoints;
   readonly enrollment: Enrollment;
-  readonly issuer: Pick<CertificateIssuer, 'bundle'>;
+  readonly issuer: Pick<CertificateIssuer, 'readBundle'>;
   readonly reads: StateReads;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -47,7 +47,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async listTokens(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [{ table: JOIN_TOKENS }]);
-    const tokens = this.#deps.tokens.list(read.value, await managedRoles(request));
+    const tokens = this.#deps.tokens.list(read.value, await resolveManagedRoles(request));
     return json(
       tokens.map((token) => this.#encode(token)),
       readHeaders(read),
@@ -78,7 +78,10 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 
   async revokeToken(request: ApiRequest): Promise<Reply> {
-    const { index, value } = await this.#deps.tokens.revoke(request.path['id'] ?? '', await managedRoles(request));
+    const { index, value } = await this.#deps.tokens.revoke(
+      request.path['id'] ?? '',
+      await resolveManagedRoles(request),
+    );
     if (value === undefined) throw joinError('JOIN_TOKEN_NOT_FOUND');
     this.#deps.logger.info('join token revoked', { join_token_id: value.id, role: value.role });
     return json(this.#encode(value), { 'X-Nomad-Index': `${index}` });
@@ -87,7 +90,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   async readCa(request: ApiRequest): Promise<Reply> {
     const { issuer, config, clock } = this.#deps;
     tlsCaller(request);
-    const CA = config().tls.caFile === '' ? '' : await issuer.bundle();
+    const CA = config().tls.caFile === '' ? '' : await issuer.readBundle();
     return json({ CA, Region: config().region, Time: encodeTimestamp(clock.now()), Version: BUILD.steppeVersion });
   }
 
@@ -129,7 +132,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 }
 
-const managedRoles = async (request: ApiRequest): Promise<readonly AgentRole[]> =>
+const resolveManagedRoles = async (request: ApiRequest): Promise<readonly AgentRole[]> =>
   (await MANAGE.allows(request)) ? ['server', 'client'] : ['client'];
 
 /** The address of the caller. @throws TLS_REQUIRED */

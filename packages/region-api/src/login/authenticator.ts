@@ -51,7 +51,7 @@ export class Authenticator {
   async verifyJwt(method: AuthMethod, jwt: Secret): Promise<Claims> {
     if (method.type !== 'JWT') throw loginError('LOGIN_METHOD_UNSUPPORTED', method.type);
     try {
-      return await this.#clientsOf(method).provider.verify(jwt);
+      return await this.#ensureClients(method).provider.verify(jwt);
     } catch (error) {
       throw loginError('LOGIN_TOKEN_REFUSED', errorMessage(error));
     }
@@ -64,7 +64,7 @@ export class Authenticator {
       throw loginError('OIDC_REDIRECT_REFUSED', quoted(request.redirectUri));
     }
     const { privateKey } = requireKey(this.#deps.state.snapshot());
-    return oidc.authUrl(request, this.#begun.begin(termsOf(method, request), privateKey));
+    return oidc.buildAuthUrl(request, this.#begun.begin(termsOf(method, request), privateKey));
   }
 
   /** @throws OIDC_PROVIDER_UNUSABLE, OIDC_REQUEST_UNKNOWN, OIDC_ISSUER_INVALID, OIDC_EXCHANGE_FAILED, OIDC_USER_INFO_FAILED */
@@ -102,11 +102,11 @@ export class Authenticator {
   }
 
   #oidcOf(method: AuthMethod): OidcClient {
-    if (method.type === 'OIDC') return this.#clientsOf(method).oidc;
+    if (method.type === 'OIDC') return this.#ensureClients(method).oidc;
     throw loginError('OIDC_PROVIDER_UNUSABLE', `the auth method has the type ${method.type}`);
   }
 
-  #clientsOf(method: AuthMethod): MethodClients {
+  #ensureClients(method: AuthMethod): MethodClients {
     const known = this.#clients.get(method.name);
     if (known?.hash === method.hash) return known;
     const { state, clock, logger, signal } = this.#deps;

@@ -9,9 +9,9 @@ import { readFields } from './requests.js';
 export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
   readonly name = 'logins';
   readonly phase: Phase = 'work';
-  readonly logIn = this.#handler('logIn');
-  readonly beginOidcLogin = this.#handler('begin');
-  readonly completeOidcLogin = this.#handler('complete');
+  readonly logIn = this.#createHandler('logIn');
+  readonly beginOidcLogin = this.#createHandler('begin');
+  readonly completeOidcLogin = this.#createHandler('complete');
   readonly #deps: LoginsDeps;
   readonly #stopped = new AbortController();
   #logins: Promise<Logins> | undefined;
@@ -28,7 +28,7 @@ export class LoginHandlers implements HandlersOf<typeof LOGIN_API>, Startable {
     this.#stopped.abort();
   }
 
-  #handler(step: keyof Logins): ChoosingHandler<undefined> {
+  #createHandler(step: keyof Logins): ChoosingHandler<undefined> {
     return {
       choose: async (request) => ((await this.#isGlobal(request)) ? 'authoritative' : 'leader'),
       handle: async (request) => {

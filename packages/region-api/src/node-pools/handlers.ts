@@ -17,7 +17,7 @@ import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { LIST_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { existenceOf } from '../shared/watch-targets.js';
 import type { NODE_POOLS_API } from './contract.js';
 import { POOL_BODY, READ_POOL, WRITE_POOL } from './contract.js';
@@ -77,7 +77,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
       existenceOf(NODE_POOLS, nameOf(request)),
       ...jobListTargets(namespaceOf(request.query)),
     ]);
-    const isVisible = await visibleNamespaces(request, LIST_JOBS);
+    const isVisible = await resolveVisibleNamespaces(request, LIST_JOBS);
     const mayList = LIST_JOBS.predicate(request, await request.permissions());
     const { name } = poolIn(read.value, request);
     const jobs = rowsWhere(

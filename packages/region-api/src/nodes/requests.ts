@@ -1,6 +1,6 @@
 import type { SchedulingEligibility } from '@steppe/domain';
 import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
-import { decodedBody, decodeJsonObject, fieldsOf } from '@steppe/http/internal';
+import { decodedBody, decodeJsonObject, fieldsByLowerCaseName } from '@steppe/http/internal';
 import { nodeError } from './errors.js';
 import { DRAIN_REQUEST, ELIGIBILITY_REQUEST, INTRODUCTION_REQUEST } from './schemas.js';
 
@@ -36,7 +36,7 @@ function decodeDrain(body: Buffer) {
 }
 
 function decodeSpec(value: unknown): { readonly deadlineMs: number; readonly ignoreSystemJobs: boolean } {
-  const fields = fieldsOf(value);
+  const fields = fieldsByLowerCaseName(value);
   if (fields === undefined) throw invalid(`DrainSpec must be an object, got ${JSON.stringify(value)}`);
   return {
     deadlineMs: decodeDeadline(fields.get('deadline') ?? 0),

@@ -15,7 +15,7 @@ import type { Page } from '../shared/listing.js';
 import { shownAs } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
-import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
 import { READ_SERVICES } from './contract.js';
@@ -38,7 +38,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
     const { query } = request;
     const onlyHealthy = flagParameter(query, 'healthy');
     const withTags = flagParameter(query, 'tags', true);
-    const isVisible = await visibleServices(request);
+    const isVisible = await resolveVisibleServices(request);
     const target = withTags || onlyHealthy ? { table: SERVICES } : SERVICE_EXISTENCE;
     const read = await readRows(this.#deps.reads, request, [inNamespace(target, namespaceOf(query))]);
     return jsonList(request, read, serviceList(read.value, { isVisible, onlyHealthy, withTags }));
@@ -49,7 +49,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
     const [serviceName = ''] = segmentsOf(request, 1);
     const choice = parseChoose(query.get('choose'));
     const onlyHealthy = flagParameter(query, 'healthy');
-    const isVisible = await visibleServices(request);
+    const isVisible = await resolveVisibleServices(request);
     const namespace = namespaceOf(query);
     const read = await readRows(this.#deps.reads, request, [serviceTarget(namespace, serviceName)]);
     // Requests that do not ask about health get exactly Nomad's fields.
@@ -87,10 +87,10 @@ const serviceTarget = (namespace: string, serviceName: string): WatchTarget =>
     : { table: SERVICES, key: serviceKey({ namespace, serviceName }) };
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
-async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
+async function resolveVisibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
   const named = namespaceOf(request.query);
   // Nomad: a workload can read a namespace by name, but needs a policy to discover namespaces.
-  if (named === '*') return visibleNamespaces(request, READ_JOBS);
+  if (named === '*') return resolveVisibleNamespaces(request, READ_JOBS);
   const isWorkload = (await request.caller()).workload !== undefined;
   await READ_SERVICES.authorize(request, { namespace: named, isWorkload });
   return (namespace) => namespace === named;

@@ -59,7 +59,7 @@ export class EncodedLists {
     list: () => Steps<Listing>,
     options: SliceOptions = {},
   ): EncodedList | Promise<EncodedList> {
-    const key = listKey([pretty, ...query.map((part) => (typeof part === 'object' ? this.#idOf(part) : part))]);
+    const key = listKey([pretty, ...query.map((part) => (typeof part === 'object' ? this.#ensureId(part) : part))]);
     const entry = this.#lookUp(key, version);
     if (entry !== undefined) return entry;
     let pending = this.#pending.get(key);
@@ -104,7 +104,7 @@ export class EncodedLists {
     return undefined;
   }
 
-  #idOf(part: object): string {
+  #ensureId(part: object): string {
     let id = this.#ids.get(part);
     if (id === undefined) {
       id = this.#lastId += 1;

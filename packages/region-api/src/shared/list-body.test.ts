@@ -14,7 +14,7 @@ import { oldestFirst, shownAs } from './listing.js';
 const numbers = (length: number): readonly number[] => Array.from({ length }, (_, n) => n);
 const COMPACT = { pretty: false };
 
-async function textOf(body: EncodedList['body']): Promise<string> {
+async function readText(body: EncodedList['body']): Promise<string> {
   if (body instanceof Uint8Array) return Buffer.from(body).toString();
   const chunks: Uint8Array[] = [];
   for await (const chunk of new ListReader(body, {})) chunks.push(chunk);
@@ -52,8 +52,9 @@ test.each([false, true])(
       }));
       const list = () => shownAs({ rows }, (row) => ({ ...row, Long: arrayField(row.Long, (value) => value) }));
       const expected = encodeJson(rows, { pretty });
-      expect((await textOf(runSync(encodeList(list(), { pretty })).body)) === expected).toBe(true);
-      if (rows.length > 0) expect((await textOf(new ListChunks(runSync(list()), { pretty }))) === expected).toBe(true);
+      expect((await readText(runSync(encodeList(list(), { pretty })).body)) === expected).toBe(true);
+      if (rows.length > 0)
+        expect((await readText(new ListChunks(runSync(list()), { pretty }))) === expected).toBe(true);
     }
   },
 );
@@ -133,5 +134,5 @@ test('a list whose first caller has gone is read again for the next one', async 
     'gone',
   );
   const { body } = await lists.encoded(identity, () => shownAs({ rows: [1] }, (row) => row));
-  expect(await textOf(body)).toBe('[1]');
+  expect(await readText(body)).toBe('[1]');
 });

@@ -41,7 +41,7 @@ export class ListChunks {
   }
 
   /** @param start - 0, or the end of another chunk */
-  chunkAt(start: number): Steps<Chunk> {
+  encodeChunkAt(start: number): Steps<Chunk> {
     const chunk = this.#recent.get(start) ?? new SharedSteps(this.#encode(start));
     this.#recent.set(start, chunk);
     return chunk.join();
@@ -67,7 +67,7 @@ export function* encodeList(steps: Steps<Listing>, options: { readonly pretty: b
   const listing = yield* steps;
   const { length, nextToken } = listing;
   const chunks = new ListChunks(listing, options);
-  let chunk = yield* chunks.chunkAt(0);
+  let chunk = yield* chunks.encodeChunkAt(0);
   if (chunk.end === length) return { body: chunk.bytes, nextToken };
   const all = [chunk.bytes];
   let [size, reserved] = [chunk.bytes.length, 0];
@@ -77,7 +77,7 @@ export function* encodeList(steps: Steps<Listing>, options: { readonly pretty: b
       wholeBytes += estimate - reserved;
       reserved = estimate;
       if (wholeBytes > MAX_WHOLE_BYTES) return { body: chunks, nextToken };
-      chunk = yield* chunks.chunkAt(chunk.end);
+      chunk = yield* chunks.encodeChunkAt(chunk.end);
       all.push(chunk.bytes);
       size += chunk.bytes.length;
     }

@@ -37,7 +37,7 @@ export class ListReader implements AsyncIterable<Uint8Array> {
       // Even a chunk that is ready waits for its turn, because sending it takes time too.
       await REQUEST_SLICER.next('long');
       signal?.throwIfAborted();
-      const { bytes, end } = await REQUEST_SLICER.run(this.#held().chunkAt(start), { signal, lane: 'long' });
+      const { bytes, end } = await REQUEST_SLICER.run(this.#held().encodeChunkAt(start), { signal, lane: 'long' });
       start = end;
       const leftMs = deadlineMs - this.#clock.monotonic();
       if (leftMs <= 0) this.#expire(tooSlow());

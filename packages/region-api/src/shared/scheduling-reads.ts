@@ -22,7 +22,7 @@ export const readRows = (
  * Returns whether the rows of a namespace are visible: those of the requested namespace, or with `*` of all namespaces
  * in which the caller has the permission.
  */
-export async function visibleNamespaces(
+export async function resolveVisibleNamespaces(
   request: ApiRequest,
   permission: Permission<string>,
 ): Promise<(namespace: string) => boolean> {

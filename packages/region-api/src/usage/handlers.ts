@@ -16,7 +16,7 @@ import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
 import { listQuery, readOptions } from '../shared/read-options.js';
-import { visibleNamespaces } from '../shared/scheduling-reads.js';
+import { resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import type { USAGE_API } from './contract.js';
 
 interface UsageHandlersDeps {
@@ -49,7 +49,7 @@ export const usageHandlers = ({ reads, usage, clock }: UsageHandlersDeps): Handl
   listJobs: async (request) => {
     const current = await REQUEST_SLICER.run(usage.current(), request);
     const read = await reads.readRows([{ table: JOBS }], readOptions(request));
-    const [isVisible, isSelected] = [await visibleNamespaces(request, READ_JOBS), selector(request)];
+    const [isVisible, isSelected] = [await resolveVisibleNamespaces(request, READ_JOBS), selector(request)];
     const named = namespaceOf(request.query);
     const { prefix = '', ...list } = listQuery(request.common);
     const nowMs = clock.now();

@@ -98,7 +98,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
       return json(encodeVariable(this.#deps.locks.renew(variable, given.lock?.id ?? '')));
     }
     const outcome = await this.#change({ ...given, ...variable }, { checkIndex, lockOperation });
-    if (outcome.kind !== 'done') return this.#conflict(request, variable, outcome);
+    if (outcome.kind !== 'done') return this.#replyWithConflict(request, variable, outcome);
     // Nomad: the answer to a release has no items.
     const { items, ...metadata } = outcome.value;
     return json(
@@ -127,12 +127,12 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const lock = (await LOCK_BODY.read(request)) ?? NO_LOCK;
     const { checkIndex } = request.parameters;
     const outcome = await this.#deps.variables.delete(variable, { checkIndex, lockId: lock.id });
-    if (outcome.kind !== 'done') return this.#conflict(request, variable, outcome);
+    if (outcome.kind !== 'done') return this.#replyWithConflict(request, variable, outcome);
     return empty(204, indexHeader(outcome.index));
   }
 
   /** Nomad: a conflict tells callers who may read the variable what is in it now. */
-  async #conflict(request: ApiRequest, variable: VariableKey, obstacle: VariableObstacle): Promise<Reply> {
+  async #replyWithConflict(request: ApiRequest, variable: VariableKey, obstacle: VariableObstacle): Promise<Reply> {
     const current = obstacle.kind === 'changed' ? obstacle.current : undefined;
     const shown = current ?? { ...VARIABLE_WIRE.empty, ...variable };
     const { acl, workload } = await request.caller();

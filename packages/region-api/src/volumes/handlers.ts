@@ -10,7 +10,7 @@ import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { listed } from '../shared/watch-targets.js';
 import type { VOLUMES_API } from './contract.js';
 import { DELETE_CLAIM, LIST_CSI_VOLUMES, READ_VOLUMES, VOLUME_BODY, WRITE_VOLUME } from './contract.js';
@@ -43,7 +43,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
       }
       case 'host': {
         if (namespaceOf(query) !== '*') await READ_VOLUMES.authorize(request, namespaceOf(query));
-        const isVisible = await visibleNamespaces(request, READ_VOLUMES);
+        const isVisible = await resolveVisibleNamespaces(request, READ_VOLUMES);
         const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
         const isListed = (volume: StoredVolume): boolean =>
           isVisible(volume.namespace) &&
@@ -66,7 +66,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
   async listClaims(request: ApiRequest): Promise<Reply> {
     const { query, common } = request;
     if (namespaceOf(query) !== '*') await READ_VOLUMES.authorize(request, namespaceOf(query));
-    const isVisible = await visibleNamespaces(request, READ_VOLUMES);
+    const isVisible = await resolveVisibleNamespaces(request, READ_VOLUMES);
     const read = await readRows(this.#deps.reads, request, [listed(VOLUME_CLAIMS, namespaceOf(query), common.prefix)]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
     const matches = (filter: string | undefined, value: string): boolean => !filter || filter === value;

@@ -39,8 +39,11 @@ export class AclTokenGc implements Startable {
   async start(): Promise<void> {
     const { clock } = this.#deps;
     this.#tickers = [
-      clock.setTicker(TOKENS_INTERVAL_MS, () => void this.#asLeader('expired tokens', () => this.collectTokens())),
-      clock.setTicker(ONE_TIME_INTERVAL_MS, () => void this.#asLeader('one-time tokens', () => this.collectOneTime())),
+      clock.setTicker(TOKENS_INTERVAL_MS, () => void this.#runAsLeader('expired tokens', () => this.collectTokens())),
+      clock.setTicker(
+        ONE_TIME_INTERVAL_MS,
+        () => void this.#runAsLeader('one-time tokens', () => this.collectOneTime()),
+      ),
     ];
   }
 
@@ -78,7 +81,7 @@ export class AclTokenGc implements Startable {
     return value;
   }
 
-  async #asLeader(what: string, collect: () => Promise<number>): Promise<void> {
+  async #runAsLeader(what: string, collect: () => Promise<number>): Promise<void> {
     const { leadership, logger } = this.#deps;
     if (!leadership.isLeader) return;
     try {

@@ -6,7 +6,7 @@ import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
 import { regionError } from '../errors.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
-import { firstKey } from '../workload/active-key.js';
+import { waitForFirstKey } from '../workload/active-key.js';
 import { sealMethod } from './method-secrets.js';
 
 export interface WriterDeps {
@@ -42,7 +42,7 @@ export class AuthMethods {
     const { prepareMethod } = await import('./prepare-method.js');
     const { methodWarnings, unknownKeyWarnings } = await import('./warnings.js');
     const { state, clock, logger } = this.#deps;
-    await firstKey(state);
+    await waitForFirstKey(state);
     const write = (tx: StateTransaction): number => {
       const method = prepareMethod(change, { reader: tx, limits: this.#limits, nowNs: nowNs(clock) });
       const deleted = deleteLeftoverRules(tx, change.name);

@@ -12,8 +12,8 @@ export interface MappedClaims {
 type Mappings = Pick<AuthMethodConfig, 'claimMappings' | 'listClaimMappings'>;
 
 export const mapClaims = ({ claimMappings, listClaimMappings }: Mappings, claims: Claims): MappedClaims => ({
-  value: mapped(claimMappings, claims, textOf),
-  list: mapped(listClaimMappings, claims, (claim) => (Array.isArray(claim) ? claim : [claim]).map(textOf)),
+  value: mapped(claimMappings, claims, claimText),
+  list: mapped(listClaimMappings, claims, (claim) => (Array.isArray(claim) ? claim : [claim]).map(claimText)),
 });
 
 /** If several claims have one name, the first that is present counts, in the order of their keys. */
@@ -45,4 +45,4 @@ function claimAt(claims: Claims, key: string): unknown {
 
 const unescaped = (part: string): string => part.replaceAll('~1', '/').replaceAll('~0', '~');
 
-const textOf = (claim: unknown): string => (typeof claim === 'string' ? claim : JSON.stringify(claim));
+const claimText = (claim: unknown): string => (typeof claim === 'string' ? claim : JSON.stringify(claim));

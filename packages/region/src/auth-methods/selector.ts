@@ -75,7 +75,7 @@ export class SelectorMatcher {
     if (!('value' in node)) return found === undefined || (node.kind === 'empty' && found.length === 0);
     if (found === undefined) return false;
     const { text } = node.value;
-    if (typeof found !== 'string') return this.#setOf(found).has(text);
+    if (typeof found !== 'string') return this.#ensureSet(found).has(text);
     if (node.kind === 'equal') return found === text;
     this.#spend(found.length);
     if (node.kind === 'in') return found.includes(text);
@@ -89,7 +89,7 @@ export class SelectorMatcher {
     return isSound;
   }
 
-  #setOf(list: readonly string[]): ReadonlySet<string> {
+  #ensureSet(list: readonly string[]): ReadonlySet<string> {
     const set = this.#sets.get(list) ?? new Set(list);
     this.#sets.set(list, set);
     return set;

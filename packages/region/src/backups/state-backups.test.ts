@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { StateBackups } from './state-backups.js';
 
 const HOUR = 3_600_000;
-let folder = '';
+let directory = '';
 let clock: SimClock;
 let logger: RecordingLogger;
 let store: EngineStateStore;
 let backups: StateBackups;
 
 beforeEach(async () => {
-  folder = join(createTempDirectory(), 'backups');
+  directory = join(createTempDirectory(), 'backups');
   clock = new SimClock();
   logger = new RecordingLogger();
   store = new EngineStateStore(
@@ -32,13 +32,13 @@ afterEach(async () => {
 const create = (options: { intervalMs: number; keep: number }) => {
   const server = { serverId: 's', rpcAddress: () => '', bootstrapExpect: 1 };
   return new StateBackups(
-    { folder, ...options },
+    { folder: directory, ...options },
     { state: store, leadership: new SingleServerLeadership(server, { logger }), clock, logger },
   );
 };
 const write = (name: string) =>
   store.transact((tx) => tx.put(NAMESPACES, { name, description: '', quota: '', meta: {} } as never));
-const files = (): readonly string[] => readdirSync(folder).toSorted();
+const files = (): readonly string[] => readdirSync(directory).toSorted();
 
 /** Lets the next snapshot become due, and waits until it has been written. */
 async function due(count: number): Promise<void> {
@@ -53,7 +53,7 @@ test('saves the state when it has changed, and keeps the newest snapshots', asyn
   await backups.start();
   await due(1);
   const [first = ''] = files();
-  expect(await inspectState(createReadStream(join(folder, first)))).toMatchObject({ index: store.index });
+  expect(await inspectState(createReadStream(join(directory, first)))).toMatchObject({ index: store.index });
   await clock.advance(3 * HOUR);
   expect(files()).toEqual([first]);
   await write('two');
@@ -68,11 +68,11 @@ test('saves the state when it has changed, and keeps the newest snapshots', asyn
 
 test('reports that the directory cannot be used, and tries again', async () => {
   await write('one');
-  writeFileSync(folder, 'a file');
+  writeFileSync(directory, 'a file');
   await backups.start();
   await clock.advance(HOUR);
   await eventually(() => expect(logger.messages('warn')).toContain('failed to save a snapshot of the state'));
-  rmSync(folder);
+  rmSync(directory);
   await due(1);
 });
 
@@ -82,12 +82,12 @@ test('an interval of 0 saves none', async () => {
   await write('one');
   await backups.start();
   await clock.advance(24 * HOUR);
-  expect(readdirSync(join(folder, '..'))).toEqual([]);
+  expect(readdirSync(join(directory, '..'))).toEqual([]);
 });
 
 test('the statistics show a failure, and for how long changes have gone unsaved', async () => {
   await write('one');
-  writeFileSync(folder, '');
+  writeFileSync(directory, '');
   await backups.start();
   await clock.advance(60_000);
   await eventually(() => {
@@ -97,7 +97,7 @@ test('the statistics show a failure, and for how long changes have gone unsaved'
       backup_error: expect.any(String),
     });
   });
-  rmSync(folder);
+  rmSync(directory);
   await clock.advance(60_000);
   await eventually(() => {
     expect(backups.stats()).toEqual({ backup_interval: '1h0m0s', backup_exists: 'true', backup_age: '0s' });
@@ -105,9 +105,9 @@ test('the statistics show a failure, and for how long changes have gone unsaved'
 });
 
 test('starts despite a broken link, and removes what a crash has left', async () => {
-  mkdirSync(folder);
-  symlinkSync('missing', join(folder, '0.snap'));
-  writeFileSync(join(folder, '1.snap.unfinished'), 'half');
+  mkdirSync(directory);
+  symlinkSync('missing', join(directory, '0.snap'));
+  writeFileSync(join(directory, '1.snap.unfinished'), 'half');
   await write('one');
   await backups.start();
   await due(2);

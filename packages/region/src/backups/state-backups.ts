@@ -53,7 +53,7 @@ export class StateBackups implements Startable {
   async start(): Promise<void> {
     const { intervalMs } = this.#options;
     if (intervalMs <= 0) return;
-    const ageMs = await this.#ageMs();
+    const ageMs = await this.#readAgeMs();
     this.#hasSnapshot = Number.isFinite(ageMs);
     this.#currentAt = this.#deps.clock.monotonic() - (this.#hasSnapshot ? ageMs : 0);
     this.#running = this.#run(Math.max(MIN_DELAY_MS, intervalMs - ageMs));
@@ -101,7 +101,7 @@ export class StateBackups implements Startable {
   }
 
   /** Age of the newest snapshot in milliseconds. */
-  async #ageMs(): Promise<number> {
+  async #readAgeMs(): Promise<number> {
     const newest = (await this.#list(EXTENSION)).at(-1);
     if (newest === undefined) return Number.POSITIVE_INFINITY;
     const stats = await stat(join(this.#options.folder, newest)).catch(() => undefined);

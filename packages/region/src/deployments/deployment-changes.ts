@@ -5,7 +5,7 @@ import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { revertToVersion } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putDeployments, readDeployment } from './deployment-rows.js';
 
@@ -88,7 +88,7 @@ export async function changeDeploymentInBatches(
   }
   const allocationsIn = (tx: StateTransaction) => decided(tx, id, decide).change?.allocations ?? [];
   const { value: ids } = await state.transact((tx) => allocationsIn(tx).map((each) => each.id));
-  await inBatches(ids, async (part) => {
+  await writeInBatches(ids, async (part) => {
     const { index } = await state.transact((tx) => {
       const wanted = new Set(part);
       const allocations = allocationsIn(tx).filter((each) => wanted.has(each.id));

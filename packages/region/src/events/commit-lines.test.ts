@@ -11,12 +11,12 @@ test('the memory of a commit does not grow with the number of selections', () =>
   let bytes = 0;
   const lines = new CommitLines(7, events, (added) => (bytes += added));
   const textOf = (selection: readonly number[]): string =>
-    Buffer.concat(runSync(lines.lineOf(selection).join())).toString();
+    Buffer.concat(runSync(lines.encodeLine(selection).join())).toString();
   for (const omitted of positions) {
     const selection = positions.filter((at) => at !== omitted);
     expect(JSON.parse(textOf(selection))).toMatchObject({ Events: selection.map((at) => ({ Key: `${at}` })) });
   }
   const { length } = textOf(positions);
   expect(bytes).toBeLessThan(6 * length);
-  expect(lines.lineOf(positions)).toBe(lines.lineOf(positions));
+  expect(lines.encodeLine(positions)).toBe(lines.encodeLine(positions));
 });

@@ -32,7 +32,7 @@ export class CommitLines {
    * The line may be the caller's own, so another call may start anew.
    * @param selection - ascending positions in {@link events}; at least one
    */
-  lineOf(selection: readonly number[]): SharedSteps<Line> {
+  encodeLine(selection: readonly number[]): SharedSteps<Line> {
     const key = selection.length === this.events.length ? 'all' : selection.join();
     const known = this.#lines.get(key);
     if (known !== undefined) return known;
@@ -59,14 +59,14 @@ export class CommitLines {
         addChunk(text);
         text = '';
       }
-      text += this.#textOf(position);
+      text += this.#encodeEvent(position);
       yield;
     }
     addChunk(`${text}],"Index":${this.#index}}\n`);
     return chunks;
   }
 
-  #textOf(position: number): string {
+  #encodeEvent(position: number): string {
     const known = this.#texts.get(position);
     if (known !== undefined) return known;
     // The copy reads the payload only once.

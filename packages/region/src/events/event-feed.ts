@@ -89,7 +89,7 @@ export class EventFeed {
   }
 
   /** The events of a commit, shared among the readers. */
-  linesOf(commit: Commit): Steps<CommitLines> {
+  encodeCommit(commit: Commit): Steps<CommitLines> {
     const known = this.#encoded.get(commit);
     if (known !== undefined) return known.lines.join();
     const onGrown = (bytes: number): void => this.#didGrow(commit, encoded, bytes);

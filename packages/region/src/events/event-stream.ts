@@ -133,7 +133,7 @@ export class FeedStream {
     const commits = state.commitsAfter(oldest) ?? [];
     return (function* search(): Steps<number> {
       for (const commit of commits.toReversed()) {
-        if ((yield* feed.linesOf(commit)).events.length > 0) return commit.index - 1;
+        if ((yield* feed.encodeCommit(commit)).events.length > 0) return commit.index - 1;
         yield;
       }
       return index;
@@ -142,12 +142,13 @@ export class FeedStream {
 
   /** @returns whether the commit has events for this reader */
   async #send(commit: Commit, sink: ByteSink, signal: AbortSignal): Promise<boolean> {
-    const lines = await this.#inSlices(this.#deps.feed.linesOf(commit));
+    const lines = await this.#inSlices(this.#deps.feed.encodeCommit(commit));
     let own: { readonly visible: readonly number[]; readonly line: SharedSteps<Line> } | undefined;
     for (;;) {
-      const visible = await this.#visible(lines.events);
+      const visible = await this.#filterVisible(lines.events);
       if (visible.length === 0 || signal.aborted) return false;
-      if (own === undefined || !isDeepStrictEqual(own.visible, visible)) own = { visible, line: lines.lineOf(visible) };
+      if (own === undefined || !isDeepStrictEqual(own.visible, visible))
+        own = { visible, line: lines.encodeLine(visible) };
       const { line } = own;
       if (line.result !== undefined) {
         await this.#writeLine(sink, line.result, signal);
@@ -159,7 +160,7 @@ export class FeedStream {
   }
 
   /** The positions of the selected events that the caller may still read. */
-  async #visible(events: readonly StateEvent<string>[]): Promise<readonly number[]> {
+  async #filterVisible(events: readonly StateEvent<string>[]): Promise<readonly number[]> {
     const { filter, namespace: wanted } = this.#options;
     const { mayRead, mayReadVolumes = async () => false, mayList = async () => false, slicer } = this.#deps;
     const readable = new Map<string, boolean>([['', true]]);

@@ -6,7 +6,7 @@ import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
-import { firstKey } from '../workload/active-key.js';
+import { waitForFirstKey } from '../workload/active-key.js';
 import { POLICIES, ROLES, TOKENS } from './acl-kinds.js';
 import { METHODS, RULES } from './auth-method-kinds.js';
 import { importObject } from './import-object.js';
@@ -82,7 +82,7 @@ export class RegionImports {
       key = source.key;
       if (kind.needsAcls === true && !aclEnabled)
         return { key, outcome: 'refused', reason: 'ACLs are disabled on Steppe' };
-      await firstKey(state);
+      await waitForFirstKey(state);
       const context = { limits, resources, nowNs: nowNs(clock) };
       const options = { name, kind, context, overwrite: request.overwrite, authoritativeRegion };
       return (await state.transact((tx) => importObject(tx, source, options))).value;

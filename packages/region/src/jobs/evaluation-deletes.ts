@@ -11,7 +11,7 @@ import {
   SCHEDULER_CONFIGURATION_KEY,
 } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import { refreshJobStatus } from '../scheduling/job-rows.js';
 
 /** Maximum number of evaluations named in one request. */
@@ -60,7 +60,7 @@ export class EvaluationDeletes {
   async #delete(ids: readonly string[]): Promise<Indexed<number>> {
     let index = this.#state.index;
     for (let from = 0; from < ids.length; from += BATCH_SIZE) {
-      index = await inBatches(ids.slice(from, from + BATCH_SIZE), async (part) => {
+      index = await writeInBatches(ids.slice(from, from + BATCH_SIZE), async (part) => {
         const deleted = await this.#state.transact((tx) => {
           assertPaused(tx);
           remove(tx, part);

@@ -23,7 +23,7 @@ import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
@@ -314,7 +314,7 @@ export class JobRegistry {
   ): Promise<void> {
     const { state } = this.#deps;
     const matching = [...allocationsOfJob(state.snapshot(), key)].filter(matches);
-    await inBatches(matching, async (batch) => {
+    await writeInBatches(matching, async (batch) => {
       const { index } = await state.transact((tx) => {
         const current = batch.map(({ id }) => tx.get(ALLOCATIONS, id)).filter((each) => each !== undefined);
         putDesiredAllocations(

@@ -2,7 +2,7 @@ import type { Evaluation, JobKey } from '@steppe/domain';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
-import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
 import { claimsOfJob, purgeClaim } from '../volumes/volume-claims.js';
@@ -50,7 +50,7 @@ export function isLargeJob(reader: StateReader, key: JobKey): boolean {
 /** Does most of the work of {@link purgeJob} in batches. The job must be stopped, or its allocations are replaced. */
 export async function purgeJobParts(state: StateStore, key: JobKey, nowMs: number): Promise<void> {
   for (const part of PARTS) {
-    await inBatches(
+    await writeInBatches(
       [...part.rows(state.snapshot(), key)],
       async (batch) => {
         const { index } = await state.transact((tx) => {

@@ -4,7 +4,7 @@ import { TimeSlicer } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { jobKey, JOBS, PERIODIC_LAUNCHES, SCALING_POLICIES } from '@steppe/state';
 import { normalizeStoredJob } from '../jobs/admit-job.js';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import { jobOfRow, readJob } from '../scheduling/job-rows.js';
 import { beginSchedule, isScheduled } from './launch-times.js';
 import { putPolicies } from './scaling-policies.js';
@@ -19,7 +19,7 @@ export async function backfillJobs(state: StateStore, clock: Clock): Promise<voi
     if (needsBackfill(snapshot, jobOfRow(snapshot, row))) found.push(row);
   }
   const submitTimeMs = clock.now();
-  await inBatches(found, async (batch) => {
+  await writeInBatches(found, async (batch) => {
     const { index } = await state.transact((tx) => {
       for (const key of batch) {
         const job = readJob(tx, key);

@@ -14,7 +14,7 @@ import { withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
-import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
@@ -92,7 +92,7 @@ export class AllocReports {
     const { state, logger } = this.#deps;
     const store = async (part: readonly Reported[]): Promise<number> =>
       (await state.transact((tx) => this.#apply(tx, part))).index;
-    await inBatches(
+    await writeInBatches(
       reported,
       async (part) => {
         try {

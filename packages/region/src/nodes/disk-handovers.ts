@@ -37,7 +37,7 @@ export class DiskHandovers {
   async predecessors(node: NodeCredentials, query: PredecessorsQuery & Cancellable): Promise<readonly Predecessor[]> {
     const { state, clock } = this.#deps;
     const { maxWaitMs, signal } = query;
-    const successor = await this.#successor(node, query);
+    const successor = await this.#findSuccessor(node, query);
     const deadline = clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
     for (;;) {
       const { index } = state;
@@ -62,7 +62,7 @@ export class DiskHandovers {
     node: NodeCredentials,
     query: DiskQuery & Cancellable,
   ): Promise<DiskExport & { readonly nodeId: string }> {
-    const successor = await this.#successor(node, query);
+    const successor = await this.#findSuccessor(node, query);
     const snapshot = this.#deps.state.snapshot();
     const group = jobOfAllocation(snapshot, successor)?.taskGroups.find(({ name }) => name === successor.taskGroup);
     if (isTerminalAllocation(successor)) throw refused('the allocation is terminal');
@@ -94,7 +94,7 @@ export class DiskHandovers {
     return Object.fromEntries(demands);
   }
 
-  async #successor(
+  async #findSuccessor(
     node: NodeCredentials,
     { allocId, minIndex, signal }: { readonly allocId: string; readonly minIndex: number } & Cancellable,
   ): Promise<Allocation> {

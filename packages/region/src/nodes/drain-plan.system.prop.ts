@@ -4,7 +4,7 @@ import { ALLOCATION_WIRE, withTransition } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import fc from 'fast-check';
 import { RegionFixture } from '../testing/region-fixture.js';
-import { confirmedMigrations, planDrains } from './drain-plan.js';
+import { confirmMigrations, planDrains } from './drain-plan.js';
 
 const DRAINING = ['n1', 'n2', 'n3'];
 const HOUR_MS = 3_600_000;
@@ -94,7 +94,7 @@ test('a choice holds when it is written piece by piece, and is not followed by a
     fc.asyncProperty(groups, (group) =>
       withGroup(group, async (region) => {
         for (const allocation of choose(region).toReversed()) {
-          expect(confirmedMigrations(region.state.snapshot(), [allocation.id], region.clock.now())).toHaveLength(1);
+          expect(confirmMigrations(region.state.snapshot(), [allocation.id], region.clock.now())).toHaveLength(1);
           await region.state.transact((tx) => tx.put(ALLOCATIONS, withTransition(allocation, { migrate: true })));
         }
         expect(choose(region)).toEqual([]);

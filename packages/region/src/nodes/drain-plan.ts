@@ -40,7 +40,7 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
 }
 
 /** Revalidates planned migrations against a state that may have changed since. */
-export function confirmedMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
+export function confirmMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
   return new DrainPlanner(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
 }
 

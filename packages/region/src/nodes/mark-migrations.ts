@@ -5,7 +5,7 @@ import type { StateTransaction } from '@steppe/state';
 import { jobKey, NODES } from '@steppe/state';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { confirmedMigrations } from './drain-plan.js';
+import { confirmMigrations } from './drain-plan.js';
 import type { Some } from './group-by.js';
 import { groupBy } from './group-by.js';
 import { evaluationFor } from './node-evaluations.js';
@@ -18,7 +18,7 @@ export function markMigrations(
   { nowMs, random }: { readonly nowMs: number; readonly random: Random },
 ): void {
   // Meanwhile the drain may have been canceled, an allocation may have failed, or an earlier leader may have written.
-  const confirmed = confirmedMigrations(tx, ids, nowMs);
+  const confirmed = confirmMigrations(tx, ids, nowMs);
   putDesiredAllocations(
     tx,
     confirmed.map((allocation) => ({ ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs })),

@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Commit, Leadership, StateStore } from '@steppe/state';
 import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import { planDrains } from './drain-plan.js';
 import { groupBy } from './group-by.js';
 import { groupByJob, markMigrations } from './mark-migrations.js';
@@ -147,7 +147,7 @@ export class NodeDrainer implements Startable {
 
   async #mark(allocations: readonly Allocation[]): Promise<void> {
     const { state, clock, random } = this.#deps;
-    await inBatches(
+    await writeInBatches(
       allocations.map(({ id }) => id),
       async (ids) => (await state.transact((tx) => markMigrations(tx, ids, { nowMs: clock.now(), random }))).index,
     );

@@ -3,7 +3,7 @@ import { isJobOver } from '@steppe/scheduler/internal';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { storeStoppedJob } from '../jobs/store-job.js';
 import { deleteAllocations } from './allocation-deletes.js';
-import { batchSizeOf, inBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './in-batches.js';
 import { allocationsOfJob, deleteJob, readJob } from './job-rows.js';
 
 /** A job with more allocations is not deleted in one transaction. */
@@ -15,7 +15,7 @@ export async function collectJobs(state: StateStore, keys: readonly JobKey[]): P
     items: readonly T[],
     write: (tx: StateTransaction, batch: readonly T[]) => void,
   ): Promise<number> =>
-    inBatches(items, async (batch) => (await state.transact((tx) => write(tx, batch))).index, batchSizeOf(state));
+    writeInBatches(items, async (batch) => (await state.transact((tx) => write(tx, batch))).index, batchSizeOf(state));
   for (const key of keys) {
     const allocations = [...allocationsOfJob(state.snapshot(), key)];
     if (allocations.length <= MAX_ALLOCATIONS_AT_ONCE) continue;

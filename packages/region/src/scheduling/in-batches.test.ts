@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SteppeError } from '@steppe/domain';
-import { inBatches } from './in-batches.js';
+import { writeInBatches } from './in-batches.js';
 
 const tooLarge = (size: number, limit: number): SteppeError =>
   new SteppeError({ code: 'STATE_TRANSACTION_TOO_LARGE', size, limit } as { code: string }, 'too large');
@@ -20,19 +20,19 @@ function writer(most: number) {
 describe('inBatches', () => {
   test('writes everything at once if the engine can', async () => {
     const { written, write } = writer(10);
-    expect(await inBatches([1, 2, 3], write)).toBe(1);
+    expect(await writeInBatches([1, 2, 3], write)).toBe(1);
     expect(written).toEqual([[1, 2, 3]]);
   });
 
   test('writes in ordered parts if the change is too large', async () => {
     const { written, write } = writer(2);
-    expect(await inBatches([1, 2, 3, 4, 5], write)).toBe(written.length);
+    expect(await writeInBatches([1, 2, 3, 4, 5], write)).toBe(written.length);
     expect(written.flat()).toEqual([1, 2, 3, 4, 5]);
   });
 
   test('limits the size of a transaction, even if the engine does not', async () => {
     const { attempts, write } = writer(1_000_000);
-    await inBatches(
+    await writeInBatches(
       Array.from({ length: 1_200 }, () => 0),
       write,
     );
@@ -41,7 +41,7 @@ describe('inBatches', () => {
 
   test('wastes little work on batches that are too large', async () => {
     const { attempts, write } = writer(127);
-    await inBatches(
+    await writeInBatches(
       Array.from({ length: 10_000 }, () => 0),
       write,
     );
@@ -50,13 +50,15 @@ describe('inBatches', () => {
 
   test('writes nothing for an empty list', async () => {
     const { written, write } = writer(0);
-    expect(await inBatches([], write)).toBe(0);
+    expect(await writeInBatches([], write)).toBe(0);
     expect(written).toEqual([]);
   });
 
   test('fails if a single item is too large, and on any other error', async () => {
-    await expect(inBatches([1, 2], writer(0).write)).rejects.toMatchObject({ code: 'STATE_TRANSACTION_TOO_LARGE' });
+    await expect(writeInBatches([1, 2], writer(0).write)).rejects.toMatchObject({
+      code: 'STATE_TRANSACTION_TOO_LARGE',
+    });
     const broken = () => Promise.reject(new Error('no disk'));
-    await expect(inBatches([1, 2], broken)).rejects.toThrow('no disk');
+    await expect(writeInBatches([1, 2], broken)).rejects.toThrow('no disk');
   });
 });

@@ -16,7 +16,7 @@ export const batchSizeOf = ({ limits }: Pick<StateStore, 'limits'>): number =>
  * @param write - writes a batch and returns the index of the write
  * @returns index of the last write; 0 if there are no items
  */
-export async function inBatches<T>(
+export async function writeInBatches<T>(
   items: readonly T[],
   write: (batch: readonly T[]) => Promise<number>,
   maxItems: number = MAX_ITEMS,

@@ -4,7 +4,7 @@ import { obsoletedBy } from '@steppe/scheduler/internal';
 import type { Indexed, PreparedRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
-import { batchSizeOf, inBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './in-batches.js';
 import { waitingEvaluations } from './job-activity.js';
 import { refreshJobStatus } from './job-rows.js';
 
@@ -87,7 +87,7 @@ export async function writeEvaluations(state: StateStore, evaluations: readonly 
     const superseded = supersededBy(state.snapshot(), evaluation);
     if (superseded.length > MAX_INLINE_EVALUATIONS) await cancelBlocked(state, superseded);
   }
-  await inBatches(
+  await writeInBatches(
     evaluations,
     async (batch) => (await state.transact((tx) => putEvaluations(tx, batch))).index,
     batchSizeOf(state),
@@ -95,7 +95,7 @@ export async function writeEvaluations(state: StateStore, evaluations: readonly 
 }
 
 async function cancelBlocked(state: StateStore, canceled: readonly Evaluation[]): Promise<void> {
-  await inBatches(canceled, async (batch) => {
+  await writeInBatches(canceled, async (batch) => {
     const { index } = await state.transact((tx) => {
       const unchanged = batch.filter(({ id, modifyIndex }) => tx.get(EVALUATIONS, id)?.modifyIndex === modifyIndex);
       putEvaluations(tx, unchanged);

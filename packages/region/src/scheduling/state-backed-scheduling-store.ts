@@ -19,7 +19,7 @@ import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
 import { collectJobs } from './collect-jobs.js';
-import { batchSizeOf, inBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
 import { deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
@@ -90,7 +90,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evictions = Object.values(result.nodePreemptions ?? {}).flat();
     const evaluationIds = new Map(evictions.map(({ allocationId }) => [allocationId, this.#random.uuid()]));
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
-    return inBatches(
+    return writeInBatches(
       stepsOf(result),
       async (steps) => {
         const { index, value: isWritten } = await this.#state.transact((tx) => {
@@ -147,7 +147,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       ...evaluationIds.map((key) => ({ table: EVALUATIONS, key })),
       ...allocationIds.map((key) => ({ table: ALLOCATIONS, key })),
     ];
-    await inBatches(
+    await writeInBatches(
       rows,
       async (part) => {
         const { index } = await this.#state.transact((tx) => {
@@ -178,7 +178,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {
-    await inBatches(
+    await writeInBatches(
       ids,
       async (part) => {
         const { index } = await this.#state.transact((tx) => {
@@ -197,7 +197,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   async deleteDeployments(ids: readonly string[]): Promise<void> {
-    await inBatches(
+    await writeInBatches(
       ids,
       async (part) => {
         const { index } = await this.#state.transact((tx) => {

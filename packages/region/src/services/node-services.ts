@@ -1,6 +1,6 @@
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state';
-import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
 import { touchInstance } from './service-writes.js';
 
 /**
@@ -19,5 +19,5 @@ export async function touchServicesOfNode(state: StateStore, nodeId: string): Pr
     return index;
   };
   // Each instance also changes the row of its service.
-  await inBatches(ids, write, Math.ceil(batchSizeOf(state) / 2));
+  await writeInBatches(ids, write, Math.ceil(batchSizeOf(state) / 2));
 }

@@ -1,7 +1,7 @@
 import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
 import { allocationName, DEPLOYMENT_TEXTS, DEPLOYMENT_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
-import { inBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/in-batches.js';
 import type { RegionFixture } from './region-fixture.js';
 
 export interface DeployOptions {
@@ -79,7 +79,7 @@ export async function deploy(region: RegionFixture, options: DeployOptions = {})
       ...options.changes,
     });
   });
-  await inBatches(allocations, async (batch) => {
+  await writeInBatches(allocations, async (batch) => {
     const { index } = await region.state.transact((tx) => {
       for (const allocation of batch) tx.put(ALLOCATIONS, allocation);
     });

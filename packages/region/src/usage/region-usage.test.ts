@@ -18,7 +18,7 @@ const [ONE, TWO] = ['11111111-0000-4000-8000-000000000000', '22222222-0000-4000-
 
 let region: RegionFixture;
 let usage: RegionUsage;
-const usageOf = (leadership: Leadership): RegionUsage => {
+const createUsage = (leadership: Leadership): RegionUsage => {
   const { state, clock, logger } = region;
   return new RegionUsage({ state, clock, logger, leadership, fetchPoints: async (_, slot) => usage.pointsFrom(slot) });
 };
@@ -30,7 +30,7 @@ beforeEach(async () => {
   for (const id of [ONE, TWO]) await region.addNode(id);
   // The nodes stay ready without heartbeats.
   await region.nodes.stop();
-  usage = usageOf(region.leadership);
+  usage = createUsage(region.leadership);
   await usage.start();
 });
 afterEach(async () => {
@@ -197,7 +197,7 @@ test('the history of the region survives a change of leader', async () => {
     term: 1,
     onDidChange: () => () => undefined,
   };
-  const follower = usageOf(leadership);
+  const follower = createUsage(leadership);
   await follower.start();
   await pass(1);
   await usage.stop();

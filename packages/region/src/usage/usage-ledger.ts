@@ -82,7 +82,11 @@ export class UsageLedger {
       const allocation = holding(this.#snapshot.get(ALLOCATIONS, reported.id));
       if (allocation?.nodeId !== node.id || accepted.has(allocation.id)) continue;
       const { cpuMhz, memoryBytes } = clamped(reported, capacity);
-      const measured = { cpuMhz, memoryBytes, tallies: jobKeysOf(allocation).map((key) => tallyIn(this.#byJob, key)) };
+      const measured = {
+        cpuMhz,
+        memoryBytes,
+        tallies: jobKeysOf(allocation).map((key) => ensureTally(this.#byJob, key)),
+      };
       for (const tally of measured.tallies) tally.use(measured, 1);
       accepted.set(allocation.id, measured);
     }
@@ -162,7 +166,7 @@ export class UsageLedger {
   #reserve(allocation: Allocation, sign: 1 | -1): void {
     const reservation = reservationOf(Object.values(allocation.allocatedResources?.tasks ?? {}));
     const count = (tallies: Map<string, UsageTally>, key: string): void => {
-      const tally = tallyIn(tallies, key);
+      const tally = ensureTally(tallies, key);
       tally.reserve(reservation, sign);
       if (tally.count === 0 && this.#isLoaded) tallies.delete(key);
     };
@@ -195,7 +199,7 @@ function jobKeysOf({ namespace, jobId }: Allocation): readonly string[] {
   return parent === undefined ? [key] : [key, parent];
 }
 
-function tallyIn(tallies: Map<string, UsageTally>, key: string): UsageTally {
+function ensureTally(tallies: Map<string, UsageTally>, key: string): UsageTally {
   const known = tallies.get(key);
   if (known !== undefined) return known;
   const tally = new UsageTally();

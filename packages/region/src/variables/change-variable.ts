@@ -4,7 +4,7 @@ import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, VariableRow } from '@steppe/state';
 import { NAMESPACES, variableKey, VARIABLES } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { firstKey, requireKey } from '../workload/active-key.js';
+import { waitForFirstKey, requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
 /** Why a conditional write was rejected. */
@@ -39,7 +39,7 @@ export async function changeVariable(
   const { namespace, path } = variable;
   const problem = pathProblem(path);
   if (problem !== undefined) throw refused(problem);
-  await firstKey(state);
+  await waitForFirstKey(state);
   const { index, value } = await state.transact((tx) => {
     requireNamespace(tx, variable);
     const current = tx.get(VARIABLES, variableKey(variable));

@@ -13,7 +13,7 @@ const TAG_BYTES = 16;
 const derived = new WeakMap<Secret, Buffer>();
 
 /** The root key also signs tokens, so a separate encryption key is derived from it. */
-function encryptionKey({ privateKey }: SigningKey): Buffer {
+function deriveEncryptionKey({ privateKey }: SigningKey): Buffer {
   const known =
     derived.get(privateKey) ?? Buffer.from(hkdfSync('sha256', privateKey.reveal(), '', 'steppe variables', KEY_BYTES));
   derived.set(privateKey, known);
@@ -23,7 +23,7 @@ function encryptionKey({ privateKey }: SigningKey): Buffer {
 /** Encrypts the items of a variable with a root key. */
 export function sealItems(key: SigningKey, items: VariableItems): Pick<VariableRow, 'keyId' | 'sealed'> {
   const nonce = randomBytes(NONCE_BYTES);
-  const cipher = createCipheriv(CIPHER, encryptionKey(key), nonce).setAAD(Buffer.from(key.id));
+  const cipher = createCipheriv(CIPHER, deriveEncryptionKey(key), nonce).setAAD(Buffer.from(key.id));
   const encrypted = [cipher.update(JSON.stringify(items)), cipher.final()];
   return { keyId: key.id, sealed: Buffer.concat([nonce, ...encrypted, cipher.getAuthTag()]).toString('base64') };
 }
@@ -39,7 +39,7 @@ export function openItems(
   const bytes = Buffer.from(sealed, 'base64');
   const end = bytes.length - TAG_BYTES;
   try {
-    const decipher = createDecipheriv(CIPHER, encryptionKey(key), bytes.subarray(0, NONCE_BYTES))
+    const decipher = createDecipheriv(CIPHER, deriveEncryptionKey(key), bytes.subarray(0, NONCE_BYTES))
       .setAAD(Buffer.from(keyId))
       .setAuthTag(bytes.subarray(end));
     const text = Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, end)), decipher.final()]);

@@ -19,7 +19,7 @@ export function requireKey(reader: StateReader): SigningKey {
 }
 
 /** The leader of a new region creates its first key right after it was elected. */
-export async function firstKey(state: StateStore): Promise<void> {
+export async function waitForFirstKey(state: StateStore): Promise<void> {
   const snapshot = state.snapshot();
   if (activeKey(snapshot) !== undefined) return;
   const index = snapshot.tableIndex(SIGNING_KEYS);

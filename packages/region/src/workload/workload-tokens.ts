@@ -76,7 +76,7 @@ export class WorkloadTokens implements WorkloadVerifier {
   }
 
   async verify(token: Secret): Promise<WorkloadIdentity> {
-    const { payload } = await this.#checked(token.reveal());
+    const { payload } = await this.#checkToken(token.reveal());
     const { nomad_namespace: namespace, nomad_job_id: jobId, nomad_allocation_id: id, nomad_task: task } = payload;
     if ([namespace, jobId, id, task].some((claim) => typeof claim !== 'string')) {
       throw signedTokenInvalid('invalid claims: not a workload identity');
@@ -122,7 +122,7 @@ export class WorkloadTokens implements WorkloadVerifier {
     return token.sign(await privateKeyOf(key));
   }
 
-  async #checked(token: string): Promise<{ readonly payload: Claims }> {
+  async #checkToken(token: string): Promise<{ readonly payload: Claims }> {
     let kid: string | undefined;
     try {
       ({ kid } = decodeProtectedHeader(token));

@@ -77,7 +77,7 @@ export class Dialler {
       socket.setNoDelay(true);
       const opened = socket;
       timer = clock.setTimer(this.#options.dialTimeoutMs, () => opened.destroy(new Error('i/o timeout')));
-      await connected(socket, now.tls === undefined ? 'connect' : 'secureConnect');
+      await waitUntilConnected(socket, now.tls === undefined ? 'connect' : 'secureConnect');
       const proof = nodeSecret === undefined ? {} : { nodeSecret };
       const handshake = { self, direction, security: now, region: expected, canStandBy, ...proof };
       const { peer, isOnStandby } = await greetListener(socket, handshake);
@@ -85,7 +85,7 @@ export class Dialler {
     } catch (error) {
       // A refusal closes the socket itself after it has told the peer.
       if (!(error instanceof Refusal)) socket?.destroy();
-      throw this.#failure(address, error, now);
+      throw this.#reportFailure(address, error, now);
     } finally {
       timer?.cancel();
       if (socket !== undefined) this.#dialling.delete(socket);
@@ -98,7 +98,7 @@ export class Dialler {
     for (const socket of this.#dialling) socket.destroy(new Error('this agent is stopping'));
   }
 
-  #failure(address: string, error: unknown, { tls }: ConnectionSecurity): RpcError {
+  #reportFailure(address: string, error: unknown, { tls }: ConnectionSecurity): RpcError {
     const { meter, logger, clock } = this.#deps;
     const advice = dialAdvice(address, error, tls, clock.now());
     const refused = refusalOf(error);
@@ -131,7 +131,7 @@ function openSocket(address: string, region: string, { tls }: ConnectionSecurity
   });
 }
 
-function connected(socket: Socket, event: 'connect' | 'secureConnect'): Promise<void> {
+function waitUntilConnected(socket: Socket, event: 'connect' | 'secureConnect'): Promise<void> {
   return new Promise((resolve, reject) => {
     // This listener stays: otherwise, a later error of the socket would crash the process.
     socket.on('error', reject);

@@ -133,7 +133,7 @@ export class Http2RpcClient implements RpcClient, Startable {
     const { clock } = this.#deps;
     const start = clock.monotonic();
     const options = { timeoutMs, ...(signal === undefined ? {} : { signal }) };
-    const session = await this.#sessionTo(address, region, method.name, options);
+    const session = await this.#acquireSession(address, region, method.name, options);
     const leftMs = timeoutMs - (clock.monotonic() - start);
     return session.call(method, request, { ...options, timeoutMs: leftMs });
   }
@@ -144,18 +144,18 @@ export class Http2RpcClient implements RpcClient, Startable {
     request: Request,
     { region, ...options }: RpcStreamAddressOptions = {},
   ): AsyncGenerator<Item, void, undefined> {
-    const session = await this.#sessionTo(address, region, method.name, options);
+    const session = await this.#acquireSession(address, region, method.name, options);
     yield* session.stream(method, request, options);
   }
 
-  async #sessionTo(
+  async #acquireSession(
     address: string,
     region: string | undefined,
     method: string,
     { timeoutMs = Number.POSITIVE_INFINITY, signal }: RpcCallOptions,
   ): Promise<CallSession> {
     signal?.throwIfAborted();
-    const target = this.#targetOf(address, region);
+    const target = this.#ensureTarget(address, region);
     const { session, failure } = target;
     const isBackingOff = failure !== undefined && this.#deps.clock.monotonic() < failure.untilMs;
     if (session?.isOpen === true) {
@@ -227,7 +227,7 @@ export class Http2RpcClient implements RpcClient, Startable {
   }
 
   /** The same address in another region is a separate target, because its certificate has another name. */
-  #targetOf(address: string, region: string | undefined): Target {
+  #ensureTarget(address: string, region: string | undefined): Target {
     const key = `${region ?? ''} ${address}`;
     let target = this.#targets.get(key);
     if (target === undefined) {

@@ -5,7 +5,7 @@ import { checkCertificate, checkTrusted } from './peer-certificate.js';
 import { transcriptOf } from './challenge.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
-import { decodeHello, encodeHello, fieldsOf } from './hello.js';
+import { decodeHello, encodeHello, objectOrEmpty } from './hello.js';
 import { answerListener } from './key-exchange.js';
 import { nodeKeyOf, proveNode } from './node-proof.js';
 import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
@@ -78,9 +78,9 @@ async function greet(
     const proof = nodeSecret === undefined ? '' : proveNode(nodeKeyOf(nodeSecret), transcript).toString('base64');
     channel.write({ node: proof });
   }
-  const { accepted } = fieldsOf((await channel.read()).value);
+  const { accepted } = objectOrEmpty((await channel.read()).value);
   if (accepted !== true) throw new Refusal('protocol', 'it does not speak this protocol');
-  await channel.flushed();
+  await channel.waitUntilFlushed();
   return { peer: peerOf(hello, socket), isOnStandby: canStandBy === true && hello.canStandBy === true };
 }
 

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { parseJson } from '../wire/failure.js';
-import { fieldsOf } from './hello.js';
+import { objectOrEmpty } from './hello.js';
 import { HTTP_ON_RPC, Refusal, RPC_ON_HTTP } from './refusal.js';
 
 /** The first bytes that a dialler sends. The digit is the version. */
@@ -56,7 +56,7 @@ export class HandshakeChannel {
     const bytes = await this.#read(length);
     const message = parseJson(bytes);
     if (message === undefined) throw new Refusal('protocol', 'it does not speak this protocol');
-    const { refused } = fieldsOf(message.value);
+    const { refused } = objectOrEmpty(message.value);
     if (typeof refused === 'string') throw new PeerRefusedUs(refused.slice(0, MAX_SENTENCE_LENGTH));
     return { value: message.value, bytes };
   }
@@ -80,7 +80,7 @@ export class HandshakeChannel {
    * notified of the completion of a write that it did not start.
    * @throws ConnectionEnded
    */
-  async flushed(): Promise<void> {
+  async waitUntilFlushed(): Promise<void> {
     await this.#written;
     if (this.#socket.destroyed) throw new ConnectionEnded();
   }

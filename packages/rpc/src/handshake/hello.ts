@@ -51,5 +51,5 @@ export function decodeHello(value: unknown): Hello {
 }
 
 /** Returns the fields of an object, and none for any other value. */
-export const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
+export const objectOrEmpty = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};

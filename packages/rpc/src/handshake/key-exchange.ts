@@ -3,7 +3,7 @@ import { MAX_KEYS, prove, provenKey } from './challenge.js';
 import { clientSecretOf, isSignedByServer, parseClientKey, signAsServer } from './client-key.js';
 import type { HandshakeChannel } from './handshake-channel.js';
 import type { Hello } from './hello.js';
-import { fieldsOf } from './hello.js';
+import { objectOrEmpty } from './hello.js';
 import { Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 
@@ -24,7 +24,7 @@ export async function challengeDialler(
       ? { signatures: keys.map((key) => signAsServer(key, transcript).toString('base64')) }
       : { proofs: keys.map((key) => prove(key, 'listener', transcript).toString('base64')) },
   );
-  const { proofs } = fieldsOf((await channel.read()).value);
+  const { proofs } = objectOrEmpty((await channel.read()).value);
   const accepted = hasClientKey ? keys.map(clientSecretOf) : keys;
   if (provenKey(accepted, 'dialler', transcript, decodeProofs(proofs)) === undefined) {
     throw new Refusal('key', `it does not hold the ${hasClientKey ? 'client' : 'cluster'} key`);
@@ -40,7 +40,7 @@ export async function answerListener(
   { keys, clientKeys }: ConnectionSecurity,
   transcript: Buffer,
 ): Promise<void> {
-  const { proofs, signatures } = fieldsOf((await channel.read()).value);
+  const { proofs, signatures } = objectOrEmpty((await channel.read()).value);
   const key =
     clientKeys.length > 0
       ? signedClientSecret(clientKeys, transcript, signatures)

@@ -5,7 +5,7 @@ import { transcriptOf } from './challenge.js';
 import { checkAuthentication, peerOf } from './dialler-handshake.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
-import { decodeHello, encodeHello, fieldsOf } from './hello.js';
+import { decodeHello, encodeHello, objectOrEmpty } from './hello.js';
 import { challengeDialler } from './key-exchange.js';
 import type { NodeKeys } from './node-proof.js';
 import { checkNode } from './node-proof.js';
@@ -38,7 +38,7 @@ export async function greetDialler(socket: Socket, handshake: ListenerHandshake)
   try {
     const accepted = await greet(channel, socket, handshake);
     channel.write({ accepted: true });
-    await channel.flushed();
+    await channel.waitUntilFlushed();
     return accepted;
   } catch (error) {
     if (error instanceof Refusal) channel.refuse(error);
@@ -67,7 +67,7 @@ async function greet(
   const transcript = transcriptOf(theirs.bytes, ours);
   if (authentication === 'cluster-key') await challengeDialler(channel, hello, keys, transcript);
   if (direction === 'reverse') {
-    const { node } = fieldsOf((await channel.read()).value);
+    const { node } = objectOrEmpty((await channel.read()).value);
     const gone = new AbortController();
     const onClose = (): void => gone.abort();
     socket.once('close', onClose);

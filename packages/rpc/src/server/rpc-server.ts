@@ -186,7 +186,7 @@ export class RpcServer implements Startable {
     const connection = this.#count(raw, this.#connectionQuota, 'connections');
     raw.once('close', () => connection.release());
     const handshake = this.#count(raw, this.#handshakeQuota, 'handshakes');
-    const timer = this.#handshakeTimer(raw, address);
+    const timer = this.#startHandshakeTimer(raw, address);
     try {
       const security = securityNow(this.#deps.security);
       const socket = security.tls === undefined ? raw : await acceptTls(raw, security.tls);
@@ -197,7 +197,7 @@ export class RpcServer implements Startable {
       if (this.#server === undefined) socket.destroy();
       else if (!socket.destroyed) this.#open(socket, accepted);
     } catch (error) {
-      this.#refused(address, error);
+      this.#handleRefused(address, error);
       // A refusal closes the connection itself after it has told the peer.
       if (!(error instanceof Refusal)) raw.destroy();
     } finally {
@@ -209,7 +209,7 @@ export class RpcServer implements Startable {
   #count(socket: Socket, quota: FairQuota, unit: string): QuotaShare {
     const address = socket.remoteAddress ?? '';
     const share = quota.open(address, (limit) => {
-      this.#refused(address, new Refusal('limit', `${limit} ${unit} are open, and its address has the most`));
+      this.#handleRefused(address, new Refusal('limit', `${limit} ${unit} are open, and its address has the most`));
       socket.destroy();
     });
     share.resize(1);
@@ -221,7 +221,7 @@ export class RpcServer implements Startable {
     const { maxSessionsPerAddress: limit } = this.#options;
     const sockets = this.#connections.get(address) ?? new Set();
     if (limit > 0 && sockets.size >= limit) {
-      this.#refused(address, new Refusal('limit', `${limit} connections from its address are open`));
+      this.#handleRefused(address, new Refusal('limit', `${limit} connections from its address are open`));
       socket.destroy();
       return false;
     }
@@ -233,11 +233,11 @@ export class RpcServer implements Startable {
     return true;
   }
 
-  #handshakeTimer(socket: Socket, address: string): Timer | undefined {
+  #startHandshakeTimer(socket: Socket, address: string): Timer | undefined {
     const { handshakeTimeoutMs = 5_000 } = this.#options;
     if (handshakeTimeoutMs <= 0) return undefined;
     return this.#deps.clock.setTimer(handshakeTimeoutMs, () => {
-      this.#refused(address, new Refusal('timeout', `the handshake took longer than ${handshakeTimeoutMs} ms`));
+      this.#handleRefused(address, new Refusal('timeout', `the handshake took longer than ${handshakeTimeoutMs} ms`));
       socket.destroy();
     });
   }
@@ -281,7 +281,7 @@ export class RpcServer implements Startable {
     this.#reverse.add(session, clock.now());
   }
 
-  #refused(address: string, error: unknown): void {
+  #handleRefused(address: string, error: unknown): void {
     const refused = refusalOf(error);
     if (refused === undefined) {
       this.#deps.logger.debug('rpc connection closed during the handshake', { address, error: errorMessage(error) });

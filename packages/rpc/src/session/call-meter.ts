@@ -65,7 +65,7 @@ export class CallMeter {
    * cardinality
    */
   received(method: string): MeteredCall {
-    const labels = this.#labelsOf(method);
+    const labels = this.#ensureLabels(method);
     this.#metrics.incrCounter(RPC_METRICS.received, 1, labels);
     this.#metrics.incrCounter(RPC_METRICS.allReceived);
     this.#countServing(1);
@@ -76,7 +76,7 @@ export class CallMeter {
   }
 
   made(method: string): MeteredCall {
-    const labels = this.#labelsOf(method);
+    const labels = this.#ensureLabels(method);
     this.#metrics.incrCounter(RPC_METRICS.made, 1, labels);
     this.#countCalling(1);
     return this.#measure(labels, RPC_METRICS.took, RPC_METRICS.callFailed, () => this.#countCalling(-1));
@@ -111,7 +111,7 @@ export class CallMeter {
     this.#metrics.setGauge(RPC_METRICS.calling, this.#calling, { side: this.#side });
   }
 
-  #labelsOf(method: string): MetricLabels {
+  #ensureLabels(method: string): MetricLabels {
     let labels = this.#labels.get(method);
     if (labels === undefined) {
       labels = { method };

@@ -198,7 +198,7 @@ export class CallSession implements RpcCaller {
     return new Standby(
       socket,
       { side: 'caller', limits: this.#options.limits },
-      { clock, meter, onAwake, onLost: () => this.#lost(), onClose: () => this.#closed() },
+      { clock, meter, onAwake, onLost: () => this.#handleLost(), onClose: () => this.#handleClosed() },
     );
   }
 
@@ -206,17 +206,17 @@ export class CallSession implements RpcCaller {
     const session = openCallingSession(socket);
     // Callers are notified by their own streams, which all fail with the session.
     session.on('error', () => undefined);
-    session.once('close', () => this.#closed());
-    keepAlive(session, this.#options.limits, this.#deps.clock, () => this.#lost());
+    session.once('close', () => this.#handleClosed());
+    keepAlive(session, this.#options.limits, this.#deps.clock, () => this.#handleLost());
     return session;
   }
 
-  #lost(): void {
+  #handleLost(): void {
     this.#deps.meter.keepAliveLost();
     this.close();
   }
 
-  #closed(): void {
+  #handleClosed(): void {
     for (const call of this.#waiting?.keys() ?? []) call.stop(closedError(this.#options.target));
     this.#onClosed();
     this.#deps.onClose();

@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 /** Makes one call to an endpoint that can access its own stream. @returns the errors until the end of the call */
-async function failuresOf(endpointFor: (stream: ServerHttp2Stream) => RpcEndpoint): Promise<readonly unknown[]> {
+async function collectFailures(endpointFor: (stream: ServerHttp2Stream) => RpcEndpoint): Promise<readonly unknown[]> {
   const failures: unknown[] = [];
   server = createServer();
   const done = new Promise<void>((resolve) => {
@@ -73,6 +73,6 @@ test.each<[string, (stream: ServerHttp2Stream) => RpcEndpoint]>([
       }),
   ],
 ])('%s for a closed stream has no effect', async (_, endpointFor) => {
-  const failures = await failuresOf(endpointFor);
+  const failures = await collectFailures(endpointFor);
   expect(failures.map(String)).not.toContainEqual(expect.stringContaining('ERR_HTTP2'));
 });

@@ -86,7 +86,7 @@ export class IncomingCall implements RpcCallContext {
     this.#deps = deps;
     this.#metered = deps.meter.received(endpoint.method.name);
     const takesBody = isStreamEndpoint(endpoint) && endpoint.method.takesBody;
-    this.#body = takesBody ? this.#bodyQueue() : undefined;
+    this.#body = takesBody ? this.#createBodyQueue() : undefined;
     const kinds = takesBody ? [FrameKind.message, FrameKind.bytes, FrameKind.end] : [FrameKind.message];
     this.#decoder = new FrameDecoder(kinds, (kind, payload) => this.#onFrame(kind, payload));
     this.timeoutMs = timeoutMs;
@@ -119,7 +119,7 @@ export class IncomingCall implements RpcCallContext {
     return this.#body ?? NO_BODY;
   }
 
-  #bodyQueue(): ItemQueue<Uint8Array> {
+  #createBodyQueue(): ItemQueue<Uint8Array> {
     const stream = this.#stream;
     const dropTheRest = (): void => void stream.resume();
     return new ItemQueue({
@@ -159,7 +159,7 @@ export class IncomingCall implements RpcCallContext {
   readonly #onStopped = (): void => {
     if (this.#isAnswered) return;
     this.#stop(new CallerStopped());
-    this.#answered(false);
+    this.#handleAnswered(false);
     this.#end();
   };
 
@@ -222,7 +222,7 @@ export class IncomingCall implements RpcCallContext {
       .catch((error: unknown) => {
         if (!this.#isStopped()) this.fail(error);
       })
-      .finally(() => this.#finished());
+      .finally(() => this.#handleFinished());
   }
 
   async #run(request: unknown): Promise<void> {
@@ -237,7 +237,7 @@ export class IncomingCall implements RpcCallContext {
     const frame = this.#encode(reply);
     this.#respond();
     this.#end(frame);
-    this.#answered(false);
+    this.#handleAnswered(false);
   }
 
   async #produce(endpoint: RpcStreamEndpoint, request: unknown): Promise<void> {
@@ -263,18 +263,18 @@ export class IncomingCall implements RpcCallContext {
     if (done === true) {
       this.#closeItems = undefined;
       this.#end(encodeFrameHeader(FrameKind.end, 0));
-      this.#answered(false);
+      this.#handleAnswered(false);
       return false;
     }
     const hasRoom = isBytes
       ? writeBytes(this.#stream, value as Uint8Array, this.#account)
       : this.#stream.write(this.#encode(value), this.#account);
     this.#account();
-    return hasRoom ? !this.#isStopped() : this.#room().then(() => !this.#isStopped());
+    return hasRoom ? !this.#isStopped() : this.#waitForRoom().then(() => !this.#isStopped());
   }
 
   /** Resolves when the stream can accept more data, or never will. */
-  #room(): Promise<void> {
+  #waitForRoom(): Promise<void> {
     this.#gate.shut();
     this.#stream.once('drain', () => this.#gate.open());
     return this.#gate.passed();
@@ -296,7 +296,7 @@ export class IncomingCall implements RpcCallContext {
     if (this.#isAnswered) return;
     this.#deps.onFailed(error);
     this.#end(encodeFailure(error));
-    this.#answered(true);
+    this.#handleAnswered(true);
   }
 
   #respond(): void {
@@ -324,7 +324,7 @@ export class IncomingCall implements RpcCallContext {
     return this.#stopped !== undefined;
   }
 
-  #answered(isFailed: boolean): void {
+  #handleAnswered(isFailed: boolean): void {
     if (this.#isAnswered) return;
     this.#isAnswered = true;
     // Unread data must not prevent the end of the request from being detected.
@@ -337,7 +337,7 @@ export class IncomingCall implements RpcCallContext {
     this.#account();
   }
 
-  #finished(): void {
+  #handleFinished(): void {
     this.#isRunning = false;
     this.#requestBytes = 0;
     this.#account();

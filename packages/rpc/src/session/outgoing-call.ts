@@ -83,10 +83,10 @@ export class OutgoingCall {
     this.#stream = stream;
     stream.once('response', this.#onResponse);
     stream.on('data', this.#onData);
-    stream.once('end', () => this.#lost(undefined));
-    stream.on('error', (error) => this.#lost(error));
+    stream.once('end', () => this.#handleLost(undefined));
+    stream.on('error', (error) => this.#handleLost(error));
     stream.once('close', () => {
-      this.#lost(undefined);
+      this.#handleLost(undefined);
       this.#deadline?.cancel();
       this.#grace?.cancel();
       this.#share?.release();
@@ -125,7 +125,7 @@ export class OutgoingCall {
         if (done === true) break;
         const hasRoom = writeBytes(stream, value, this.account);
         this.account();
-        if (!hasRoom) await this.#room(stream);
+        if (!hasRoom) await this.#waitForRoom(stream);
         if (this.#isEnded()) return;
       }
       stream.write(encodeFrameHeader(FrameKind.end, 0));
@@ -137,7 +137,7 @@ export class OutgoingCall {
   }
 
   /** Resolves when the stream can accept more data, or never will. */
-  #room(stream: ClientHttp2Stream): Promise<void> {
+  #waitForRoom(stream: ClientHttp2Stream): Promise<void> {
     this.#gate.shut();
     stream.once('drain', () => this.#gate.open());
     return this.#gate.passed();
@@ -196,7 +196,7 @@ export class OutgoingCall {
   }
 
   /** Handles a stream that ended without a final frame. */
-  #lost(error: unknown): void {
+  #handleLost(error: unknown): void {
     if (this.#isOver) return;
     const { target, method } = this.#options;
     this.#finish(

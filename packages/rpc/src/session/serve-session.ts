@@ -91,7 +91,7 @@ export class ServeSession {
     return new Standby(
       socket,
       { side: 'callee', limits: this.#options.limits },
-      { clock, meter, onAwake, onLost: () => this.#lost(), onClose: () => this.#closed() },
+      { clock, meter, onAwake, onLost: () => this.#handleLost(), onClose: () => this.#handleClosed() },
     );
   }
 
@@ -100,18 +100,18 @@ export class ServeSession {
     const session = openServingSession(socket, limits.maxConcurrentCalls);
     session.on('stream', (stream, headers) => this.#serve(stream, headers));
     session.on('error', (error) => this.#deps.logger.debug('rpc session failed', { peer: this.peer, error }));
-    session.on('close', () => this.#closed());
-    keepAlive(session, limits, this.#deps.clock, () => this.#lost());
+    session.on('close', () => this.#handleClosed());
+    keepAlive(session, limits, this.#deps.clock, () => this.#handleLost());
     return session;
   }
 
-  #lost(): void {
+  #handleLost(): void {
     this.#deps.meter.keepAliveLost();
     this.#deps.logger.warn('rpc session closed: the peer does not respond', { peer: this.peer });
     this.close();
   }
 
-  #closed(): void {
+  #handleClosed(): void {
     this.#sweeping?.cancel();
     this.#onClosed();
     this.#deps.onClose();

@@ -121,7 +121,7 @@ export class SharedSlicer {
       const startMs = nowMs;
       this.#endMs = startMs + SLICE_MS;
       queue.waiting.shift()?.();
-      await microtasksDone();
+      await waitForMicrotasks();
       nowMs = this.#clock.monotonic();
       queue.spentMs += nowMs - startMs;
     }
@@ -140,7 +140,7 @@ export class SharedSlicer {
 }
 
 /** When called from a microtask, resolves after all other microtasks, including those that they queue. */
-const microtasksDone = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+const waitForMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 /** The slicer for all requests. It belongs to the process, as the event loop does. */
 export const REQUEST_SLICER = new SharedSlicer(new SystemClock());

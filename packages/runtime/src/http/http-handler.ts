@@ -43,7 +43,7 @@ interface HttpHandlerDeps {
 }
 
 /** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */
-export function httpHandler<Request extends IncomingMessage>(
+export function createHttpHandler<Request extends IncomingMessage>(
   options: HttpHandlerOptions<Request>,
   { serve, logger }: HttpHandlerDeps,
 ): HttpHandler<Request> {

@@ -4,7 +4,7 @@
  */
 export { heapLimitBytes } from '../heap/heap-limit.js';
 export { LiveHeap } from '../heap/live-heap.js';
-export { httpHandler, HttpRefusal } from '../http/http-handler.js';
+export { createHttpHandler, HttpRefusal } from '../http/http-handler.js';
 export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
 export { Operations } from '../waiting/operations.js';
 export { FairSemaphore } from '../waiting/fair-semaphore.js';

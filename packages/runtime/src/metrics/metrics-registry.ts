@@ -130,13 +130,13 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     if (this.#keptName(name) === undefined) return;
     const full = this.#fullName(this.#options.gaugePrefix === '' ? name : `${this.#options.gaugePrefix}.${name}`);
     const key = seriesKey(full, labels);
-    const { index } = this.#current();
+    const { index } = this.#ensureInterval();
     if (this.#gauges.size >= this.#options.maxSeries && !this.#gauges.has(key)) return;
     if (this.#transient.admit(this.#gauges, key, labels, index)) this.#gauges.set(key, { name: full, labels, value });
   }
 
   latest(): MetricsReading {
-    const running = this.#current();
+    const running = this.#ensureInterval();
     const interval = this.#intervals.at(-2) ?? running;
     return {
       startMs: interval.index * this.#options.intervalMs,
@@ -147,7 +147,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   }
 
   cumulative(): CumulativeMetrics {
-    const { index } = this.#current();
+    const { index } = this.#ensureInterval();
     const recent = this.#intervals.filter((interval) => interval.index >= index - 1);
     return {
       gauges: this.#gaugeReadings(),
@@ -190,7 +190,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     labels: MetricLabels,
   ): void {
     const key = seriesKey(name, labels);
-    const current = this.#current();
+    const current = this.#ensureInterval();
     const interval = current[kind];
     let series = interval.get(key);
     if (series === undefined) {
@@ -220,7 +220,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     };
   }
 
-  #current(): Interval {
+  #ensureInterval(): Interval {
     const index = Math.floor(this.#clock.now() / this.#options.intervalMs);
     const newest = this.#intervals.at(-1);
     if (newest !== undefined && newest.index >= index) return newest;
@@ -246,7 +246,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   #hasRoom(kind: 'counters' | 'samples', totals: Map<string, unknown>, key: string): boolean {
     const { maxSeries } = this.#options;
     if (totals.size < maxSeries || totals.has(key)) return true;
-    const { index } = this.#current();
+    const { index } = this.#ensureInterval();
     if (this.#tidiedIn === index) return false;
     this.#tidiedIn = index;
     for (const old of totals.keys()) if (!this.#intervals.some((each) => each[kind].has(old))) totals.delete(old);

@@ -76,7 +76,7 @@ class CaCollector {
 
   /** @returns whether the file could be read */
   addFile(path: string, variable?: string): boolean {
-    const text = this.#attempt(path, variable, () => regularText(path));
+    const text = this.#attempt(path, variable, () => readRegularFile(path));
     if (text === undefined) return false;
     if (!this.add(text) && variable !== undefined && path !== '/dev/null') {
       this.problems.push(`${variable}: ${path} contains no certificate in PEM format`);
@@ -88,7 +88,7 @@ class CaCollector {
     for (const name of this.#attempt(directory, variable, () => readdirSync(directory)) ?? []) {
       const path = join(directory, name);
       // The default directories also hold private keys, which are unreadable on purpose.
-      this.add(this.#attempt(path, variable, () => regularText(path), variable === undefined) ?? '');
+      this.add(this.#attempt(path, variable, () => readRegularFile(path), variable === undefined) ?? '');
     }
   }
 
@@ -106,4 +106,4 @@ class CaCollector {
 }
 
 /** Empty for anything but a regular file, because reading a pipe or a device may never end. */
-const regularText = (path: string): string => (statSync(path).isFile() ? readFileSync(path, 'latin1') : '');
+const readRegularFile = (path: string): string => (statSync(path).isFile() ? readFileSync(path, 'latin1') : '');

@@ -10,7 +10,7 @@ export class SerialQueue {
   }
 
   /** Resolves when the work that is queued so far has settled. */
-  async drained(): Promise<void> {
+  async waitUntilDrained(): Promise<void> {
     await this.#last;
   }
 

@@ -32,7 +32,7 @@ export class BrokerEvalSource implements EvalSource {
     if (schedulerVersion !== SCHEDULER_VERSION) throw versionMismatch(schedulerVersion, SCHEDULER_VERSION);
     if (types.length === 0) throw schedulerError('DEQUEUE_WITHOUT_TYPE');
     const deadline = this.#clock.monotonic() + (timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS);
-    if (!this.#broker.isEnabled) await this.#enabled(deadline - this.#clock.monotonic(), signal);
+    if (!this.#broker.isEnabled) await this.#waitUntilEnabled(deadline - this.#clock.monotonic(), signal);
     const leftMs = deadline - this.#clock.monotonic();
     if (!this.#broker.isEnabled || leftMs <= 0) return undefined;
     return this.#broker.dequeue(types, { timeoutMs: leftMs, signal });
@@ -47,7 +47,7 @@ export class BrokerEvalSource implements EvalSource {
   }
 
   /** Waits until the broker is enabled, the timeout expires or the caller aborts. */
-  async #enabled(timeoutMs: number, signal: AbortSignal): Promise<void> {
+  async #waitUntilEnabled(timeoutMs: number, signal: AbortSignal): Promise<void> {
     const enabled = new Deferred<void>();
     const unlisten = this.#broker.onDidEnable(() => enabled.resolve());
     await raceDeadline({ clock: this.#clock, timeoutMs, signals: [signal] }, () => enabled.promise).catch(

@@ -86,22 +86,22 @@ export class CoreScheduler implements SchedulerContribution {
   async process({ jobId }: Pick<Evaluation, 'jobId'>): Promise<void> {
     switch (jobId) {
       case 'eval-gc':
-        return this.#evaluations(this.#cutoffs());
+        return this.#collectEvaluations(this.#cutoffs());
       case 'job-gc':
-        return this.#jobs(this.#cutoffs());
+        return this.#collectJobs(this.#cutoffs());
       case 'node-gc':
-        return this.#nodes(this.#cutoffs());
+        return this.#collectNodes(this.#cutoffs());
       case 'deployment-gc':
-        return this.#deployments(this.#cutoffs());
+        return this.#collectDeployments(this.#cutoffs());
       case FORCE_GC: {
         const now = this.#deps.clock.now();
         const cutoffs = { now, evaluations: now, batchEvaluations: now, jobs: now, nodes: now, deployments: now };
         // Otherwise, each job would have to be deleted in one write with all its deployments.
-        await this.#deployments(cutoffs);
-        await this.#jobs(cutoffs);
-        await this.#evaluations(cutoffs);
+        await this.#collectDeployments(cutoffs);
+        await this.#collectJobs(cutoffs);
+        await this.#collectEvaluations(cutoffs);
         // Nodes go last, because a node with allocations cannot be collected.
-        return this.#nodes(cutoffs);
+        return this.#collectNodes(cutoffs);
       }
       default:
         throw new Error(`core scheduler cannot handle job '${jobId}'`);
@@ -122,7 +122,7 @@ export class CoreScheduler implements SchedulerContribution {
     };
   }
 
-  #evaluations(cutoffs: Cutoffs): Promise<void> {
+  #collectEvaluations(cutoffs: Cutoffs): Promise<void> {
     return this.#sweep(
       (state) => state.evaluations(),
       (evaluation, lookup) => collectableEvaluation(evaluation, lookup, cutoffs),
@@ -130,7 +130,7 @@ export class CoreScheduler implements SchedulerContribution {
     );
   }
 
-  #jobs(cutoffs: Cutoffs): Promise<void> {
+  #collectJobs(cutoffs: Cutoffs): Promise<void> {
     return this.#sweep(
       (state) => state.jobs(),
       (job, lookup, state) => (isKept(job, state) ? undefined : collectableJob(job, lookup, cutoffs)),
@@ -138,7 +138,7 @@ export class CoreScheduler implements SchedulerContribution {
     );
   }
 
-  #nodes(cutoffs: Cutoffs): Promise<void> {
+  #collectNodes(cutoffs: Cutoffs): Promise<void> {
     const { store, logger } = this.#deps;
     return this.#sweep(
       (state) => state.nodes(),
@@ -150,7 +150,7 @@ export class CoreScheduler implements SchedulerContribution {
     );
   }
 
-  #deployments(cutoffs: Cutoffs): Promise<void> {
+  #collectDeployments(cutoffs: Cutoffs): Promise<void> {
     const { store, logger } = this.#deps;
     return this.#sweep(
       (state) => state.deployments?.() ?? [],

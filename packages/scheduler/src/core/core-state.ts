@@ -32,13 +32,13 @@ export interface CoreLookup {
 /** The lookup of a state, or one that is built in slices if it has none. */
 export async function lookupOf(state: CoreState, turns: TimeSlicer): Promise<CoreLookup> {
   if (state.lookup !== undefined) return state.lookup();
-  const jobs = await groupedBy(state.jobs(), keyOf, turns);
-  const evaluations = await groupedBy(state.evaluations(), jobKeyOf, turns);
-  const byId = await groupedBy(state.allocations(), ({ id }) => id, turns);
-  const byJob = await groupedBy(state.allocations(), jobKeyOf, turns);
-  const byEvaluation = await groupedBy(state.allocations(), ({ evalId }) => evalId, turns);
-  const byNode = await groupedBy(state.allocations(), ({ nodeId }) => nodeId, turns);
-  const deployments = await groupedBy(state.deployments?.() ?? [], jobKeyOf, turns);
+  const jobs = await groupInTurns(state.jobs(), keyOf, turns);
+  const evaluations = await groupInTurns(state.evaluations(), jobKeyOf, turns);
+  const byId = await groupInTurns(state.allocations(), ({ id }) => id, turns);
+  const byJob = await groupInTurns(state.allocations(), jobKeyOf, turns);
+  const byEvaluation = await groupInTurns(state.allocations(), ({ evalId }) => evalId, turns);
+  const byNode = await groupInTurns(state.allocations(), ({ nodeId }) => nodeId, turns);
+  const deployments = await groupInTurns(state.deployments?.() ?? [], jobKeyOf, turns);
   return {
     deploymentsOfJob: (key) => deployments.get(keyOf(key)) ?? [],
     job: (key) => jobs.get(keyOf(key))?.[0],
@@ -55,7 +55,7 @@ const keyOf = ({ namespace, id }: JobKey): string => `${namespace}\0${id}`;
 const jobKeyOf = ({ namespace, jobId }: Allocation | Evaluation | Deployment): string =>
   keyOf({ namespace, id: jobId });
 
-async function groupedBy<T>(
+async function groupInTurns<T>(
   items: Iterable<T>,
   nameOf: (item: T) => string,
   turns: TimeSlicer,

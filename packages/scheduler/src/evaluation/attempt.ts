@@ -86,12 +86,12 @@ export class Attempt {
 
   /** Returns the placement stack for a version of a job that has not been purged. */
   stack(job: Job): NodeStack {
-    const stack = this.#stacks.get(job.jobModifyIndex) ?? this.#newStack(job);
+    const stack = this.#stacks.get(job.jobModifyIndex) ?? this.#createStack(job);
     this.#stacks.set(job.jobModifyIndex, stack);
     return stack;
   }
 
-  #newStack(job: Job): NodeStack {
+  #createStack(job: Job): NodeStack {
     const { state, evaluation, rules } = this.options;
     return new NodeStack(
       { job, candidates: candidateNodes(state, job) },
@@ -149,7 +149,7 @@ export class Attempt {
 
   #fitsWithout(ignored: readonly [own: Allocation, ...Allocation[]], node: Node, group: TaskGroup, job: Job): boolean {
     for (const each of ignored) this.context.stop(each, { desiredDescription: DESCRIPTIONS.inPlace });
-    this.#inPlaceStack ??= this.#newStack(job);
+    this.#inPlaceStack ??= this.#createStack(job);
     const found = this.#inPlaceStack.selectOn(node, group, ignored[0].name);
     for (const each of ignored) this.context.unstop(each);
     return found.node !== undefined;

@@ -59,10 +59,10 @@ export class Feasibility {
    * @param allocation - determines the volumes
    */
   problem(node: Node, group: TaskGroup, allocation: Placed): string | undefined {
-    const scope = this.#scopeOf(group);
+    const scope = this.#ensureScope(group);
     if (scope.unsupported !== undefined) {
       // Recorded for the class, so that the blocked evaluation does not wake up for its nodes.
-      if (node.computedClass !== '') this.#classesOf(group).set(node.computedClass, scope.unsupported);
+      if (node.computedClass !== '') this.#ensureClasses(group).set(node.computedClass, scope.unsupported);
       return scope.unsupported;
     }
     const candidate = { node, job: this.#job, group };
@@ -71,7 +71,7 @@ export class Feasibility {
       this.#conditionProblem(node, this.#jobScope.escaped) ??
       this.#classProblem(
         node,
-        this.#classesOf(group),
+        this.#ensureClasses(group),
         () =>
           problemOf(DRIVERS, candidate) ?? this.#conditionProblem(node, scope.shared) ?? problemOf(NETWORK, candidate),
       ) ??
@@ -87,12 +87,15 @@ export class Feasibility {
   fullProblem(node: Node, group: TaskGroup, allocation: Placed): string | undefined {
     const problem = this.problem(node, group, allocation);
     if (problem !== CLASS_INELIGIBLE) return problem;
-    return this.#jobClasses.get(node.computedClass) ?? this.#classesOf(group).get(node.computedClass);
+    return this.#jobClasses.get(node.computedClass) ?? this.#ensureClasses(group).get(node.computedClass);
   }
 
   /** Whether a node fails a constraint. Those that keep allocations apart do not count. */
   failsConstraint(node: Node, group: TaskGroup): boolean {
-    const conditions = [this.#jobScope, this.#scopeOf(group)].flatMap(({ shared, escaped }) => [...shared, ...escaped]);
+    const conditions = [this.#jobScope, this.#ensureScope(group)].flatMap(({ shared, escaped }) => [
+      ...shared,
+      ...escaped,
+    ]);
     return this.#conditionProblem(node, conditions) !== undefined;
   }
 
@@ -107,7 +110,7 @@ export class Feasibility {
 
   /** Whether the plan can change what a node may run without changing the node itself. */
   isVolatile(group: TaskGroup): boolean {
-    const distinct = [...this.#jobScope.distinct, ...this.#scopeOf(group).distinct];
+    const distinct = [...this.#jobScope.distinct, ...this.#ensureScope(group).distinct];
     return usesVolumes(group) || distinct.some(({ operand }) => operand === 'distinct_property');
   }
 
@@ -142,7 +145,7 @@ export class Feasibility {
     return failed === undefined ? undefined : constraintText(failed);
   }
 
-  #scopeOf(group: TaskGroup): GroupScope {
+  #ensureScope(group: TaskGroup): GroupScope {
     let scope = this.#groupScopes.get(group.name);
     if (scope === undefined) {
       const constraints = [...group.constraints, ...group.tasks.flatMap((task) => task.constraints)];
@@ -152,7 +155,7 @@ export class Feasibility {
     return scope;
   }
 
-  #classesOf({ name }: TaskGroup): Map<string, string | undefined> {
+  #ensureClasses({ name }: TaskGroup): Map<string, string | undefined> {
     let classes = this.#groupClasses.get(name);
     if (classes === undefined) this.#groupClasses.set(name, (classes = new Map()));
     return classes;

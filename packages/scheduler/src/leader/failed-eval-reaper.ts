@@ -32,13 +32,13 @@ export class FailedEvalReaper {
   /** Runs until the signal aborts or the broker is disabled. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted && this.#deps.broker.isEnabled) {
-      const delivery = await this.#next(signal);
+      const delivery = await this.#dequeue(signal);
       if (delivery !== undefined) await this.#reap(delivery);
     }
   }
 
   /** Also returns `undefined` when the broker is disabled meanwhile. */
-  #next(signal: AbortSignal): Promise<Delivery | undefined> {
+  #dequeue(signal: AbortSignal): Promise<Delivery | undefined> {
     return this.#deps.broker.dequeue([FAILED_QUEUE], { timeoutMs: 0, signal }).catch(() => undefined);
   }
 
@@ -46,7 +46,7 @@ export class FailedEvalReaper {
     const { broker, writer, logger } = this.#deps;
     try {
       // Core evaluations exist only in the broker and are created periodically.
-      if (evaluation.type !== CORE) await writer.writeEvaluations(this.#markedFailed(evaluation));
+      if (evaluation.type !== CORE) await writer.writeEvaluations(this.#markFailed(evaluation));
       await broker.ack(evaluation.id, token);
     } catch (error) {
       // The broker delivers the evaluation again after the nack timeout.
@@ -54,7 +54,7 @@ export class FailedEvalReaper {
     }
   }
 
-  #markedFailed(evaluation: Evaluation): readonly Evaluation[] {
+  #markFailed(evaluation: Evaluation): readonly Evaluation[] {
     const { state, clock, random, logger } = this.#deps;
     const nowMs = clock.now();
     const failed: Evaluation = {

@@ -50,11 +50,11 @@ export class NodeCache {
   learn(at: number, nodeId: string, found: Rating | NodeProblem): void {
     this.#positions.set(nodeId, at);
     const rating = 'reason' in found ? undefined : found;
-    this.#problems[at] = 'reason' in found ? this.#same(found) : undefined;
+    this.#problems[at] = 'reason' in found ? this.#intern(found) : undefined;
     this.#ratings[at] = rating;
     this.#sums[at] = rating?.sum ?? 0;
     this.#counted[at] = rating?.counted ?? 0;
-    this.#spreadValues[at] = rating && this.#same(rating.spreadValues);
+    this.#spreadValues[at] = rating && this.#intern(rating.spreadValues);
   }
 
   has(at: number): boolean {
@@ -78,7 +78,7 @@ export class NodeCache {
     return meanScore(this.#sums[at] as number, this.#counted[at] as number, spread);
   }
 
-  #same<T extends SpreadValues | NodeProblem>(found: T): T {
+  #intern<T extends SpreadValues | NodeProblem>(found: T): T {
     const key = JSON.stringify('values' in found ? found.values : found);
     const known = this.#shared.get(key);
     if (known === undefined) this.#shared.set(key, found);

@@ -121,11 +121,11 @@ export class NodeStack {
     };
     const search = this.#search(group, options);
     const preferred = preferredNode === undefined ? undefined : this.#check(preferredNode, search);
-    const found = preferred ?? this.#best(search);
+    const found = preferred ?? this.#findBest(search);
     if (found !== undefined || !this.#preemptor.isAllowed) return this.#placement(found, search);
     const second = this.#search(group, { ...options, mayPreempt: true });
     const cleared = preferredNode === undefined ? undefined : this.#check(preferredNode, second);
-    const best = cleared ?? this.#bestWithPreemption(second);
+    const best = cleared ?? this.#findBestWithPreemption(second);
     return this.#placement(best, best === undefined ? search : second);
   }
 
@@ -265,7 +265,7 @@ export class NodeStack {
   }
 
   /** Compares nodes, starting after the last one of the previous search. */
-  #best(search: Search): Rating | undefined {
+  #findBest(search: Search): Rating | undefined {
     const { group, penaltyNodes } = search;
     const { length } = this.#nodes;
     const known = this.#known;
@@ -284,7 +284,7 @@ export class NodeStack {
   }
 
   /** Compares nodes with preemption, after a search without it has failed. */
-  #bestWithPreemption(search: Search): Rating | undefined {
+  #findBestWithPreemption(search: Search): Rating | undefined {
     const { length } = this.#nodes;
     const choice = new LimitSelector<Rating>({
       limit: this.#limit(search.group),

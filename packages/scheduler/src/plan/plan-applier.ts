@@ -84,7 +84,7 @@ export class PlanApplier {
 
   async #checkAndWrite(plan: Plan, signal: AbortSignal): Promise<PlanResult> {
     const { store, clock } = this.#deps;
-    const state = await this.#measure('planWaitForIndex', () => this.#stateFor(plan, signal));
+    const state = await this.#measure('planWaitForIndex', () => this.#waitForState(plan, signal));
     // The worker may have nacked the evaluation while the plan was queued.
     if (!this.#deps.isCurrent(plan)) throw schedulerError('EVAL_TOKEN_MISMATCH');
     const turns = new TimeSlicer(clock);
@@ -114,7 +114,7 @@ export class PlanApplier {
     return evaluatePlan(state, plan, refusals);
   }
 
-  async #stateFor({ snapshotIndex }: Plan, signal: AbortSignal): Promise<SchedulingState> {
+  async #waitForState({ snapshotIndex }: Plan, signal: AbortSignal): Promise<SchedulingState> {
     const previous = this.#lastIndex;
     try {
       return await this.#deps.store.stateAt(Math.max(previous, snapshotIndex), { timeoutMs: STATE_TIMEOUT_MS, signal });

@@ -24,7 +24,7 @@ const fail = (name: string): never => {
   throw new Error(`${name} failed`);
 };
 
-function poolOf({ handle = takeASecond, ...options }: Partial<WorkPoolOptions<string, string>> = {}) {
+function createPool({ handle = takeASecond, ...options }: Partial<WorkPoolOptions<string, string>> = {}) {
   const beginMs = clock.monotonic();
   return createWorkPool({
     clock,
@@ -48,7 +48,7 @@ test('needs only a handler', async () => {
 });
 
 test('starts higher priorities first, then older items', async () => {
-  const pool = poolOf({ size: 2 });
+  const pool = createPool({ size: 2 });
   const all = Promise.all([
     pool.run('a'),
     pool.run('b', { priority: -1 }),
@@ -61,7 +61,7 @@ test('starts higher priorities first, then older items', async () => {
 });
 
 test('retries with growing delays, and keeps the key but not the worker meanwhile', async () => {
-  const pool = poolOf({ retries: 3, maxBackoffMs: 300, handle: (name) => (name === 'a' ? fail(name) : name) });
+  const pool = createPool({ retries: 3, maxBackoffMs: 300, handle: (name) => (name === 'a' ? fail(name) : name) });
   const all = Promise.all([
     outcome(pool.run('a', { key: 'k' })),
     pool.run('b', { key: 'k', priority: 9 }),
@@ -76,7 +76,11 @@ test('retries with growing delays, and keeps the key but not the worker meanwhil
 });
 
 test('shouldRetry can refuse a retry, and its own error rejects the item', async () => {
-  const pool = poolOf({ retries: 3, handle: fail, shouldRetry: (_, name) => (name === 'a' ? false : fail('check')) });
+  const pool = createPool({
+    retries: 3,
+    handle: fail,
+    shouldRetry: (_, name) => (name === 'a' ? false : fail('check')),
+  });
   await expect(pool.run('a')).rejects.toThrow('a failed');
   await expect(pool.run('b')).rejects.toThrow('check failed');
   expect(started).toEqual(['a@0', 'b@0']);
@@ -84,20 +88,20 @@ test('shouldRetry can refuse a retry, and its own error rejects the item', async
 
 test('survives a rejection that cannot be printed', async () => {
   const odd: unknown = Object.create(null);
-  const result = outcome(poolOf({ retries: 1, handle: () => Promise.reject(odd) }).run('a'));
+  const result = outcome(createPool({ retries: 1, handle: () => Promise.reject(odd) }).run('a'));
   await clock.advance(100);
   expect(await result).toBe(odd);
 });
 
 test('a timeout aborts the attempt, which is retried', async () => {
-  const result = outcome(poolOf({ timeoutMs: 5_000 }).run('a', { timeoutMs: 400, retries: 1 }));
+  const result = outcome(createPool({ timeoutMs: 5_000 }).run('a', { timeoutMs: 400, retries: 1 }));
   await clock.advance(900);
   expect(await result).toMatchObject({ code: 'WORK_TIMED_OUT', message: 'the attempt timed out after 400 ms' });
   expect(started).toEqual(['a@0', 'a@500']);
 });
 
 test('a handler that ignores its signal keeps its worker for the grace period, but not its caller', async () => {
-  const pool = poolOf({ timeoutMs: 100, handle: (name) => (name === 'a' ? new Promise(() => undefined) : name) });
+  const pool = createPool({ timeoutMs: 100, handle: (name) => (name === 'a' ? new Promise(() => undefined) : name) });
   const [a, b] = [outcome(pool.run('a')), pool.run('b')];
   await clock.advance(100);
   expect(await a).toMatchObject({ code: 'WORK_TIMED_OUT' });
@@ -107,7 +111,7 @@ test('a handler that ignores its signal keeps its worker for the grace period, b
 });
 
 test('one signal cancels many items with one listener', async () => {
-  const pool = poolOf({ retries: 5 });
+  const pool = createPool({ retries: 5 });
   const aborting = new AbortController();
   const { signal } = aborting;
   const all = Promise.all(Array.from({ length: 20 }, () => outcome(pool.run('a', { signal }))));
@@ -121,7 +125,7 @@ test('one signal cancels many items with one listener', async () => {
 });
 
 test('refuses items beyond maxPending until there is room', async () => {
-  const pool = poolOf({ maxPending: 2 });
+  const pool = createPool({ maxPending: 2 });
   void pool.run('a');
   void pool.run('b');
   await expect(pool.run('c')).rejects.toMatchObject({ code: 'WORK_POOL_FULL' });
@@ -132,7 +136,7 @@ test('refuses items beyond maxPending until there is room', async () => {
 });
 
 test('resizes and pauses between attempts', async () => {
-  const pool = poolOf();
+  const pool = createPool();
   for (const name of 'abcde') void pool.run(name);
   await clock.advance(500);
   pool.resize(3);
@@ -149,7 +153,7 @@ test('resizes and pauses between attempts', async () => {
 });
 
 test('closing ends a pause, finishes all items and refuses new ones', async () => {
-  const pool = poolOf();
+  const pool = createPool();
   pool.pause();
   const all = Promise.all([pool.run('a'), pool.run('b'), pool.close(), pool.close()]);
   await expect(pool.run('c')).rejects.toMatchObject({ code: 'WORK_POOL_CLOSED' });
@@ -160,7 +164,7 @@ test('closing ends a pause, finishes all items and refuses new ones', async () =
 });
 
 test('the signal of close cancels what is left', async () => {
-  const pool = poolOf();
+  const pool = createPool();
   const aborting = new AbortController();
   const all = Promise.all([
     ...['a', 'b', 'c'].map((name) => outcome(pool.run(name))),
@@ -173,7 +177,7 @@ test('the signal of close cancels what is left', async () => {
 
 test('emits metrics', async () => {
   const metrics = new MetricsRegistry({ prefix: 'app' }, { clock });
-  void poolOf({ metrics }).run('a');
+  void createPool({ metrics }).run('a');
   await clock.advance(1_000);
   expect(metrics.cumulative()).toMatchObject({
     gauges: [{ name: 'app.work_pool.pending', value: 0 }],
@@ -192,5 +196,5 @@ test.each<[object | undefined, string]>([
 });
 
 test.each([{ priority: Number.NaN }, { key: 7 }, { signal: {} }, { prio: 1 }])('refuses an item with %j', (options) =>
-  expect(poolOf().run('a', options as never)).rejects.toMatchObject({ code: 'WORK_OPTION_INVALID' }),
+  expect(createPool().run('a', options as never)).rejects.toMatchObject({ code: 'WORK_OPTION_INVALID' }),
 );

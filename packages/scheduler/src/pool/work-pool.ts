@@ -52,7 +52,7 @@ interface Worker extends GroupWorker {
 
 class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
   readonly #items: WorkItems<Payload, Result>;
-  readonly #group = new WorkerGroup(() => this.#newWorker());
+  readonly #group = new WorkerGroup(() => this.#createWorker());
   /** Workers that found nothing to do. */
   readonly #parked: WorkerLoop[] = [];
   #state: WorkPoolStatus['state'] = 'open';
@@ -112,7 +112,7 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
     await this.#group.stop();
   }
 
-  #newWorker(): Worker {
+  #createWorker(): Worker {
     const loop = new WorkerLoop();
     this.#lastId += 1;
     const worker: Worker = {

@@ -22,7 +22,7 @@ export function assignCores(
   const asking = tasks.filter(({ resources }) => (resources?.cores ?? 0) > 0);
   if (asking.length === 0) return NO_CORES;
   const taken = new CoreSet();
-  for (const allocation of proposed) taken.takeOf(allocation);
+  for (const allocation of proposed) taken.reserveFor(allocation);
   const assigned: Record<string, TaskCores> = {};
   for (const { name, resources } of asking) {
     const cores = taken.takeFree(resources?.cores ?? 0, node);

@@ -26,7 +26,7 @@ export function assignPorts(
   const tasks = group.tasks.filter(({ resources }) => (resources?.networks.length ?? 0) > 0);
   if (group.networks.length === 0 && tasks.length === 0) return NO_PORTS;
   const used = new PortSet(node);
-  for (const allocation of proposed) used.takeOf(allocation);
+  for (const allocation of proposed) used.reserveFor(allocation);
   // Ports are forwarded to the networks of groups over IPv4 only.
   const isIpv6 = node.prefersIpv6 === true && group.networks.every(({ mode }) => mode === '' || mode === 'host');
   const search = { node, used, random, isIpv6 };

@@ -21,17 +21,17 @@ export class FollowUps {
 
   /** Schedules the replacement of failed allocations. @returns id of the follow-up evaluation */
   reschedule(dueMs: number): string {
-    return this.#at(dueMs, 'alloc-reschedule', 'created for delayed rescheduling', WINDOW_MS);
+    return this.#scheduleAt(dueMs, 'alloc-reschedule', 'created for delayed rescheduling', WINDOW_MS);
   }
 
   /** Schedules the expiry of a disconnect window. */
   disconnect(dueMs: number): string {
-    return this.#at(dueMs, 'max-disconnect-timeout', 'created for delayed disconnect timeout');
+    return this.#scheduleAt(dueMs, 'max-disconnect-timeout', 'created for delayed disconnect timeout');
   }
 
   /** Schedules the replacement of lost allocations for the time when their node has stopped them. */
   selfStop(dueMs: number): string {
-    return this.#at(dueMs, 'alloc-failure', 'created for delayed rescheduling');
+    return this.#scheduleAt(dueMs, 'alloc-failure', 'created for delayed rescheduling');
   }
 
   /** Takes the follow-ups that have not been taken yet. */
@@ -41,7 +41,7 @@ export class FollowUps {
     return fresh;
   }
 
-  #at(dueMs: number, triggeredBy: EvaluationTrigger, statusDescription: string, windowMs = 0): string {
+  #scheduleAt(dueMs: number, triggeredBy: EvaluationTrigger, statusDescription: string, windowMs = 0): string {
     const known = this.#all.find(
       (each) => each.triggeredBy === triggeredBy && dueMs >= each.waitUntilMs && dueMs - each.waitUntilMs <= windowMs,
     );

@@ -86,7 +86,7 @@ export function reconcileSystem(input: SystemInput): SystemReconciliation {
     if (isTerminalAllocation(allocation)) {
       if (
         job !== undefined &&
-        (keepsSlot(allocation, job, input.deployments) || backsOff(allocation, job, input, result))
+        (keepsSlot(allocation, job, input.deployments) || applyBackoff(allocation, job, input, result))
       )
         taken.set(placeOf(allocation), allocation);
       continue;
@@ -118,7 +118,7 @@ function keepsSlot(allocation: Allocation, job: Job, { current }: JobDeployments
 }
 
 /** Whether a failed allocation of a system job keeps its slot for now. Schedules its replacement if so. */
-function backsOff(failed: Allocation, job: Job, input: SystemInput, result: SystemReconciliation): boolean {
+function applyBackoff(failed: Allocation, job: Job, input: SystemInput, result: SystemReconciliation): boolean {
   const getsNewVersion = failed.jobModifyIndex !== job.jobModifyIndex && input.deployments.current?.status !== 'failed';
   if (job.type !== 'system' || input.isRequested || isServerTerminal(failed) || getsNewVersion) return false;
   // The follow-up may be that of an earlier disconnect.

@@ -5,7 +5,7 @@ export class CoreSet {
   readonly #taken = new Set<number>();
 
   /** Reserves the cores of an allocation. @returns whether all of them were free */
-  takeOf({ allocatedResources }: Allocation): boolean {
+  reserveFor({ allocatedResources }: Allocation): boolean {
     let isAlone = true;
     if (allocatedResources === undefined) return isAlone;
     for (const { cpu } of Object.values(allocatedResources.tasks)) {

@@ -132,8 +132,8 @@ export function fitProblem(
   const all = [...present, ...allocations];
   for (const [at, allocation] of all.entries()) {
     if (allocation.allocatedResources === undefined || !demandOf(allocation.allocatedResources).isExclusive) continue;
-    const collision = ports.takeOf(allocation);
-    const hasCores = cores.takeOf(allocation);
+    const collision = ports.reserveFor(allocation);
+    const hasCores = cores.reserveFor(allocation);
     if (at < present.length) continue;
     if (collision !== undefined) return `reserved alloc port collision: ${collision}`;
     if (!hasCores) return 'cores';

@@ -38,7 +38,7 @@ export class PortSet {
   }
 
   /** Reserves the ports of an allocation. @returns the first collision */
-  takeOf({ allocatedResources }: Allocation): number | undefined {
+  reserveFor({ allocatedResources }: Allocation): number | undefined {
     if (allocatedResources === undefined) return undefined;
     let collision: number | undefined;
     for (const port of allPortsOf(allocatedResources)) if (!this.take(port)) collision ??= port.value;

@@ -71,7 +71,7 @@ export class GuardedRule {
       if (typeof answer === 'boolean') return answer;
       throw unexpected(answer, 'a boolean');
     } catch (error) {
-      return this.#failed('appliesTo', subject, error);
+      return this.#reportFailure('appliesTo', subject, error);
     }
   }
 
@@ -85,7 +85,7 @@ export class GuardedRule {
       // Removes control characters, and half a surrogate pair at the cut.
       return `rule ${this.name}: ${reason.slice(0, MAX_REASON_LENGTH).replaceAll(/\p{Cc}|\p{Cs}/gu, ' ')}`;
     } catch (error) {
-      return this.#failed('isFeasible', candidate, error);
+      return this.#reportFailure('isFeasible', candidate, error);
     }
   }
 
@@ -95,12 +95,12 @@ export class GuardedRule {
       if (typeof answer === 'number' && Math.abs(answer) <= 1) return answer === 0 ? 0 : answer;
       throw unexpected(answer, 'a number from -1 to 1');
     } catch (error) {
-      return this.#failed('score', candidate, error);
+      return this.#reportFailure('score', candidate, error);
     }
   }
 
   /** The error is only logged, because everyone who may read the job sees the reason. */
-  #failed(method: Method, { job, group, node }: Subject & Partial<PlacementCandidate>, error: unknown): string {
+  #reportFailure(method: Method, { job, group, node }: Subject & Partial<PlacementCandidate>, error: unknown): string {
     const { clock, logger = silentLogger } = this.#deps;
     const nowMs = clock.monotonic();
     this.#failures += 1;

@@ -41,11 +41,11 @@ export class RuleVerdicts {
   }
 
   hasScores(group: TaskGroup): boolean {
-    return this.#of(group).rules.some(({ hasScore }) => hasScore);
+    return this.#ensureVerdicts(group).rules.some(({ hasScore }) => hasScore);
   }
 
   #verdict(node: Node, group: TaskGroup): RuleScores | string {
-    const known = this.#of(group);
+    const known = this.#ensureVerdicts(group);
     if (known.failure !== undefined) return known.failure;
     if (known.rules.length === 0) return NO_SCORES;
     let verdict = known.nodes.get(node.id);
@@ -72,7 +72,7 @@ export class RuleVerdicts {
     return scores;
   }
 
-  #of(group: TaskGroup): GroupVerdicts {
+  #ensureVerdicts(group: TaskGroup): GroupVerdicts {
     let known = this.#groups.get(group);
     if (known === undefined) {
       const answers = this.#rules.map((rule) => rule.appliesTo({ job: this.#job, group }));

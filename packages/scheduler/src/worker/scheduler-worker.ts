@@ -178,7 +178,7 @@ export class SchedulerWorker {
       // Work in progress is finished: stopping only prevents the worker from taking more.
       const planner = new DeliveryPlanner(
         { evaluation, token, state },
-        { link, clock, signal: shutdown, onDidRetry: (isWaiting) => this.#retried(isWaiting) },
+        { link, clock, signal: shutdown, onDidRetry: (isWaiting) => this.#handleRetry(isWaiting) },
       );
       await measure(this.#deps, { name: `${SCHEDULER_METRICS.invoke}_${evaluation.type}` }, () =>
         scheduler.process(evaluation, planner, { signal: shutdown }),
@@ -199,7 +199,7 @@ export class SchedulerWorker {
     await this.#loop.idle((signal) => this.#deps.link.stateAt(index, { timeoutMs: CATCH_UP_TIMEOUT_MS, signal }));
   }
 
-  #retried(isWaiting: boolean): void {
+  #handleRetry(isWaiting: boolean): void {
     this.#workload = isWaiting ? 'Backoff' : 'Scheduling';
   }
 

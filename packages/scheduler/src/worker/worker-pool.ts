@@ -79,7 +79,7 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
   readonly #cpuCount: number;
   readonly #deps: WorkerPoolDeps;
   readonly #schedulers: ReadonlyMap<string, SchedulerContribution>;
-  readonly #group = new WorkerGroup(() => this.#newWorker());
+  readonly #group = new WorkerGroup(() => this.#createWorker());
   #config: WorkerPoolConfig;
   readonly #shutdown = new AbortController();
   #running = false;
@@ -138,7 +138,7 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
     this.#group.replace(numSchedulers);
   }
 
-  #newWorker(): SchedulerWorker {
+  #createWorker(): SchedulerWorker {
     const options = { id: this.#deps.random.uuid(), enabledSchedulers: this.#config.enabledSchedulers };
     return new SchedulerWorker(options, {
       ...this.#deps,

@@ -49,7 +49,7 @@ export class ServerTargets implements TargetResolver {
     // Nomad: the local node's id is also accepted as a server id.
     if (local !== undefined && (nodeId || serverId) === local) return { kind: 'here', agentId: local };
     if (region !== '' && region !== identity.region) return this.#otherRegion(region);
-    if (nodeId !== '') return this.#node(nodeId);
+    if (nodeId !== '') return this.#resolveNode(nodeId);
     if (serverId !== '') return this.#server(serverId);
     return unnamed === 'leader' ? this.#leader() : this.#here;
   }
@@ -112,7 +112,7 @@ export class ServerTargets implements TargetResolver {
     return { kind: 'server', address: rpcAddress, region, instead };
   }
 
-  async #node(nodeId: string): Promise<Destination> {
+  async #resolveNode(nodeId: string): Promise<Destination> {
     const { identity, node, connections } = this.#deps;
     if (nodeId.length !== UUID_LENGTH) throw apiError('NODE_ID_LENGTH');
     const known = node(nodeId);

@@ -5,7 +5,7 @@ import { SimClock } from '@steppe/testing';
 import { watchAllocations } from './watch-allocations.js';
 
 /** Watches a server that takes 400 ms for each reply. @returns the queries that it got */
-async function queriesFor(indexes: number[], abort = new AbortController(), onReply = () => {}) {
+async function recordQueries(indexes: number[], abort = new AbortController(), onReply = () => {}) {
   const clock = new SimClock();
   const queries: unknown[] = [];
   const poll = async (_node: unknown, { minIndex, count, maxWaitMs }: AllocationsQuery) => {
@@ -20,7 +20,7 @@ async function queriesFor(indexes: number[], abort = new AbortController(), onRe
 }
 
 test('each poll continues from the previous reply, until the wait time has passed', async () => {
-  expect(await queriesFor([2, 3, 4, 5])).toEqual([
+  expect(await recordQueries([2, 3, 4, 5])).toEqual([
     [1, 0, 1_000],
     [2, 2, 600],
     [3, 2, 200],
@@ -28,10 +28,10 @@ test('each poll continues from the previous reply, until the wait time has passe
 });
 
 test('a reply without a newer index is the last', async () => {
-  expect(await queriesFor([1, 2])).toHaveLength(1);
+  expect(await recordQueries([1, 2])).toHaveLength(1);
 });
 
 test('nothing is polled for a node that has gone', async () => {
   const abort = new AbortController();
-  expect(await queriesFor([2, 3], abort, () => abort.abort())).toHaveLength(1);
+  expect(await recordQueries([2, 3], abort, () => abort.abort())).toHaveLength(1);
 });

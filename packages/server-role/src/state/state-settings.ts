@@ -21,13 +21,13 @@ export function stateSettings(config: AgentConfig, storage: StateOptions = stora
   return {
     ...storage,
     logCommits: config.server.eventBufferSize,
-    ...(secretFile === '' ? {} : { secret: secretOf(secretFile) }),
+    ...(secretFile === '' ? {} : { secret: readSecret(secretFile) }),
   };
 }
 
 /** @throws STATE_SETTINGS_INVALID */
-function secretOf(path: string): Secret {
-  const text = file('server.state.secret_file', path).trim();
+function readSecret(path: string): Secret {
+  const text = readSettingFile('server.state.secret_file', path).trim();
   if (text.length >= MIN_SECRET_LENGTH) return new Secret(text);
   throw invalid('server.state.secret_file', `${path} must have at least ${MIN_SECRET_LENGTH} characters`);
 }
@@ -69,12 +69,12 @@ function etcdSettings({ region, server }: AgentConfig): StateOptions {
     throw invalid('server.state.etcd.compact_after', `must be 0 or at least 10s, got ${compactAfterMs}ms`);
   }
   const readTls = () => ({
-    ...(caFile === '' ? {} : { ca: file('server.state.etcd.ca_file', caFile) }),
+    ...(caFile === '' ? {} : { ca: readSettingFile('server.state.etcd.ca_file', caFile) }),
     ...(certFile === ''
       ? {}
       : {
-          certificate: file('server.state.etcd.cert_file', certFile),
-          key: new Secret(file('server.state.etcd.key_file', keyFile)),
+          certificate: readSettingFile('server.state.etcd.cert_file', certFile),
+          key: new Secret(readSettingFile('server.state.etcd.key_file', keyFile)),
         }),
   });
   let tls = readTls();
@@ -98,7 +98,7 @@ function readable<T>(read: () => T): T | undefined {
   }
 }
 
-function file(setting: string, path: string): string {
+function readSettingFile(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {

@@ -41,8 +41,8 @@ function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<
     let reply = Buffer.alloc(0);
     let reason = '';
     const noteStatus = (headers: IncomingHttpHeaders): void => {
-      const status = textOf(headers['grpc-status']);
-      if (status !== '' && status !== '0') reason = textOf(headers['grpc-message']) || `status ${status}`;
+      const status = headerText(headers['grpc-status']);
+      if (status !== '' && status !== '0') reason = headerText(headers['grpc-message']) || `status ${status}`;
     };
     stream.on('response', noteStatus);
     stream.on('trailers', noteStatus);
@@ -62,7 +62,7 @@ function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<
   }).finally(() => unsubscribe?.());
 }
 
-const textOf = (value: string | readonly string[] | undefined): string => [value ?? ''].flat().join();
+const headerText = (value: string | readonly string[] | undefined): string => [value ?? ''].flat().join();
 
 /** A length-prefixed protobuf message with a string in field 1. */
 function requestFor(service: string): Buffer {

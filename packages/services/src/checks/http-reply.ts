@@ -37,7 +37,7 @@ export class HttpReplyReader {
 
   /** @param method - of the request */
   constructor(method: string) {
-    this.#reading = this.#reply(method);
+    this.#reading = this.#readReply(method);
   }
 
   /** @returns the reply once enough has arrived. @throws an `Error` if it is not HTTP */
@@ -53,15 +53,15 @@ export class HttpReplyReader {
     return this.#reading.next().value ?? undefined;
   }
 
-  *#reply(method: string): Reading<HttpReply> {
-    const { version, status, headers } = yield* this.#finalHead();
+  *#readReply(method: string): Reading<HttpReply> {
+    const { version, status, headers } = yield* this.#readFinalHead();
     const isChunked = version >= 1.1 && hasChunks(headers);
     const length = lengthOf(headers);
     const [location = ''] = headers.get('location') ?? [];
     if (REDIRECTS.has(status) && location !== '') return { status, location: utf8(location), output: '' };
     if (method === 'HEAD' || [101, 200, 204, 304].includes(status)) return { status, output: '' };
     try {
-      return { status, output: utf8(yield* isChunked ? this.#chunks() : this.#bytes(length)) };
+      return { status, output: utf8(yield* isChunked ? this.#readChunks() : this.#readBytes(length)) };
     } catch (error) {
       // The status alone decides the result.
       return { status, output: `nomad: ${errorMessage(error)}` };
@@ -69,19 +69,19 @@ export class HttpReplyReader {
   }
 
   /** Skips informational responses. */
-  *#finalHead(): Reading<{ readonly version: number; readonly status: number; readonly headers: Headers }> {
+  *#readFinalHead(): Reading<{ readonly version: number; readonly status: number; readonly headers: Headers }> {
     for (;;) {
-      const line = yield* this.#line();
+      const line = yield* this.#readLine();
       const [, version, code] = STATUS_LINE.exec(line) ?? [];
       if (code === undefined) throw malformed('response', line);
-      const headers = yield* this.#headers();
+      const headers = yield* this.#readHeaders();
       if (!code.startsWith('1') || code === '101') return { version: Number(version), status: Number(code), headers };
     }
   }
 
-  *#headers(): Reading<Headers> {
+  *#readHeaders(): Reading<Headers> {
     const lines: string[] = [];
-    for (let line = yield* this.#line(); line !== ''; line = yield* this.#line()) {
+    for (let line = yield* this.#readLine(); line !== ''; line = yield* this.#readLine()) {
       // An indented line continues the previous one.
       if (!/^[ \t]/.test(line)) lines.push(line);
       else if (lines.length > 0) lines[lines.length - 1] += ` ${line.trim()}`;
@@ -96,30 +96,30 @@ export class HttpReplyReader {
     return headers;
   }
 
-  *#chunks(): Reading<string> {
+  *#readChunks(): Reading<string> {
     let body = '';
     for (;;) {
-      const line = yield* this.#line();
+      const line = yield* this.#readLine();
       if (!/^[\da-f]+[ \t]*(?:;|$)/i.test(line)) throw malformed('chunk', line);
       const size = Number.parseInt(line, 16);
-      body += yield* this.#bytes(Math.min(size, MAX_OUTPUT - body.length));
+      body += yield* this.#readBytes(Math.min(size, MAX_OUTPUT - body.length));
       if (size === 0 || body.length === MAX_OUTPUT) return body;
-      yield* this.#line();
+      yield* this.#readLine();
     }
   }
 
   /** @param length - `undefined` for all that arrives until the server closes the connection */
-  *#bytes(length: number | undefined): Reading<string> {
+  *#readBytes(length: number | undefined): Reading<string> {
     const wanted = Math.min(length ?? MAX_OUTPUT, MAX_OUTPUT);
     while (this.#input.length < wanted) {
       if (length === undefined && this.#isClosed) break;
-      yield* this.#more();
+      yield* this.#readMore();
     }
     return this.#take(wanted);
   }
 
   /** Ends with CRLF, or with LF alone. */
-  *#line(): Reading<string> {
+  *#readLine(): Reading<string> {
     let line = '';
     for (;;) {
       const end = this.#input.indexOf('\n') + 1;
@@ -128,11 +128,11 @@ export class HttpReplyReader {
       this.#linesBytes += part.length;
       if (this.#linesBytes > MAX_LINES_BYTES) throw new Error('the response headers are larger than 1 MiB');
       if (end > 0) return line.slice(0, line.endsWith('\r\n') ? -2 : -1);
-      yield* this.#more();
+      yield* this.#readMore();
     }
   }
 
-  *#more(): Reading<void> {
+  *#readMore(): Reading<void> {
     if (this.#end !== undefined) throw this.#end;
     yield;
   }

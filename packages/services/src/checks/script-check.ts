@@ -33,8 +33,8 @@ export async function runScriptCheck(
       read += bytes;
     };
     const [stdout, stderr, exitCode] = await Promise.all([
-      beginning(running.stdout, onRead),
-      beginning(running.stderr, onRead),
+      readBeginning(running.stdout, onRead),
+      readBeginning(running.stderr, onRead),
       running.exitCode,
     ]).finally(unsubscribe);
     if (signal.aborted) return failed(`nomad: ${check.command} took longer than ${check.timeoutMs / 1_000}s`);
@@ -47,7 +47,7 @@ export async function runScriptCheck(
 }
 
 /** Drains the stream, and returns its first bytes. */
-async function beginning(stream: Readable, onRead: (bytes: number) => void): Promise<string> {
+async function readBeginning(stream: Readable, onRead: (bytes: number) => void): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream as AsyncIterable<Buffer>) {

@@ -25,7 +25,7 @@ const CHECKS = {
   grpc: [runGrpcCheck, { Type: 'grpc', GRPCUseTLS: true }],
 } as const;
 
-async function outputOf(type: keyof typeof CHECKS, environment: NodeJS.ProcessEnv, more: object = {}): Promise<string> {
+async function runCheck(type: keyof typeof CHECKS, environment: NodeJS.ProcessEnv, more: object = {}): Promise<string> {
   jest.replaceProperty(process, 'env', environment);
   jest.spyOn(process, 'emitWarning').mockReturnValue();
   const [run, settings] = CHECKS[type];
@@ -40,15 +40,15 @@ async function outputOf(type: keyof typeof CHECKS, environment: NodeJS.ProcessEn
 const TRUSTING = { SSL_CERT_FILE: fixture('ca') };
 
 test.each(['http', 'grpc'] as const)("%s checks trust the system's CAs", async (type) => {
-  expect(await outputOf(type, TRUSTING)).toBe(`nomad: ${type} ok`);
-  expect(await outputOf(type, TRUSTING, { TLSServerName: 'server.global.nomad' })).toBe(`nomad: ${type} ok`);
-  expect(await outputOf(type, TRUSTING, { TLSServerName: 'other.example' })).toContain('does not match');
-  expect(await outputOf(type, {}, { TLSSkipVerify: true })).toBe(`nomad: ${type} ok`);
-  expect(await outputOf(type, { SSL_CERT_FILE: fixture('missing') })).toMatch(
+  expect(await runCheck(type, TRUSTING)).toBe(`nomad: ${type} ok`);
+  expect(await runCheck(type, TRUSTING, { TLSServerName: 'server.global.nomad' })).toBe(`nomad: ${type} ok`);
+  expect(await runCheck(type, TRUSTING, { TLSServerName: 'other.example' })).toContain('does not match');
+  expect(await runCheck(type, {}, { TLSSkipVerify: true })).toBe(`nomad: ${type} ok`);
+  expect(await runCheck(type, { SSL_CERT_FILE: fixture('missing') })).toMatch(
     /unable to verify the first certificate.*; SSL_CERT_FILE: cannot read .*missing\.pem/,
   );
 });
 
 test('the certificate need not be for the Host header of a check', async () => {
-  expect(await outputOf('http', TRUSTING, { Header: { Host: ['shop.example'] } })).toBe('nomad: http ok');
+  expect(await runCheck('http', TRUSTING, { Header: { Host: ['shop.example'] } })).toBe('nomad: http ok');
 });

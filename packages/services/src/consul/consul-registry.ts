@@ -17,7 +17,7 @@ import { ScriptReport } from './script-report.js';
 
 export interface ConsulRegistryDeps {
   readonly client: Pick<ConsulClient, 'write'>;
-  readonly sync: Pick<ConsulSync, 'replace' | 'stateOf'>;
+  readonly sync: Pick<ConsulSync, 'replace' | 'pollState'>;
   readonly clock: Clock;
   /** Whether a service belongs to Consul. */
   readonly holds: (service: OfferedService) => boolean;
@@ -83,7 +83,7 @@ class ServicesInConsul implements FollowedServices {
     this.#follow(own, { isStopping });
     const told = this.#deps.sync.replace(gone, registrations);
     // Recovery of running tasks must not wait for Consul.
-    if (!this.#allocation.isRestored) await this.#inTime(told);
+    if (!this.#allocation.isRestored) await this.#waitWithDeadline(told);
   }
 
   killing(): void {
@@ -120,7 +120,7 @@ class ServicesInConsul implements FollowedServices {
     this.#restarts.watch(isStopping ? [] : [...this.#checks.values()].map(({ ofRestarts }) => ofRestarts));
   }
 
-  async #inTime(told: Promise<void>): Promise<void> {
+  async #waitWithDeadline(told: Promise<void>): Promise<void> {
     await raceDeadline({ clock: this.#deps.clock, timeoutMs: WAIT_MS }, () => told).catch(() => undefined);
   }
 }
@@ -132,11 +132,11 @@ class CheckInConsul implements WatchedCheck {
   readonly ofRestarts: WatchedCheck;
   readonly #state: () => WatchedCheck['state'];
 
-  constructor(id: string, placed: PlacedCheck, sync: Pick<ConsulSync, 'stateOf'>) {
+  constructor(id: string, placed: PlacedCheck, sync: Pick<ConsulSync, 'pollState'>) {
     const { check, offered } = placed;
     this.check = check;
     this.placed = placed;
-    this.#state = () => sync.stateOf(id);
+    this.#state = () => sync.pollState(id);
     const { result, task } = this;
     this.ofRestarts = {
       check,
@@ -145,7 +145,7 @@ class CheckInConsul implements WatchedCheck {
       result,
       // A Consul outage does not restart tasks.
       get state() {
-        const state = sync.stateOf(id);
+        const state = sync.pollState(id);
         return state === 'pending' ? 'passing' : state;
       },
     };

@@ -101,7 +101,7 @@ test('registers a missing check again, and knows the states of checks', async ()
   await compared();
   const check = { CheckID: '_nomad-check-1', Name: 'up', TCP: '127.0.0.1:80', Interval: '10s' };
   await sync.replace([], [{ ...WEB, Checks: [check] }]);
-  expect([sync.stateOf('_nomad-check-1'), sync.stateOf('_nomad-check-2')]).toEqual(['critical', 'pending']);
+  expect([sync.pollState('_nomad-check-1'), sync.pollState('_nomad-check-2')]).toEqual(['critical', 'pending']);
   await eventually(() => expect(consul.requests.at(-1)?.path).toBe('/v1/agent/checks'));
   consul.checks.clear();
   await pass(30_000);

@@ -106,7 +106,7 @@ export class ConsulSync {
   }
 
   /** The latest state of a check; `pending` if Consul does not know it. Calling this keeps the states fresh. */
-  stateOf(checkId: string): CheckState {
+  pollState(checkId: string): CheckState {
     const { clock } = this.#deps;
     if (this.#isReachable && !this.#isEnding && clock.monotonic() >= this.#statesMs + STATES_MS) {
       this.#statesMs = clock.monotonic();
@@ -201,7 +201,7 @@ export class ConsulSync {
       writes.push(() => client.write(`/v1/agent/service/deregister/${encodeURIComponent(id)}`));
     }
     for (const id of this.#removed) if (known[id] === undefined) this.#removed.delete(id);
-    return failuresOf(writes);
+    return performWrites(writes);
   }
 
   /** Adds checks that services have lost, and removes those of earlier versions. */
@@ -222,7 +222,7 @@ export class ConsulSync {
       if (!CheckID.startsWith(CHECK_ID_PREFIX) || isWanted || (service === undefined && this.#mayBeFound())) continue;
       writes.push(() => client.write(`/v1/agent/check/deregister/${encodeURIComponent(CheckID)}`));
     }
-    return failuresOf(writes);
+    return performWrites(writes);
   }
 
   async #readChecks(): Promise<Readonly<Record<string, KnownCheck>>> {
@@ -251,7 +251,7 @@ export class ConsulSync {
 const stateOf = (status: string): CheckState => (status === 'passing' || status === 'warning' ? status : 'critical');
 
 /** Performs all writes, one at a time. @returns the errors of those that failed */
-async function failuresOf(writes: readonly (() => Promise<void>)[]): Promise<readonly unknown[]> {
+async function performWrites(writes: readonly (() => Promise<void>)[]): Promise<readonly unknown[]> {
   const failures: unknown[] = [];
   for (const write of writes) {
     try {

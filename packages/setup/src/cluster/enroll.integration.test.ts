@@ -7,12 +7,12 @@ import { MockServer } from '@steppe/testing';
 import type { ServerResponse } from 'node:http';
 import { problemsOf } from '../errors.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
-import { issueLocally, newKeys } from '../steps/founding-keys.js';
+import { issueLocally, generateKeys } from '../steps/founding-keys.js';
 import type { NodeCredentials } from './enroll.js';
 import { enroll } from './enroll.js';
 
 const clock = new SystemClock();
-const [pinned, other] = await Promise.all([newKeys(clock.now()), newKeys(clock.now())]);
+const [pinned, other] = await Promise.all([generateKeys(clock.now()), generateKeys(clock.now())]);
 
 test.each([
   { what: 'a client of the cluster', role: 'client', issuer: pinned, skewMs: 0, error: 'not for server.global.nomad' },
@@ -44,7 +44,7 @@ test.each([
 });
 
 /** Enrolls a client at a server that refuses it. */
-async function refusalOf(
+async function enrollRefused(
   answer: (path: string, response: ServerResponse, time: SimClock) => unknown,
   node?: NodeCredentials,
 ) {
@@ -78,7 +78,7 @@ test.each([
   { what: 'a node that has registered', node: NODE, enrollment: 403, renewal: 200, isFinal: false },
   { what: 'a name that is taken', node: NODE, enrollment: 409, renewal: 200, isFinal: true },
 ])('whether the refusal of $what is final', async ({ node, enrollment, renewal, isFinal }) => {
-  const refusal = await refusalOf(
+  const refusal = await enrollRefused(
     (path, response) => response.writeHead(path === '/v1/join/renew' ? renewal : enrollment).end('the cause'),
     node,
   );
@@ -86,7 +86,7 @@ test.each([
 });
 
 test('a server without a quorum is reported while it is awaited', async () => {
-  const refusal = await refusalOf(async (_, response, time) => {
+  const refusal = await enrollRefused(async (_, response, time) => {
     await time.advance(31_000);
     response.writeHead(503).end('no quorum');
   });

@@ -61,7 +61,7 @@ export async function enroll(
   host: Host,
 ): Promise<Enrollment & { readonly region: string }> {
   const { token, name, key, hosts, node } = applicant;
-  const { ca, region } = await pinnedAuthority(server, token.pin, host.clock);
+  const { ca, region } = await fetchPinnedAuthority(server, token.pin, host.clock);
   const api = { ...server, trust: { ca, name: `server.${region}.nomad` } };
   const { role } = token;
   const CSR = await createCertificateRequest(key);
@@ -142,7 +142,11 @@ function remedyOf({ status }: AgentReply, { token: { role }, config }: Applicant
   return status === 503 ? QUORUM_REMEDY : 'Check the server with `steppe doctor`.';
 }
 
-async function pinnedAuthority(server: Endpoint, pin: string, clock: Clock): Promise<{ ca: string; region: string }> {
+async function fetchPinnedAuthority(
+  server: Endpoint,
+  pin: string,
+  clock: Clock,
+): Promise<{ ca: string; region: string }> {
   const place = formatEndpoint(server);
   const sentMs = clock.now();
   const reply = await callAgent(server, '/v1/join/ca').catch((error: unknown) => {

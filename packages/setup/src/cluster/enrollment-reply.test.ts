@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { createKey } from '@steppe/certificates';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
-import { issueLocally, newKeys, randomKey } from '../steps/founding-keys.js';
+import { issueLocally, generateKeys, randomKey } from '../steps/founding-keys.js';
 import { decodeEnrollment } from './enrollment-reply.js';
 
 const expected = { role: 'server', region: 'global', key: createKey() } as const;
-const { ca, caKey } = await newKeys(0);
+const { ca, caKey } = await generateKeys(0);
 const issue = (role: 'server' | 'client', key: string): Promise<string> =>
   issueLocally({ role, key, settings: DEFAULT_SETTINGS }, { certificate: ca, key: caKey }, 0);
 const reply = {

@@ -7,7 +7,7 @@ import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import type { Enrollment } from './enrollment-reply.js';
 
 /** Tries the ports that an agent needs on the servers. Some servers may be down, so only a port that all lack is a problem. */
-export async function unreachablePorts(
+export async function findUnreachablePorts(
   role: AgentRole,
   { servers }: Enrollment,
   warn: (line: string) => void,
@@ -18,8 +18,8 @@ export async function unreachablePorts(
     .filter(({ gossip }) => role === 'server' && gossip.port === DEFAULT_SETTINGS.serfPort)
     .map(({ rpc }) => ({ host: rpc.host, port: DEFAULT_SETTINGS.etcdPort }));
   const [closedEtcd, ...closedPorts] = await Promise.all([
-    closed(etcd),
-    ...kinds.map((kind) => closed(servers.map((server) => server[kind]))),
+    findClosed(etcd),
+    ...kinds.map((kind) => findClosed(servers.map((server) => server[kind]))),
   ]);
   if (closedEtcd.length > 0 && closedEtcd.length === servers.length) {
     warn(
@@ -35,7 +35,7 @@ export async function unreachablePorts(
   });
 }
 
-async function closed(endpoints: readonly Endpoint[]): Promise<readonly string[]> {
+async function findClosed(endpoints: readonly Endpoint[]): Promise<readonly string[]> {
   const results = await Promise.all(endpoints.map(tryConnection));
   return endpoints.flatMap((endpoint, index) => {
     const error = results[index]?.error;

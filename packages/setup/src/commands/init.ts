@@ -7,7 +7,7 @@ import { saveConnection } from '../connection/save-connection.js';
 import { failure, refuseIfAny } from '../errors.js';
 import { readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
-import { untrustedDirectory } from '../machine/ownership.js';
+import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
@@ -23,7 +23,7 @@ const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 /** `steppe init`. @throws SETUP_REFUSED, SETUP_FAILED */
 export async function initCluster(flags: InitFlags, host: SetupHost): Promise<void> {
   const layout = layoutOf('server', flags.dir, host);
-  refuseIfAny(untrustedDirectory(layout.configDir, host));
+  refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
     const installation = await foundRegion(layout, flags, host);
     const pending = readIfPresent(layout.pendingToken);

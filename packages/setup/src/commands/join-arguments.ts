@@ -31,7 +31,7 @@ export async function joinArguments(
       remedy: 'Write HOST, HOST:PORT, [IPV6]:PORT or https://HOST:PORT.',
     });
   }
-  const token = parseJoinToken(given === '-' ? await firstLine(source.input()) : given);
+  const token = parseJoinToken(given === '-' ? await readFirstLine(source.input()) : given);
   refuseIfAny(roleProblems(flags, token, source));
   return { server, token };
 }
@@ -51,7 +51,7 @@ function roleProblems(flags: JoinFlags, { role }: JoinTokenParts, { findEtcd }: 
   }));
 }
 
-async function firstLine(input: AsyncIterable<Uint8Array>): Promise<string> {
+async function readFirstLine(input: AsyncIterable<Uint8Array>): Promise<string> {
   let text = '';
   for await (const chunk of input) {
     text += Buffer.from(chunk).toString();

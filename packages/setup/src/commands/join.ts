@@ -1,7 +1,7 @@
 import { saveConnection } from '../connection/save-connection.js';
 import { refuseIfAny } from '../errors.js';
 import { withLock } from '../machine/lock.js';
-import { untrustedDirectory } from '../machine/ownership.js';
+import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
@@ -22,7 +22,7 @@ Manage the cluster from a server. Use no management token on this machine: its a
 export async function joinCluster(flags: JoinFlags, args: readonly string[], host: SetupHost): Promise<void> {
   const { server, token } = await joinArguments(flags, args, host);
   const layout = layoutOf(token.role, flags.dir, host);
-  refuseIfAny(untrustedDirectory(layout.configDir, host));
+  refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
     const installation = await enlist({ layout, flags, server, token }, host);
     const { trust, ...own } = ownApi(installation);

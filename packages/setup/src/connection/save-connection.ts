@@ -24,7 +24,7 @@ export function saveConnection(connection: Connection, host: SetupHost): boolean
   const { environment, uid } = host;
   const save = (of: Environment): boolean => {
     try {
-      return saveFor(of, connection, host);
+      return saveForUser(of, connection, host);
     } catch (error) {
       host.warn(`The connection was not saved. ${errorMessage(error)}`);
       return false;
@@ -42,7 +42,7 @@ export function saveConnection(connection: Connection, host: SetupHost): boolean
   return invoker.isShared ? invoker.isSaved : save(environment);
 }
 
-function saveFor(environment: Environment, { ca, ...connection }: Connection, host: SetupHost): boolean {
+function saveForUser(environment: Environment, { ca, ...connection }: Connection, host: SetupHost): boolean {
   const file = connectionFile(environment);
   if (file === undefined) throw new Error('HOME is not set.');
   const earlier = savedConnection(environment);

@@ -6,5 +6,5 @@ export { INIT_FLAGS, JOIN_COMMAND } from '../commands/flags.js';
 export { initCluster } from '../commands/init.js';
 export { joinCluster } from '../commands/join.js';
 export { saveLogin } from '../connection/save-login.js';
-export { processHost } from '../machine/setup-host.js';
+export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { failure, systemCode } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
 import { readIfPresent } from './files.js';
-import { etcdSupervisorsIn, startOf, writesTo } from './processes.js';
+import { findEtcdSupervisorsIn, startOf, writesTo } from './processes.js';
 import type { SetupHost } from './setup-host.js';
 
 const STOP_TIMEOUT_MS = 60_000;
@@ -16,13 +16,13 @@ const POLL_MS = 50;
 const WITH_PID_FILE = 'echo $$ >"$0" && exec "$@"';
 
 /** The process ID of the agent that runs in the background, if one does. */
-export function backgroundPid({ pid: file, dataDir }: Layout): number | undefined {
+export function readBackgroundPid({ pid: file, dataDir }: Layout): number | undefined {
   const pid = Number(readIfPresent(file));
   return Number.isInteger(pid) && pid > 1 && writesTo(pid, join(realpathSync(dataDir), 'agent.log')) ? pid : undefined;
 }
 
-export const etcdSupervisors = ({ dataDir }: Layout): readonly number[] =>
-  existsSync(dataDir) ? etcdSupervisorsIn(realpathSync(dataDir)) : [];
+export const findEtcdSupervisors = ({ dataDir }: Layout): readonly number[] =>
+  existsSync(dataDir) ? findEtcdSupervisorsIn(realpathSync(dataDir)) : [];
 
 /** Starts an agent that outlives this process and its terminal. */
 export async function startBackground(layout: Layout, host: SetupHost): Promise<void> {
@@ -37,13 +37,13 @@ export async function startBackground(layout: Layout, host: SetupHost): Promise<
   closeSync(log);
   await once(agent, 'spawn');
   agent.unref();
-  while (agent.exitCode === null && agent.signalCode === null && backgroundPid(layout) === undefined) {
+  while (agent.exitCode === null && agent.signalCode === null && readBackgroundPid(layout) === undefined) {
     await sleep(host.clock, POLL_MS);
   }
 }
 
 export function reloadBackground(layout: Layout): void {
-  const pid = backgroundPid(layout);
+  const pid = readBackgroundPid(layout);
   if (pid !== undefined) signal(pid, 'SIGHUP');
 }
 
@@ -57,12 +57,12 @@ export async function stopBackground(layout: Layout, { clock, print }: SetupHost
       await sleep(clock, POLL_MS);
     }
   };
-  const agent = backgroundPid(layout);
+  const agent = readBackgroundPid(layout);
   if (agent !== undefined) {
     await stop(agent);
     print('Stopped the agent in the background.');
   }
-  await Promise.all(etcdSupervisors(layout).map(stop));
+  await Promise.all(findEtcdSupervisors(layout).map(stop));
   rmSync(layout.pid, { force: true });
 }
 

@@ -18,7 +18,7 @@ const ATTEMPTS = 5;
 export async function withLock(directory: string, clock: Clock, action: () => Promise<void>): Promise<void> {
   // The action's checks report this, along with all other problems.
   if (!isWritable(directory)) return action();
-  const created = missingDirectories(directory);
+  const created = findMissingDirectories(directory);
   const own = `.setup-${process.pid}-${startOf(process.pid)}.lock`;
   const release = (): void => rmSync(join(directory, own), { force: true });
   try {
@@ -26,7 +26,7 @@ export async function withLock(directory: string, clock: Clock, action: () => Pr
       ensureDirectory(directory, 0o755);
       release();
       writeFileSync(join(directory, own), '', { flag: 'wx' });
-      const other = otherClaimant(directory, own);
+      const other = findOtherClaimant(directory, own);
       if (other === undefined) return await action();
       release();
       if (attempt === ATTEMPTS) {
@@ -44,7 +44,7 @@ export async function withLock(directory: string, clock: Clock, action: () => Pr
   }
 }
 
-function otherClaimant(directory: string, own: string): string | undefined {
+function findOtherClaimant(directory: string, own: string): string | undefined {
   for (const name of readdirSync(directory)) {
     const [, pid, start] = CLAIM.exec(name) ?? [];
     if (pid === undefined || name === own) continue;
@@ -55,8 +55,8 @@ function otherClaimant(directory: string, own: string): string | undefined {
 }
 
 /** Innermost first. */
-const missingDirectories = (path: string): readonly string[] =>
-  existsSync(path) ? [] : [path, ...missingDirectories(dirname(path))];
+const findMissingDirectories = (path: string): readonly string[] =>
+  existsSync(path) ? [] : [path, ...findMissingDirectories(dirname(path))];
 
 function removeIfEmpty(directories: readonly string[]): void {
   try {

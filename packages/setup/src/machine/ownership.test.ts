@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { exposureOf } from './ownership.js';
+import { findExposure } from './ownership.js';
 
 const directory = createTempDirectory();
 
@@ -13,8 +13,8 @@ test('the innermost entry that others can change exposes a program, also behind 
   symlinkSync(program, link);
   chmodSync(bin, 0o775);
   chmodSync(program, 0o757);
-  expect(exposureOf(link)?.path).toBe(program);
+  expect(findExposure(link)?.path).toBe(program);
   chmodSync(program, 0o755);
   const uid = process.getuid?.();
-  expect(exposureOf(link)).toEqual(uid === 0 ? { path: bin } : { path: program, owner: uid });
+  expect(findExposure(link)).toEqual(uid === 0 ? { path: bin } : { path: program, owner: uid });
 });

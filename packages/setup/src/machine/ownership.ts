@@ -12,10 +12,10 @@ const STICKY = 0o1000;
 const isRoot = (uid: number): boolean => uid === 0 || uid === statSync('/').uid;
 
 /** Root must not run an agent from a directory in which another user could have planted a configuration or a link. */
-export function untrustedDirectory(directory: string, { uid, environment }: SetupHost): readonly Problem[] {
+export function checkDirectoryTrust(directory: string, { uid, environment }: SetupHost): readonly Problem[] {
   if (uid !== 0) return [];
   const invoker = Number(environment['SUDO_UID']);
-  for (const [depth, path] of ancestry(directory).entries()) {
+  for (const [depth, path] of listAncestry(directory).entries()) {
     const { uid: owner, mode } = statSync(path);
     // The sticky bit protects an entry that exists, or that root creates, but lets others add their own.
     const isShielded = (mode & STICKY) !== 0 && (depth > 0 || !existsSync(directory));
@@ -33,8 +33,8 @@ export function untrustedDirectory(directory: string, { uid, environment }: Setu
 }
 
 /** Where a user other than root could replace a file: at the file itself, or at a directory above it. */
-export function exposureOf(file: string): Exposure | undefined {
-  for (const path of ancestry(file)) {
+export function findExposure(file: string): Exposure | undefined {
+  for (const path of listAncestry(file)) {
     const { uid: owner, mode } = statSync(path);
     if (!isRoot(owner)) return { path, owner };
     if ((mode & (WRITABLE_BY_GROUP | WRITABLE_BY_ALL)) !== 0) return { path };
@@ -43,8 +43,8 @@ export function exposureOf(file: string): Exposure | undefined {
 }
 
 /** The existing entries on a path, innermost first, with links resolved. */
-function ancestry(path: string): readonly string[] {
-  if (!existsSync(path)) return ancestry(dirname(path));
+function listAncestry(path: string): readonly string[] {
+  if (!existsSync(path)) return listAncestry(dirname(path));
   const real = realpathSync(path);
-  return real === '/' ? [real] : [real, ...ancestry(dirname(real))];
+  return real === '/' ? [real] : [real, ...listAncestry(dirname(real))];
 }

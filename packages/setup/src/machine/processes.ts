@@ -26,7 +26,7 @@ export function writesTo(pid: number, realPath: string): boolean {
 }
 
 /** The supervisors of etcd members that keep their data in a directory. */
-export function etcdSupervisorsIn(realPath: string): readonly number[] {
+export function findEtcdSupervisorsIn(realPath: string): readonly number[] {
   return (hasProc() ? readdirSync('/proc') : [])
     .filter((name) => /^\d+$/.test(name))
     .filter((pid) => attempt(() => readlinkSync(`/proc/${pid}/cwd`))?.startsWith(`${realPath}/`))

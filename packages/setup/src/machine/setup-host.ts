@@ -35,7 +35,7 @@ export interface SetupHost extends Omit<ProgramHost, 'writeOut' | 'writeError'> 
 const COMMAND_TIMEOUT_MS = 300_000;
 
 /** The machine of this process. */
-export function processHost({ writeOut, writeError, ...program }: ProgramHost): SetupHost {
+export function createProcessHost({ writeOut, writeError, ...program }: ProgramHost): SetupHost {
   const env = withoutServiceVariables(program.environment);
   return {
     ...program,

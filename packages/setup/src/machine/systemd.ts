@@ -5,7 +5,7 @@ import { failure } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
 import { UNIT_MARK, UNITS, unitText, unusablePrograms } from '../plan/units.js';
 import { createFile, isPresent, isPublic, readIfPresent } from './files.js';
-import { exposureOf } from './ownership.js';
+import { findExposure } from './ownership.js';
 import type { SetupHost } from './setup-host.js';
 
 const USER = 'steppe';
@@ -26,7 +26,7 @@ export async function isUnitActive(layout: Layout, host: SetupHost): Promise<boo
 }
 
 /** @param programs - besides the agent's, that the unit must be able to run */
-export function systemdProblems(
+export function checkSystemd(
   layout: Layout,
   { isRepeat, programs }: { readonly isRepeat: boolean; readonly programs: readonly string[] },
   host: SetupHost,
@@ -46,7 +46,7 @@ export function systemdProblems(
       .filter((unit) => !existsSync(shippedFile(unit, host)))
       .map((unit) => ({ cause: `${shippedFile(unit, host)} is missing.`, remedy: 'Install Steppe from its tarball.' })),
     ...(missing.length > 0
-      ? unusablePrograms(layout.role, [node, program, ...programs], { isPublic, exposureOf })
+      ? unusablePrograms(layout.role, [node, program, ...programs], { isPublic, exposureOf: findExposure })
       : []),
   ];
 }
@@ -63,14 +63,14 @@ export async function installUnits(layout: Layout, host: SetupHost): Promise<voi
 export async function startUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'daemon-reload');
   const { isOk, output } = await host.run('systemctl', 'enable', '--now', unitOf(layout));
-  if (!isOk) throw failure(`The unit ${unitOf(layout)} did not start: ${output}\n\n${await unitLog(layout, host)}`);
+  if (!isOk) throw failure(`The unit ${unitOf(layout)} did not start: ${output}\n\n${await readUnitLog(layout, host)}`);
 }
 
 export async function reloadUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'reload', unitOf(layout));
 }
 
-export async function unitLog(layout: Layout, host: SetupHost): Promise<string> {
+export async function readUnitLog(layout: Layout, host: SetupHost): Promise<string> {
   return (await host.run('journalctl', '--no-pager', '--output=cat', '--lines=40', '--unit', unitOf(layout))).output;
 }
 

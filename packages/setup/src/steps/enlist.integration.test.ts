@@ -7,15 +7,15 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { processHost } from '../machine/setup-host.js';
+import { createProcessHost } from '../machine/setup-host.js';
 import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { enlist } from './enlist.js';
 import type { FoundingKeys } from './founding-keys.js';
-import { issueLocally, newKeys, randomKey } from './founding-keys.js';
+import { issueLocally, generateKeys, randomKey } from './founding-keys.js';
 
 const YEAR_MS = 365 * 86_400_000;
-const [oldCa, newCa] = await Promise.all([newKeys(Date.now() - 2 * YEAR_MS), newKeys(Date.now() - YEAR_MS)]);
+const [oldCa, newCa] = await Promise.all([generateKeys(Date.now() - 2 * YEAR_MS), generateKeys(Date.now() - YEAR_MS)]);
 const authorityOf = ({ ca, caKey }: FoundingKeys) => ({ certificate: ca, key: caKey });
 const read = (file: string): string => readFileSync(file, 'utf8');
 
@@ -57,7 +57,7 @@ async function startCluster(keys: FoundingKeys) {
 function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>) {
   output = '';
   const write = (text: string): void => void (output += text);
-  const host = processHost({ environment: {}, writeOut: write, writeError: write, input: () => process.stdin });
+  const host = createProcessHost({ environment: {}, writeOut: write, writeError: write, input: () => process.stdin });
   const flags = { dir, address, name: 'birch', 'no-start': true };
   const token = { role, id: '0', secret: '0', pin };
   return enlist({ layout: layoutOf(role, dir, host), flags, server: endpoint, token }, host);

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { printable } from '../cluster/agent-api.js';
 import { enroll, isFinal } from '../cluster/enroll.js';
 import type { Enrollment } from '../cluster/enrollment-reply.js';
-import { unreachablePorts } from '../cluster/reachability.js';
+import { findUnreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { problemsOf, refusal, refuseIfAny } from '../errors.js';
@@ -48,10 +48,10 @@ const SINGLE_SERVER: Problem = {
 /** Sets up an agent with a join token, or finishes that, and starts it. The caller holds the lock. */
 export async function enlist(request: Request, host: SetupHost): Promise<Installation> {
   const earlier = readInstallation(request.layout, host);
-  return earlier === undefined ? firstRun(request, host) : repeatedRun(earlier, request, host);
+  return earlier === undefined ? enlistFirstTime(request, host) : enlistAgain(earlier, request, host);
 }
 
-async function firstRun({ layout, flags, server, token }: Request, host: SetupHost): Promise<Installation> {
+async function enlistFirstTime({ layout, flags, server, token }: Request, host: SetupHost): Promise<Installation> {
   // The route to the server shows which of the machine's networks is the cluster's.
   const { from: address = privateAddress(host.interfaces) ?? '' } = await tryConnection(server);
   const wanted = settingsOf(flags, { name: host.hostName, address });
@@ -68,7 +68,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
     },
   );
   if (enrollment.ofServer?.isSingleServer === true) throw refusal(...problems, SINGLE_SERVER);
-  refuseIfAny([...problems, ...(await unreachablePorts(layout.role, enrollment, host.warn))]);
+  refuseIfAny([...problems, ...(await findUnreachablePorts(layout.role, enrollment, host.warn))]);
 
   const { certificate, ca, region, hasAcls, nodePool, ofServer } = enrollment;
   const settings: Settings = {
@@ -104,7 +104,7 @@ async function firstRun({ layout, flags, server, token }: Request, host: SetupHo
   return installation;
 }
 
-async function repeatedRun(earlier: Installation, request: Request, host: SetupHost): Promise<Installation> {
+async function enlistAgain(earlier: Installation, request: Request, host: SetupHost): Promise<Installation> {
   const { layout, settings } = earlier;
   const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
   refuseIfAny([...otherCluster(layout, [request.token.pin]), ...survey.problems]);

@@ -12,7 +12,7 @@ import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
 import { settingsOf } from '../plan/settings.js';
 import type { FoundingKeys } from './founding-keys.js';
-import { issueLocally, keysFromBackup, newKeys, randomKey } from './founding-keys.js';
+import { issueLocally, readBackupKeys, generateKeys, randomKey } from './founding-keys.js';
 import type { Installation } from './installation.js';
 import {
   completeInstallation,
@@ -21,7 +21,7 @@ import {
   readInstallation,
   reissueCertificate,
 } from './installation.js';
-import { localClientProblems } from './local-client.js';
+import { checkLocalClient } from './local-client.js';
 import { otherRoleProblems, pinsOf, startOver } from './membership.js';
 import { startAgent } from './start-agent.js';
 import type { Survey } from './survey.js';
@@ -39,14 +39,14 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
   const wanted = { ...settingsOf(flags, defaults), isFirst: true };
   const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
-  const backup = backupOf(flags, earlier, host);
+  const backup = readBackup(flags, earlier, host);
   const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(backup.keys?.ca ?? '') };
   refuseIfAny([
     ...(earlier === undefined ? otherRoleProblems(newcomer, host) : []),
     ...survey.problems,
     ...implausibleClock(host.clock.now()),
     ...backup.problems,
-    ...(flags.client === true ? await localClientProblems(flags, survey.settings, host) : []),
+    ...(flags.client === true ? await checkLocalClient(flags, survey.settings, host) : []),
   ]);
 
   const installation = earlier ?? (await createServer({ layout, survey, keys: backup.keys }, host));
@@ -72,7 +72,7 @@ async function createServer(
     `Founding the region ${settings.region} as the server ${settings.name}, with the address ${settings.address}.`,
   );
   const [key, nowMs] = [createKey(), host.clock.now()];
-  const keys = given ?? (await newKeys(nowMs));
+  const keys = given ?? (await generateKeys(nowMs));
   const certificate = await issueLocally(
     { role: 'server', settings, key },
     { certificate: keys.ca, key: keys.caKey },
@@ -81,14 +81,14 @@ async function createServer(
   return createInstallation({ layout, settings, certificate }, { ...keys, key });
 }
 
-function backupOf(
+function readBackup(
   { 'keys-from': directory }: InitFlags,
   earlier: Installation | undefined,
   { clock }: SetupHost,
 ): { readonly keys?: FoundingKeys; readonly problems: readonly Problem[] } {
   if (directory === undefined) return { problems: [] };
   try {
-    const keys = keysFromBackup(directory, clock.now());
+    const keys = readBackupKeys(directory, clock.now());
     if (earlier === undefined || readFileSync(earlier.layout.caKey, 'utf8') === keys.caKey)
       return { keys, problems: [] };
     const remedy = startOver(earlier.layout);

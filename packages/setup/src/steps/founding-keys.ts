@@ -25,13 +25,13 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 export const randomKey = (): string => randomBytes(32).toString('base64');
 
-export async function newKeys(nowMs: number): Promise<FoundingKeys> {
+export async function generateKeys(nowMs: number): Promise<FoundingKeys> {
   const { certificate, key } = await createCa({ name: 'Steppe CA', nowMs, lifetimeMs: CA_LIFETIME_MS });
   return { ca: certificate, caKey: key, stateSecret: `${randomKey()}\n`, pendingToken: `${randomUUID()}\n` };
 }
 
 /** With the old management token, the command line keeps working when a snapshot replaces the tokens. @throws SETUP_REFUSED */
-export function keysFromBackup(directory: string, nowMs: number): FoundingKeys {
+export function readBackupKeys(directory: string, nowMs: number): FoundingKeys {
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
   try {
     const [ca, caKey, stateSecret] = [read(KEY_FILES.ca), read(KEY_FILES.caKey), read(KEY_FILES.stateSecret)];

@@ -67,7 +67,7 @@ export function completeInstallation({ layout, settings, certificate }: Installa
   // The users of tasks must be able to reach their directories.
   ensureDirectory(layout.dataDir, layout.role === 'server' ? 0o700 : 0o711);
   if (!isPresent(layout.certificate)) writeCertificate(layout, certificate);
-  if (!isPresent(layout.trustedCas)) writeTrustedCas(layout, trustedCas(layout));
+  if (!isPresent(layout.trustedCas)) writeTrustedCas(layout, readTrustedCas(layout));
   if (isPresent(layout.config)) return;
   createFile(layout.config, configurationOf(settings, layout, isPresent(layout.pendingToken)), 0o600);
   host.print(`Wrote ${layout.config}, with the keys in ${layout.keysDir} and the data in ${layout.dataDir}.`);
@@ -94,7 +94,7 @@ export function writeTrustedCas(layout: Layout, bundle: string): void {
 export const isSignedBy = ({ layout, certificate }: Installation, ca: string): boolean =>
   issuerIn(ca, readIfPresent(layout.certificate) ?? certificate) !== undefined;
 
-export const trustedCas = (layout: Layout): string =>
+export const readTrustedCas = (layout: Layout): string =>
   readIfPresent(layout.trustedCas) ?? readFileSync(layout.ca, 'utf8');
 
 export function writeIntroductionToken({ introductionToken: file }: Layout, token: string): void {
@@ -120,7 +120,7 @@ export function nodeCredentials(layout: Layout, host: SetupHost): NodeCredential
 export const ownApi = ({ layout, settings }: Installation): Required<AgentApi> => ({
   host: localAddress(settings),
   port: settings.httpPort,
-  trust: { ca: trustedCas(layout), name: `${layout.role}.${settings.region}.nomad` },
+  trust: { ca: readTrustedCas(layout), name: `${layout.role}.${settings.region}.nomad` },
 });
 
 function reading<Result>(file: string, read: () => Result): Result {

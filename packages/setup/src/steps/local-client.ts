@@ -24,7 +24,7 @@ function clientFlags({ systemd = false, dir }: InitFlags, server: Settings, isRe
   };
 }
 
-export async function localClientProblems(
+export async function checkLocalClient(
   init: InitFlags,
   server: Settings,
   host: SetupHost,

@@ -3,7 +3,7 @@ import type { Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
 import { layoutOf } from '../plan/layout.js';
-import { readInstallation, trustedCas } from './installation.js';
+import { readInstallation, readTrustedCas } from './installation.js';
 
 export const startOver = ({ config, keysDir, dataDir }: Layout): string =>
   `To start over, stop its agent, and move away ${config}, ${keysDir} and ${dataDir}.`;
@@ -12,7 +12,7 @@ export const pinsOf = (bundle: string): readonly string[] => certificatesIn(bund
 
 /** @param pins - of the CAs of the cluster that the machine is to be in */
 export function otherCluster(layout: Layout, pins: readonly string[]): readonly Problem[] {
-  if (pins.some((pin) => pinnedCa(trustedCas(layout), pin) !== undefined)) return [];
+  if (pins.some((pin) => pinnedCa(readTrustedCas(layout), pin) !== undefined)) return [];
   return [{ cause: `This machine is a ${layout.role} of another cluster.`, remedy: startOver(layout) }];
 }
 

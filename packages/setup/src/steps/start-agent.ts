@@ -5,9 +5,9 @@ import { createReadStream, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { callAgent, printable } from '../cluster/agent-api.js';
 import { failure } from '../errors.js';
-import { backgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
+import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { installUnits, isUnitActive, reloadUnit, startUnit, unitLog, unitOf } from '../machine/systemd.js';
+import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
 import type { Layout } from '../plan/layout.js';
 import type { Runner, StartFacts, StartStep } from '../plan/start-plan.js';
 import { startPlan } from '../plan/start-plan.js';
@@ -78,13 +78,13 @@ async function untilReady(installation: Installation, runner: Runner, host: Setu
 
 async function hasEnded(layout: Layout, runner: Runner, host: SetupHost): Promise<boolean> {
   if (runner === 'systemd') return !(await isUnitActive(layout, host));
-  return runner === 'background' && backgroundPid(layout) === undefined;
+  return runner === 'background' && readBackgroundPid(layout) === undefined;
 }
 
 /** The last lines of the log that are not routine. */
 async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Promise<string> {
   if (runner === 'other') return '';
-  const log = runner === 'systemd' ? await unitLog(layout, host) : await tail(layout.log);
+  const log = runner === 'systemd' ? await readUnitLog(layout, host) : await readTail(layout.log);
   const lines = log.split('\n').filter((line) => line.trim() !== '');
   const notable = lines.filter(
     (line) => !/\[(?:TRACE|DEBUG|INFO)\]|^ {4}\s*\w[\w ]*[:=]/.test(line) || /waiting/.test(line),
@@ -93,5 +93,5 @@ async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Prom
   return `\nFrom ${runner === 'systemd' ? `journalctl -u ${unitOf(layout)}` : layout.log}:\n${shown.join('')}`;
 }
 
-const tail = (file: string): Promise<string> =>
+const readTail = (file: string): Promise<string> =>
   text(createReadStream(file, { start: Math.max(0, statSync(file).size - LOG_TAIL_BYTES) }));

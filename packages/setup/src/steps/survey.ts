@@ -6,12 +6,12 @@ import { dirname } from 'node:path';
 import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
-import { backgroundPid, etcdSupervisors } from '../machine/background.js';
+import { readBackgroundPid, findEtcdSupervisors } from '../machine/background.js';
 import { isPresent, isWritable } from '../machine/files.js';
-import { untrustedDirectory } from '../machine/ownership.js';
+import { checkDirectoryTrust } from '../machine/ownership.js';
 import { listenError } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { hasUnit, isUnitActive, systemdProblems } from '../machine/systemd.js';
+import { hasUnit, isUnitActive, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import type { Settings } from '../plan/settings.js';
@@ -41,19 +41,19 @@ const ETCD_REMEDY =
 export async function surveyMachine({ layout, flags, earlier, wanted }: Subject, host: SetupHost): Promise<Survey> {
   const isRepeat = earlier !== undefined;
   const settings = earlier?.settings ?? wanted;
-  const running = isRepeat ? await runnerOf(earlier, host) : undefined;
+  const running = isRepeat ? await findRunner(earlier, host) : undefined;
   const wantsSystemd = flags.systemd === true || (isRepeat && hasUnit(layout));
-  const etcd = layout.role === 'server' && !settings.isSingle && !isRepeat ? await etcdOf(settings, host) : {};
+  const etcd = layout.role === 'server' && !settings.isSingle && !isRepeat ? await findEtcd(settings, host) : {};
   const programs = [etcd.program ?? settings.etcdProgram].filter(existsSync).map((path) => realpathSync(path));
   const problems = [
     ...(isRepeat
       ? changedFlags(flags, settings, layout.config)
-      : [...invalidSettings(settings), ...foreignFiles(layout)]),
+      : [...invalidSettings(settings), ...findForeignFiles(layout)]),
     ...unwritableDirectories(layout),
-    ...(running === undefined && !wantsSystemd ? untrustedDirectory(layout.dataDir, host) : []),
-    ...(running === undefined ? await portProblems(layout, settings) : []),
+    ...(running === undefined && !wantsSystemd ? checkDirectoryTrust(layout.dataDir, host) : []),
+    ...(running === undefined ? await checkPorts(layout, settings) : []),
     ...(etcd.problem === undefined ? [] : [etcd.problem]),
-    ...(wantsSystemd ? systemdProblems(layout, { isRepeat, programs }, host) : []),
+    ...(wantsSystemd ? checkSystemd(layout, { isRepeat, programs }, host) : []),
     ...(wantsSystemd && running === 'other'
       ? [{ cause: 'The agent is running outside of systemd.', remedy: 'Stop it first.' }]
       : []),
@@ -66,8 +66,8 @@ export async function surveyMachine({ layout, flags, earlier, wanted }: Subject,
   return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
 }
 
-async function runnerOf({ layout, settings }: Installation, host: SetupHost): Promise<Runner | undefined> {
-  if (backgroundPid(layout) !== undefined) return 'background';
+async function findRunner({ layout, settings }: Installation, host: SetupHost): Promise<Runner | undefined> {
+  if (readBackgroundPid(layout) !== undefined) return 'background';
   if (await isUnitActive(layout, host)) return 'systemd';
   const api = { host: localAddress(settings), port: settings.httpPort };
   const reply = await callAgent(api, '/v1/agent/health').catch(() => undefined);
@@ -75,7 +75,7 @@ async function runnerOf({ layout, settings }: Installation, host: SetupHost): Pr
   return reply?.certificate?.checkPrivateKey(createPrivateKey(readFileSync(layout.key))) ? 'other' : undefined;
 }
 
-async function etcdOf({ isFirst }: Settings, host: SetupHost): Promise<{ program?: string; problem?: Problem }> {
+async function findEtcd({ isFirst }: Settings, host: SetupHost): Promise<{ program?: string; problem?: Problem }> {
   try {
     const program = await host.findEtcd?.(host.environment['PATH'] ?? '');
     return program === undefined ? {} : { program };
@@ -85,7 +85,7 @@ async function etcdOf({ isFirst }: Settings, host: SetupHost): Promise<{ program
   }
 }
 
-function foreignFiles({ config, keysDir, dataDir }: Layout): readonly Problem[] {
+function findForeignFiles({ config, keysDir, dataDir }: Layout): readonly Problem[] {
   // A volume that is mounted for the data has this directory.
   const hasData =
     existsSync(dataDir) && isWritable(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
@@ -103,10 +103,10 @@ const unwritableDirectories = ({ configDir, dataDir }: Layout): readonly Problem
       remedy: 'Use sudo, or choose another directory with -dir.',
     }));
 
-async function portProblems(layout: Layout, settings: Settings): Promise<readonly Problem[]> {
+async function checkPorts(layout: Layout, settings: Settings): Promise<readonly Problem[]> {
   const { bind: host, httpPort, rpcPort, serfPort, etcdPort, isSingle } = settings;
   // An etcd member keeps its port for a while after its agent has stopped.
-  const needsEtcdPort = !isSingle && etcdSupervisors(layout).length === 0;
+  const needsEtcdPort = !isSingle && findEtcdSupervisors(layout).length === 0;
   const ofServer = { rpc: rpcPort, serf: serfPort, ...(needsEtcdPort && { etcd: etcdPort }) };
   const ports = Object.entries({ http: httpPort, ...(layout.role === 'server' && ofServer) });
   const problems: Problem[] = [];

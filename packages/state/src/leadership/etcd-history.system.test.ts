@@ -54,7 +54,7 @@ suite('three servers whose connections to etcd fail and recover', () => {
         const key = pick(KEYS);
         const read = await history.read(key, async () => {
           if (!server.leadership.isLeader) throw new Error('not the leader');
-          return server.textOf(key);
+          return server.noteText(key);
         });
         if (read !== undefined) lastSeen.set(key, read);
       }
@@ -112,6 +112,6 @@ suite('three servers whose connections to etcd fail and recover', () => {
     expect(violations).toEqual([]);
     // All servers end with the same notes.
     await Promise.all(servers.map((server) => server.store.catchUp()));
-    for (const key of KEYS) expect(new Set(servers.map((server) => server.textOf(key))).size).toBe(1);
+    for (const key of KEYS) expect(new Set(servers.map((server) => server.noteText(key))).size).toBe(1);
   });
 });

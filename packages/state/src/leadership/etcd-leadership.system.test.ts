@@ -194,12 +194,12 @@ suite('leadership of a region whose state is in etcd', () => {
       return (ages.at(-1) ?? 0) > 2_000;
     });
     await leader.note('n', 'unseen');
-    expect(follower.textOf('n')).toBe('');
+    expect(follower.noteText('n')).toBe('');
     const grows = ages.slice(1).filter((age, i) => age < (ages[i] ?? 0)).length;
     // At most one response of etcd was in flight when the network failed.
     expect(grows).toBeLessThanOrEqual(1);
     proxy.setFault('none');
-    await until(() => follower.textOf('n') === 'unseen');
+    await until(() => follower.noteText('n') === 'unseen');
     await until(() => follower.store.ageMs < 1_500);
     await Promise.all([leader.stop(), follower.stop()]);
     await proxy.stop();
@@ -220,7 +220,7 @@ suite('leadership of a region whose state is in etcd', () => {
     await until(() => follower.leadership.leader() !== undefined);
     proxies[0]?.setFault('held');
     await leader.note('n', 'told');
-    await until(() => follower.textOf('n') === 'told');
+    await until(() => follower.noteText('n') === 'told');
     await Promise.all([leader.stop(), follower.stop()]);
     await Promise.all(proxies.map((proxy) => proxy.stop()));
   });

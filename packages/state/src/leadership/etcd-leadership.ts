@@ -171,14 +171,14 @@ export class EtcdLeadership implements Leadership, Startable {
       this.#isTransferring = false;
       this.#pause.wake();
     }
-    const leader = await this.#nextLeader();
+    const leader = await this.#waitForNextLeader();
     if (leader?.id === next.id) return;
     const instead = leader === undefined ? 'there is no leader yet' : `server ${leader.id} is the leader`;
     throw transferFailed(`server ${next.id} did not take over; ${instead}`);
   }
 
   /** Called when a write shows that this server is no longer the leader. */
-  deposed(): void {
+  handleDeposed(): void {
     this.#lose('another server is the leader');
     // The cached leader is stale.
     this.#cluster.stop();
@@ -191,7 +191,7 @@ export class EtcdLeadership implements Leadership, Startable {
     while (!signal.aborted) {
       let waitMs = RETRY.baseMs;
       try {
-        await this.#live();
+        await this.#runSession();
       } catch (error) {
         if (signal.aborted) return;
         waitMs = this.#backoff.next();
@@ -203,7 +203,7 @@ export class EtcdLeadership implements Leadership, Startable {
   }
 
   /** Obtains a lease, registers this server, and keeps campaigning until something fails. */
-  async #live(): Promise<void> {
+  async #runSession(): Promise<void> {
     const { clock, isStateRead } = this.#deps;
     if (!this.#lease.isValid) await this.#lease.obtain();
     await this.#register();
@@ -328,7 +328,7 @@ export class EtcdLeadership implements Leadership, Startable {
   }
 
   /** Resolves as soon as there is a leader, or with `undefined` on timeout. */
-  #nextLeader(): Promise<Leader | undefined> {
+  #waitForNextLeader(): Promise<Leader | undefined> {
     return new Promise((resolve) => {
       const finish = (): void => {
         timer.cancel();

@@ -56,7 +56,7 @@ export class LeadershipTransfer {
 
   /** Creates the lease for {@link LeadershipTransfer.transferTo}, which limits how long the others wait. */
   async grant(): Promise<bigint> {
-    return (await this.#deps.client.leaseGrant(WAIT_SECONDS)).id;
+    return (await this.#deps.client.grantLease(WAIT_SECONDS)).id;
   }
 
   /**

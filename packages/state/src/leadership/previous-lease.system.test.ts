@@ -22,7 +22,7 @@ suite('the lease of a server', () => {
     await lease.obtain();
     expect((await client.range({ key: 'leader' })).kvs).toEqual([]);
     // The end of a lease that etcd no longer has changes nothing.
-    await client.leaseRevoke(lease.current?.id ?? 0n);
+    await client.revokeLease(lease.current?.id ?? 0n);
     await lease.obtain();
     expect(lease.isValid).toBe(true);
     await lease.giveUp();

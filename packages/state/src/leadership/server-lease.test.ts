@@ -13,10 +13,10 @@ beforeEach(async () => {
   clock = new SimClock();
   calls = [];
   renewed = new Promise(() => undefined);
-  const client: Pick<EtcdClient, 'leaseGrant' | 'leaseKeepAlive' | 'leaseRevoke'> = {
-    leaseGrant: async (ttl) => ({ id: 7n, ttl }),
-    leaseKeepAlive: () => renewed,
-    leaseRevoke: async (id) => void calls.push(`revoke ${id}`),
+  const client: Pick<EtcdClient, 'grantLease' | 'keepLeaseAlive' | 'revokeLease'> = {
+    grantLease: async (ttl) => ({ id: 7n, ttl }),
+    keepLeaseAlive: () => renewed,
+    revokeLease: async (id) => void calls.push(`revoke ${id}`),
   };
   lease = new ServerLease(10, { client: client as EtcdClient, clock, onEnd: () => void calls.push('end') });
   await lease.obtain();

@@ -52,7 +52,7 @@ export class ServerLease {
     // Otherwise nobody could lead until it expires, and etcd extends leases by seconds after an election of its own.
     await this.#revoke();
     const askedAt = clock.monotonic();
-    const { id, ttl } = await client.leaseGrant(this.#seconds);
+    const { id, ttl } = await client.grantLease(this.#seconds);
     const ttlMs = ttl * 1_000;
     this.#current = { id, ttlMs, validUntilMs: askedAt + ttlMs * (1 - SAFETY) };
     this.#armExpiry();
@@ -66,7 +66,7 @@ export class ServerLease {
     const ended = new Promise<never>((_, reject) => {
       this.#abandon = () => reject(new Error('the lease was released'));
     });
-    const { ttl } = await Promise.race([client.leaseKeepAlive(lease.id, { timeoutMs }), ended]);
+    const { ttl } = await Promise.race([client.keepLeaseAlive(lease.id, { timeoutMs }), ended]);
     if (ttl === 0) {
       this.end();
       throw new Error('the lease has expired');
@@ -94,7 +94,7 @@ export class ServerLease {
   async #revoke(): Promise<void> {
     if (this.#former === undefined) return;
     try {
-      await this.#deps.client.leaseRevoke(this.#former.id, { timeoutMs: 1_000 });
+      await this.#deps.client.revokeLease(this.#former.id, { timeoutMs: 1_000 });
     } catch (error) {
       // A rejection means that it has already expired.
       if (!isSteppeError(error, 'STATE_STORAGE_FAILED')) throw error;

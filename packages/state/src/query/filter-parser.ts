@@ -46,7 +46,7 @@ class Parser {
   }
 
   parse(): FilterNode {
-    const node = this.#or();
+    const node = this.#parseOr();
     if (this.#next.kind !== 'end') throw this.#error('expected the end of the expression');
     return node;
   }
@@ -55,23 +55,23 @@ class Parser {
     return this.#tokens[this.#at] as FilterToken;
   }
 
-  #or(): FilterNode {
-    let left = this.#and();
-    while (this.#takeWord('or')) left = { kind: 'or', left, right: this.#and() };
+  #parseOr(): FilterNode {
+    let left = this.#parseAnd();
+    while (this.#takeWord('or')) left = { kind: 'or', left, right: this.#parseAnd() };
     return left;
   }
 
-  #and(): FilterNode {
-    let left = this.#not();
-    while (this.#takeWord('and')) left = { kind: 'and', left, right: this.#not() };
+  #parseAnd(): FilterNode {
+    let left = this.#parseNot();
+    while (this.#takeWord('and')) left = { kind: 'and', left, right: this.#parseNot() };
     return left;
   }
 
-  #not(): FilterNode {
+  #parseNot(): FilterNode {
     // `not` is a field's name if an operator follows it.
-    if (!this.#isNegation()) return this.#group();
+    if (!this.#isNegation()) return this.#parseGroup();
     this.#at += 1;
-    return this.#deeper(() => ({ kind: 'not', node: this.#not() }));
+    return this.#parseDeeper(() => ({ kind: 'not', node: this.#parseNot() }));
   }
 
   #isNegation(): boolean {
@@ -80,21 +80,21 @@ class Parser {
     return after?.kind !== 'symbol' || after.text === '(';
   }
 
-  #group(): FilterNode {
-    if (!this.#takeSymbol('(')) return this.#match();
-    const node = this.#deeper(() => this.#or());
+  #parseGroup(): FilterNode {
+    if (!this.#takeSymbol('(')) return this.#parseMatch();
+    const node = this.#parseDeeper(() => this.#parseOr());
     if (!this.#takeSymbol(')')) throw this.#error('expected a closing parenthesis');
     return node;
   }
 
-  #match(): FilterNode {
-    const quantifier = this.#quantifier();
-    if (quantifier !== undefined) return this.#items(quantifier);
-    const first = this.#operand();
-    const { kind, isNegated } = this.#operator();
+  #parseMatch(): FilterNode {
+    const quantifier = this.#parseQuantifier();
+    if (quantifier !== undefined) return this.#parseItems(quantifier);
+    const first = this.#parseOperand();
+    const { kind, isNegated } = this.#parseOperator();
     const negate = (node: FilterNode): FilterNode => (isNegated ? { kind: 'not', node } : node);
     if (kind === 'empty' || kind === 'nil') return negate({ kind, selector: this.#selectorOf(first) });
-    const second = this.#operand();
+    const second = this.#parseOperand();
     // `x in Field` and `Field contains x` are equivalent.
     if (kind === 'in') return negate({ kind, selector: this.#selectorOf(second), value: first.value });
     const selector = this.#selectorOf(first);
@@ -102,7 +102,7 @@ class Parser {
   }
 
   /** `any` and `all` are names of fields if an operator follows them. */
-  #quantifier(): 'any' | 'all' | undefined {
+  #parseQuantifier(): 'any' | 'all' | undefined {
     const kind = (['any', 'all'] as const).find((word) => isWord(this.#next, word));
     const after = this.#tokens[this.#at + 1];
     const isField = after?.kind === 'text' || (after?.kind === 'word' && !OPERATOR_WORDS.has(after.text));
@@ -110,27 +110,27 @@ class Parser {
   }
 
   /** `any List as item { … }`, `all Map as key, value { … }` */
-  #items(kind: 'any' | 'all'): FilterNode {
+  #parseItems(kind: 'any' | 'all'): FilterNode {
     this.#at += 1;
-    const selector = this.#selectorOf(this.#operand());
+    const selector = this.#selectorOf(this.#parseOperand());
     if (!this.#takeWord('as')) throw this.#error(`expected \`as\` after the field of \`${kind}\``);
-    const first = this.#name();
-    const names = this.#takeSymbol(',') ? ([first, this.#name()] as const) : ([first] as const);
+    const first = this.#parseName();
+    const names = this.#takeSymbol(',') ? ([first, this.#parseName()] as const) : ([first] as const);
     if (names[0] === names[1] && first !== '_') throw this.#error('key and value have the same name');
     if (!this.#takeSymbol('{')) throw this.#error('expected an opening brace');
-    const body = this.#deeper(() => this.#or());
+    const body = this.#parseDeeper(() => this.#parseOr());
     if (!this.#takeSymbol('}')) throw this.#error('expected a closing brace');
     return { kind, selector, names, body };
   }
 
-  #name(): string {
+  #parseName(): string {
     const { kind, text } = this.#next;
     if (kind !== 'word') throw this.#error('expected a variable name');
     this.#at += 1;
     return text;
   }
 
-  #operator(): {
+  #parseOperator(): {
     readonly kind: 'equal' | 'in' | 'contains' | 'matches' | 'empty' | 'nil';
     readonly isNegated: boolean;
   } {
@@ -147,7 +147,7 @@ class Parser {
   }
 
   /** A selector, a value, or a string that may be either, depending on the operator. */
-  #operand(): { readonly value: FilterValue; readonly selector: Selector | undefined; readonly position: number } {
+  #parseOperand(): { readonly value: FilterValue; readonly selector: Selector | undefined; readonly position: number } {
     const token = this.#next;
     const { position, text, kind } = token;
     if (kind === 'end' || kind === 'symbol') throw this.#error('expected a field or a value');
@@ -187,7 +187,7 @@ class Parser {
     return selector;
   }
 
-  #deeper(read: () => FilterNode): FilterNode {
+  #parseDeeper(read: () => FilterNode): FilterNode {
     if ((this.#depth += 1) > MAX_DEPTH) throw this.#error(`nested more than ${MAX_DEPTH} levels deep`);
     const node = read();
     this.#depth -= 1;

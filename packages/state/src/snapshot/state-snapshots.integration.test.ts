@@ -64,7 +64,7 @@ interface Files {
 }
 
 /** The files of a snapshot. */
-async function filesOf(content: Buffer): Promise<Files> {
+async function readFiles(content: Buffer): Promise<Files> {
   const files = await unpackTar(gunzipSync(content));
   const [meta, state, sums] = files.map(({ data }) => Buffer.from(data ?? []));
   expect(files.map(({ header }) => header.name)).toEqual(['meta.json', 'state.bin', 'SHA256SUMS']);
@@ -73,7 +73,7 @@ async function filesOf(content: Buffer): Promise<Files> {
 
 /** Packs a snapshot again with changed files. */
 const altered = (change: (files: Files) => Partial<Files>) => async (content: Buffer) => {
-  const before = await filesOf(content);
+  const before = await readFiles(content);
   const { meta, state, sums } = { ...before, ...change(before) };
   const entries = Object.entries({ 'meta.json': meta, 'state.bin': state, SHA256SUMS: sums });
   return gzipSync(await packTar(entries.map(([name, body]) => ({ header: { name, size: body.length }, body }))));
@@ -82,7 +82,7 @@ const altered = (change: (files: Files) => Partial<Files>) => async (content: Bu
 const replaced = (file: Buffer, text: string, by: string): Buffer =>
   Buffer.from(file.toString('latin1').replace(text, by), 'latin1');
 
-const folder = createTempDirectory();
+const directory = createTempDirectory();
 const cluster = new EtcdCluster({ network: '127.91.3' });
 beforeAll(() => (HAS_ETCD ? cluster.start() : undefined));
 afterAll(async () => {
@@ -91,7 +91,7 @@ afterAll(async () => {
 
 const engines = [
   ['memory', async () => ({ engine: new MemoryEngine(), stop: async () => undefined })],
-  ['lmdb', async () => ({ engine: new LmdbEngine({ folder }, runtime), stop: async () => undefined })],
+  ['lmdb', async () => ({ engine: new LmdbEngine({ folder: directory }, runtime), stop: async () => undefined })],
   ...(HAS_ETCD
     ? [
         [
@@ -179,7 +179,7 @@ describe('a snapshot', () => {
     };
     const source = await storeOn(new MemoryEngine());
     await filled(source);
-    const place = join(folder, 'picky');
+    const place = join(directory, 'picky');
     const store = await storeOn(new LmdbEngine({ folder: place }, runtime), [picky]);
     await store.transact((tx) => tx.put(picky, { id: 'before', text: '' }));
     const rows = store.snapshot().rows(picky);
@@ -200,7 +200,7 @@ describe('a snapshot', () => {
     const out = new PassThrough();
     const [content, summary] = await Promise.all([buffer(out), saveState(store, out, { made })]);
     expect(await inspectState(streamOf(content))).toEqual(summary);
-    const { state } = await filesOf(content);
+    const { state } = await readFiles(content);
     expect(summary).toEqual({
       version: 2,
       id: '7-31-1234567890123',
@@ -220,7 +220,7 @@ describe('a snapshot', () => {
   test('is an archive with the files that the tools of Nomad read', async () => {
     const store = await storeOn(new MemoryEngine());
     await filled(store);
-    const { meta, state, sums } = await filesOf(await saved(store));
+    const { meta, state, sums } = await readFiles(await saved(store));
     expect(JSON.parse(meta.toString())).toMatchObject({ Version: 1, Index: 31, Size: state.length });
     const sumOf = (file: Buffer): string => createHash('sha256').update(file).digest('hex');
     expect(sums.toString()).toBe(`${sumOf(meta)}  meta.json\n${sumOf(state)}  state.bin\n`);

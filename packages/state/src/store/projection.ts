@@ -87,7 +87,7 @@ export class Projection implements EngineSink {
   /** @throws STATE_ROW_INVALID without changing anything */
   commit(commit: Commit): void {
     const { index, mutations } = commit;
-    const after = this.#drafted(commit) ?? this.#changed(commit);
+    const after = this.#takeDraft(commit) ?? this.#changed(commit);
     const changed = new Set<string>();
     const tables = new Map(this.#tables);
     for (const { table, key } of mutations) {
@@ -101,7 +101,7 @@ export class Projection implements EngineSink {
   }
 
   /** The tables of the announced draft, if the commit is that draft and still builds on the newest state. */
-  #drafted({ index, mutations }: Commit): ReadonlyMap<string, TableData> | undefined {
+  #takeDraft({ index, mutations }: Commit): ReadonlyMap<string, TableData> | undefined {
     const expected = this.#expected;
     this.#expected = undefined;
     const isSame = expected?.mutations === mutations && expected.index === index && expected.base === this.#tables;

@@ -206,7 +206,7 @@ export class EngineStateStore implements StateStore, Startable {
   async stop(): Promise<void> {
     this.#isOpen = false;
     // Transactions requested earlier are written or rejected before the engine closes.
-    await this.#exclusive.drained();
+    await this.#exclusive.waitUntilDrained();
     await this.#deps.engine.close();
   }
 

@@ -21,7 +21,7 @@ export class TableWaiters<Waiter> {
   }
 
   add(target: WatchTarget, waiter: Waiter): void {
-    const selections = this.#selectionsOf(target);
+    const selections = this.#ensureSelections(target);
     const name = nameOf(target);
     let groups = selections.get(name);
     if (groups === undefined) selections.set(name, (groups = new Map()));
@@ -32,7 +32,7 @@ export class TableWaiters<Waiter> {
   }
 
   remove(target: WatchTarget, waiter: Waiter): void {
-    const selections = this.#selectionsOf(target);
+    const selections = this.#ensureSelections(target);
     const name = nameOf(target);
     const groups = selections.get(name);
     const waiters = groups?.get(target.matters);
@@ -69,7 +69,7 @@ export class TableWaiters<Waiter> {
       collectValues(selections, now.table.indexes[name] as TableIndex<RowIndexes>);
   }
 
-  #selectionsOf({ key, where, prefix, namespace }: WatchTarget): Selections<Waiter> {
+  #ensureSelections({ key, where, prefix, namespace }: WatchTarget): Selections<Waiter> {
     if (key !== undefined) return this.#ofKeys;
     if (where === undefined)
       return prefix === undefined && namespace !== undefined ? this.#ofNamespaces : this.#ofPrefixes;

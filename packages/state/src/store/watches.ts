@@ -34,7 +34,7 @@ export class Watches {
     return new Promise((resolve) => {
       const finish = (hasChanged: boolean): void => {
         if (!this.#all.delete(waiter)) return;
-        for (const target of targets) this.#waitersOf(target).remove(target, waiter);
+        for (const target of targets) this.#ensureWaiters(target).remove(target, waiter);
         timer.cancel();
         signal?.removeEventListener('abort', giveUp);
         resolve(hasChanged);
@@ -43,7 +43,7 @@ export class Watches {
       const waiter: Waiter = { index, finish };
       const timer = this.#clock.setTimer(timeoutMs, giveUp);
       this.#all.add(waiter);
-      for (const target of targets) this.#waitersOf(target).add(target, waiter);
+      for (const target of targets) this.#ensureWaiters(target).add(target, waiter);
       signal?.addEventListener('abort', giveUp, { once: true });
     });
   }
@@ -65,7 +65,7 @@ export class Watches {
     for (const waiter of this.#all) waiter.finish(true);
   }
 
-  #waitersOf({ table }: WatchTarget): TableWaiters<Waiter> {
+  #ensureWaiters({ table }: WatchTarget): TableWaiters<Waiter> {
     let waiters = this.#ofTables.get(table.name);
     if (waiters === undefined) this.#ofTables.set(table.name, (waiters = new TableWaiters()));
     return waiters;

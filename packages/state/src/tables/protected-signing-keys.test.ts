@@ -38,7 +38,7 @@ async function withKey(table: Table): Promise<EngineStateStore> {
   return store;
 }
 
-async function snapshotOf(store: EngineStateStore): Promise<Buffer> {
+async function takeSnapshot(store: EngineStateStore): Promise<Buffer> {
   const out = new PassThrough();
   const [snapshot] = await Promise.all([buffer(out), saveState(store, out)]);
   return snapshot;
@@ -50,7 +50,7 @@ test('private keys are stored encrypted, and only readable with the same secret'
   const store = await withKey(protectedSigningKeys(SECRET));
   expect(keyIn(store)).toBe(PRIVATE_KEY);
   expect(JSON.stringify(store.commitsAfter(1))).toMatch(/k1.*encrypted:/);
-  const snapshot = await snapshotOf(store);
+  const snapshot = await takeSnapshot(store);
   expect(gunzipSync(snapshot).toString('latin1')).not.toContain('PRIVATE KEY');
   const restored = await storeWith(protectedSigningKeys(new Secret(SECRET.reveal())));
   await restoreState(restored, Readable.from([snapshot]));
@@ -65,7 +65,7 @@ test('private keys are stored encrypted, and only readable with the same secret'
 });
 
 test('keys from before the secret was set stay readable', async () => {
-  const snapshot = await snapshotOf(await withKey(SIGNING_KEYS));
+  const snapshot = await takeSnapshot(await withKey(SIGNING_KEYS));
   const store = await storeWith(protectedSigningKeys(SECRET));
   await restoreState(store, Readable.from([snapshot]));
   expect(keyIn(store)).toBe(PRIVATE_KEY);

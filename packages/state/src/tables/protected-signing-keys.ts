@@ -17,10 +17,10 @@ const TAG_BYTES = 16;
  */
 export const protectedSigningKeys = (secret: Secret): Table<SigningKey> => ({
   ...SIGNING_KEYS,
-  codec: signingKeyCodec(protectionBy(secret)),
+  codec: signingKeyCodec(deriveProtection(secret)),
 });
 
-function protectionBy(secret: Secret): KeyProtection {
+function deriveProtection(secret: Secret): KeyProtection {
   const derived = Buffer.from(hkdfSync('sha256', secret.reveal(), '', 'steppe root keys', 2 * KEY_BYTES));
   const [key, nonceKey] = [derived.subarray(0, KEY_BYTES), derived.subarray(KEY_BYTES)];
   return {

@@ -55,7 +55,7 @@ export class NoteServer {
   }
 
   /** Text of a note on this server; empty if there is none. */
-  textOf(id: string): string {
+  noteText(id: string): string {
     return this.store.snapshot().get(NOTES, id)?.text ?? '';
   }
 }

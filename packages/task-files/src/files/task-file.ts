@@ -43,7 +43,7 @@ function openParent(place: TaskPath, options?: Parameters<typeof openBelow>[2]):
   const { root } = place;
   return openBelow(
     dirname(root),
-    [...(root === '/' ? [] : [basename(root)]), ...splitTaskPath(place).folders],
+    [...(root === '/' ? [] : [basename(root)]), ...splitTaskPath(place).directories],
     options,
   );
 }

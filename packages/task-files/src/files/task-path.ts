@@ -52,10 +52,12 @@ function isWithin(directory: string, path: string): boolean {
 }
 
 /** Splits a path into its parent directory and its base name. */
-export const splitTaskPath = ({ path }: TaskPath): { readonly folders: readonly string[]; readonly name: string } => {
+export const splitTaskPath = ({
+  path,
+}: TaskPath): { readonly directories: readonly string[]; readonly name: string } => {
   const directory = dirname(path);
   return {
-    folders: directory === '.' ? [] : directory.split(sep),
+    directories: directory === '.' ? [] : directory.split(sep),
     name: path.slice(directory === '.' ? 0 : directory.length + 1),
   };
 };

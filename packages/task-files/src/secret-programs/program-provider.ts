@@ -21,7 +21,7 @@ const inherited = (): Readonly<Record<string, string>> =>
   Object.fromEntries(INHERITED.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])));
 
 /** Asks a program for its fingerprint. Rejects if it is not a secret provider. */
-export async function programProvider(file: string, signal: AbortSignal): Promise<Required<SecretProvider>> {
+export async function loadProgramProvider(file: string, signal: AbortSignal): Promise<Required<SecretProvider>> {
   const env = { ...inherited(), CPI_OPERATION: 'fingerprint' };
   const { reply, failure } = await runProgram(file, ['fingerprint'], { env, signal });
   if (failure !== undefined) throw new Error(failure);

@@ -41,7 +41,7 @@ export async function runProgram(
   };
   signal.addEventListener('abort', end, { once: true });
   try {
-    const [failure, output] = await Promise.all([ended, outputOf(child.stdout ?? [])]);
+    const [failure, output] = await Promise.all([ended, readOutput(child.stdout ?? [])]);
     return { failure, reply: tryDecodeJson(JSON_OBJECT, output) };
   } catch (error) {
     signal.throwIfAborted();
@@ -52,7 +52,7 @@ export async function runProgram(
   }
 }
 
-async function outputOf(stream: AsyncIterable<Buffer> | readonly Buffer[]): Promise<string> {
+async function readOutput(stream: AsyncIterable<Buffer> | readonly Buffer[]): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of stream) {

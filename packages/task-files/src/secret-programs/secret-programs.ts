@@ -40,7 +40,7 @@ export class SecretPrograms implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const providers = await this.#current();
+    const providers = await this.#ensureProviders();
     for (const name of providers.keys()) this.#reported.add(name);
     return {
       attributes: Object.fromEntries([...providers].map(([name, { version = '' }]) => [attributeOf(name), version])),
@@ -70,7 +70,7 @@ export class SecretPrograms implements Fingerprinter {
     return provider;
   }
 
-  #current(): Promise<Providers> {
+  #ensureProviders(): Promise<Providers> {
     this.#providers ??= this.#scan();
     return this.#providers;
   }
@@ -109,9 +109,9 @@ export class SecretPrograms implements Fingerprinter {
     if (!stats.isFile() || (stats.mode & EXECUTABLE) === 0) throw new Error('it is not an executable file');
     if (((stats.mode | parent.mode) & WRITABLE_BY_ALL) !== 0)
       throw new Error('every user may change it or its directory');
-    const { programProvider } = await import('./program-provider.js');
+    const { loadProgramProvider } = await import('./program-provider.js');
     return raceDeadline({ clock: this.#deps.clock, timeoutMs: FINGERPRINT_MS }, (signal) =>
-      programProvider(file, signal),
+      loadProgramProvider(file, signal),
     );
   }
 }

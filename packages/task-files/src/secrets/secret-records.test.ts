@@ -14,8 +14,11 @@ beforeEach(() => {
 
 function records(): SecretRecords {
   const root = join(directory, 'alloc/web');
-  const folders = () => ({ root, local: root, secrets: join(root, 'secrets'), shared: root, logs: root });
-  return new SecretRecords({ folders, note: ({ displayMessage }) => void events.push(displayMessage) }, 'block');
+  const directories = () => ({ root, local: root, secrets: join(root, 'secrets'), shared: root, logs: root });
+  return new SecretRecords(
+    { folders: directories, note: ({ displayMessage }) => void events.push(displayMessage) },
+    'block',
+  );
 }
 
 const keyFile = (): string => join(directory, 'alloc/web/secrets/.block-leases.key');

@@ -35,7 +35,7 @@ export class ApiSocket {
   static async open(secrets: string, deps: ApiSocketDeps): Promise<ApiSocket> {
     // Through the open directory, the path is short enough for a socket, wherever the data of the agent is.
     const directory = openBelow(dirname(secrets), [basename(secrets)]);
-    const server = limitedServer(deps);
+    const server = createLimitedServer(deps);
     const socket = new ApiSocket(server, directory);
     try {
       // An agent that was killed has left its socket behind.
@@ -58,7 +58,7 @@ export class ApiSocket {
   }
 }
 
-function limitedServer({ api, takeConnection, takeRequest }: ApiSocketDeps): Server {
+function createLimitedServer({ api, takeConnection, takeRequest }: ApiSocketDeps): Server {
   // With pipelining, one connection can have many requests. Queued ones get no event when it closes.
   const requests = new WeakMap<Socket, Set<() => void>>();
   const server = createServer((request, response) => {

@@ -24,7 +24,7 @@ export class OutageEvents {
   }
 
   /** Emits one event for a node that has lost Vault or Consul. */
-  unconfigured(reason: string): void {
+  reportUnconfigured(reason: string): void {
     if (!this.#isUnconfiguredReported) this.#note(reason);
     this.#isUnconfiguredReported = true;
   }

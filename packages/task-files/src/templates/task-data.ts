@@ -142,7 +142,7 @@ export class TaskData<Reader> {
   }
 
   /** Resolves when a read has completed or failed since the last call, or when the signal of any caller aborts. */
-  async news(signal: AbortSignal): Promise<void> {
+  async waitForNews(signal: AbortSignal): Promise<void> {
     const news = this.#changed;
     // A promise that stayed pending would retain every caller that has given up.
     const unsubscribe = onAbort(signal, () => news.resolve());

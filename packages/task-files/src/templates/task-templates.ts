@@ -132,7 +132,7 @@ export class TaskTemplates implements TaskHook {
         this.#recordChange(readers);
       },
       onSuperseded: (file) => this.#superseded.add(file),
-      catchUp: (signal) => this.#inGeneration(signal, (either) => this.#catchUp(either)),
+      catchUp: (signal) => this.#runInGeneration(signal, (either) => this.#catchUp(either)),
       onFailure: (failure) =>
         this.#outages.failed(failure, { hasStarted: this.#hasStarted, keepsFailing: () => this.#data.keepsFailing }),
     });
@@ -162,14 +162,14 @@ export class TaskTemplates implements TaskHook {
       if (this.#files.length > 0) this.#data.retain(this.#watched());
       this.#dropFiles();
       // An update that is writing must not overwrite the new files.
-      await this.#updates.drained();
+      await this.#updates.waitUntilDrained();
       if (this.#isRestored) await tokenOf(this.#task, { clock: this.#deps.clock, signal });
       await this.#open();
       this.#hasLostConsul = false;
-      await this.#inGeneration(signal, (either) => this.#writeForStart(this.#files, either));
+      await this.#runInGeneration(signal, (either) => this.#writeForStart(this.#files, either));
       await rememberConsul(this.#allocation, this.#task.name, this.#deps.consul !== undefined);
     }
-    await this.#inGeneration(signal, (either) => this.#replaceStale(either));
+    await this.#runInGeneration(signal, (either) => this.#replaceStale(either));
     await this.#notices.drop();
     this.#secrets.keep('start');
     return envVariables(this.#files);
@@ -224,7 +224,7 @@ export class TaskTemplates implements TaskHook {
     this.#needsRecovery = false;
   }
 
-  #inGeneration(signal: AbortSignal, work: (either: AbortSignal) => Promise<void>): Promise<void> {
+  #runInGeneration(signal: AbortSignal, work: (either: AbortSignal) => Promise<void>): Promise<void> {
     return withSignals([signal, this.#generation.signal], work);
   }
 
@@ -272,10 +272,10 @@ export class TaskTemplates implements TaskHook {
     while (this.#isRendered && !signal.aborted) {
       const ready = this.#stale(this.#watched()).filter((file) => !this.#data.isStale(file));
       if (ready.length > 0) void this.#update(ready);
-      await this.#updates.drained();
+      await this.#updates.waitUntilDrained();
       if (this.#updates.isBusy) continue;
       if (this.#stale(this.#watched()).length === 0) return;
-      await this.#nextChange(MISSING_AFTER_MS, signal);
+      await this.#waitForNextChange(MISSING_AFTER_MS, signal);
     }
   }
 
@@ -348,15 +348,17 @@ export class TaskTemplates implements TaskHook {
         told = text;
         tellMs = clock.monotonic() + MISSING_AFTER_MS;
       }
-      await this.#nextChange(tellMs - clock.monotonic(), signal);
+      await this.#waitForNextChange(tellMs - clock.monotonic(), signal);
       // Templates from before a restart may still have data of their own.
       files = all.filter((file) => this.#dirty.has(file) && !this.#data.isLoading(file));
     }
   }
 
   /** Waits for new data, or until an event about missing data is due. */
-  async #nextChange(ms: number, signal: AbortSignal): Promise<void> {
-    await withDeadline({ clock: this.#deps.clock, timeoutMs: ms, signals: [signal] }, (over) => this.#data.news(over));
+  async #waitForNextChange(ms: number, signal: AbortSignal): Promise<void> {
+    await withDeadline({ clock: this.#deps.clock, timeoutMs: ms, signals: [signal] }, (over) =>
+      this.#data.waitForNews(over),
+    );
   }
 
   /** Renders a template with the available data. @returns the data that is missing */
@@ -378,7 +380,7 @@ export class TaskTemplates implements TaskHook {
     } catch (error) {
       const reason = errorMessage(error);
       if (!isUnconfigured(reason)) throw error;
-      this.#outages.unconfigured(`${file.name}: ${reason}`);
+      this.#outages.reportUnconfigured(`${file.name}: ${reason}`);
       return false;
     }
   }

@@ -54,7 +54,7 @@ export class TemplateFile {
     const taskDirectory = task.folders().root;
     // Files outside of the allocation stay the agent's.
     const owner = destination.root === '/' ? undefined : taskOwner(taskDirectory);
-    return new TemplateFile(block, destination, await sourceOf(block, deps), { owner, taskDirectory });
+    return new TemplateFile(block, destination, await readSource(block, deps), { owner, taskDirectory });
   }
 
   /** How errors name the template. */
@@ -79,7 +79,7 @@ export class TemplateFile {
   }
 }
 
-async function sourceOf(
+async function readSource(
   { data, source }: TemplateBlock,
   { sandbox, task }: TemplateFileDeps,
 ): Promise<string | Buffer> {

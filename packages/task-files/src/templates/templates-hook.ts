@@ -42,7 +42,7 @@ export class TemplatesHook implements AllocationHook {
   attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { group, job } = allocation.current();
     if (group.tasks.every(({ templates }) => templates.length === 0)) return undefined;
-    const share = this.#shares.forAllocation(allocation.id, job);
+    const share = this.#shares.createAllocationShare(allocation.id, job);
     return {
       forTask: (task) =>
         task.task().templates.length === 0

@@ -21,7 +21,7 @@ export interface VaultSourceDeps {
   readonly store: SecretStore;
   readonly allocationId: string;
   readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note'>;
-  readonly share: Pick<AllocationShare, 'vaultQuery' | 'chargeBytes'>;
+  readonly share: Pick<AllocationShare, 'queryVault' | 'chargeBytes'>;
 }
 
 interface Listener extends Pick<StoreListener, 'superseded' | 'isWatched' | 'catchUp'> {
@@ -50,7 +50,7 @@ export class VaultSource {
       allocationId,
       name: task.name,
       record: this.#records.of(requestKey(request)),
-      inTurn: (send, either) => share.vaultQuery(send, either),
+      inTurn: (send, either) => share.queryVault(send, either),
     });
     const name = requestName(request, { namespace: '', region: '' });
     const listener = {

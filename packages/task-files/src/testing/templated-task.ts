@@ -163,7 +163,7 @@ export class TemplatedTask {
       return renderTemplate(request);
     };
     return new TaskTemplates(allocation, this.#context(), {
-      share: new TemplateShares({ renderer: { render }, clock }).forAllocation('alloc', this.#job),
+      share: new TemplateShares({ renderer: { render }, clock }).createAllocationShare('alloc', this.#job),
       functions: this.#functions,
       settings: this.#settings,
       store: this.#store,

@@ -102,7 +102,7 @@ export class Evaluator {
         this.#write(node.text);
         return undefined;
       case 'action': {
-        const value = this.#pipeline(node.pipeline, dot);
+        const value = this.#evaluatePipeline(node.pipeline, dot);
         if (node.pipeline.variables.length === 0) {
           this.#write(value === undefined || value === null ? '<no value>' : printValue(value));
         }
@@ -111,12 +111,12 @@ export class Evaluator {
       case 'if':
       case 'with':
         return this.#scoped(() => {
-          const value = this.#pipeline(node.pipeline, dot);
+          const value = this.#evaluatePipeline(node.pipeline, dot);
           if (!isTrue(value)) return this.#walk(node.otherwise, dot);
           return this.#walk(node.body, node.kind === 'with' ? value : dot);
         });
       case 'range':
-        return this.#scoped(() => this.#range(node, dot));
+        return this.#scoped(() => this.#evaluateRange(node, dot));
       case 'template':
         this.#call(node, dot);
         return undefined;
@@ -125,11 +125,11 @@ export class Evaluator {
     }
   }
 
-  #range(node: RangeNode, dot: GoValue): Jump {
+  #evaluateRange(node: RangeNode, dot: GoValue): Jump {
     const { pipeline, body, otherwise } = node;
     const { variables, isAssignment } = pipeline;
     // The variables receive the elements instead of the whole list.
-    const over = this.#pipeline({ ...pipeline, variables: [] }, dot);
+    const over = this.#evaluatePipeline({ ...pipeline, variables: [] }, dot);
     let isEmpty = true;
     for (const [key, value] of this.#elements(over, variables.length)) {
       isEmpty = false;
@@ -168,8 +168,8 @@ export class Evaluator {
     this.#place = node;
     const body = this.#templates.get(node.name);
     if (body === undefined) throw new Error(`template ${goQuote(node.name)} not defined`);
-    const argument = node.pipeline === undefined ? undefined : this.#pipeline(node.pipeline, dot);
-    this.#inside(node.name, body, argument);
+    const argument = node.pipeline === undefined ? undefined : this.#evaluatePipeline(node.pipeline, dot);
+    this.#evaluateInside(node.name, body, argument);
   }
 
   /** The function `executeTemplate`, which returns what the named template writes. */
@@ -178,14 +178,14 @@ export class Evaluator {
     if (body === undefined) throw new Error(`template ${goQuote(name)} not defined`);
     const before = this.#written;
     this.#written = [];
-    this.#inside(name, body, dot);
+    this.#evaluateInside(name, body, dot);
     const text = this.#written.join('');
     this.#written = before;
     return text;
   }
 
   /** Renders a named template, which only sees its own variables. */
-  #inside(name: string, body: readonly TemplateNode[], dot: GoValue): void {
+  #evaluateInside(name: string, body: readonly TemplateNode[], dot: GoValue): void {
     const before = { name: this.#name, scope: this.#scope };
     this.#calls += 1;
     if (this.#calls > MAX_CALLS) throw new Error(`exceeded maximum template depth (${MAX_CALLS})`);
@@ -197,12 +197,12 @@ export class Evaluator {
     this.#scope = before.scope;
   }
 
-  #pipeline(pipeline: Pipeline, dot: GoValue): GoValue {
+  #evaluatePipeline(pipeline: Pipeline, dot: GoValue): GoValue {
     this.#place = pipeline;
     let piped: Piped;
     for (const command of pipeline.commands) {
       // A nil interface and a missing value are the same to the next command.
-      piped = { value: this.#command(command, dot, piped) ?? undefined };
+      piped = { value: this.#evaluateCommand(command, dot, piped) ?? undefined };
     }
     for (const name of pipeline.variables) {
       if (pipeline.isAssignment) this.#scope.assign(name, piped?.value);
@@ -211,19 +211,19 @@ export class Evaluator {
     return piped?.value;
   }
 
-  #command(command: Command, dot: GoValue, piped: Piped): GoValue {
+  #evaluateCommand(command: Command, dot: GoValue, piped: Piped): GoValue {
     this.#step();
     const { operands } = command;
     const [first] = operands;
     switch (first.kind) {
       case 'field':
       case 'chain':
-        return this.#member(first, dot, { operands, piped });
+        return this.#evaluateMember(first, dot, { operands, piped });
       case 'variable':
-        if (first.names.length > 0) return this.#member(first, dot, { operands, piped });
+        if (first.names.length > 0) return this.#evaluateMember(first, dot, { operands, piped });
         break;
       case 'function':
-        return this.#function(first, dot, { operands, piped, place: command });
+        return this.#evaluateFunction(first, dot, { operands, piped, place: command });
       default:
     }
     if (first.kind !== 'pipeline') this.#place = first;
@@ -231,14 +231,14 @@ export class Evaluator {
       throw new Error(`can't give argument to non-function ${describeNode(first)}`);
     }
     if (first.kind === 'variable') return this.#scope.get(first.name);
-    if (first.kind === 'pipeline') return this.#pipeline(first, dot);
+    if (first.kind === 'pipeline') return this.#evaluatePipeline(first, dot);
     if (first.kind === 'dot') return dot;
     if (first.kind === 'nil') throw new Error('nil is not a command');
     return constantValue(first);
   }
 
   /** Evaluates `.a.b`, `$x.a` or `(…).a`, whose last part may be a method with arguments. */
-  #member(
+  #evaluateMember(
     node: Extract<Operand, { readonly names: readonly string[] }>,
     dot: GoValue,
     call: { readonly operands: readonly Operand[]; readonly piped: Piped },
@@ -246,11 +246,11 @@ export class Evaluator {
     this.#place = node;
     let value: GoValue = dot;
     if (node.kind === 'variable') value = this.#scope.get(node.name);
-    if (node.kind === 'chain') value = this.#argument(node.of, dot, undefined);
+    if (node.kind === 'chain') value = this.#evaluateArgument(node.of, dot, undefined);
     const { names } = node;
     for (const [n, name] of names.entries()) {
       const isLast = n === names.length - 1;
-      value = this.#field(
+      value = this.#evaluateField(
         value,
         name,
         dot,
@@ -260,7 +260,7 @@ export class Evaluator {
     return value;
   }
 
-  #field(
+  #evaluateField(
     value: GoValue,
     name: string,
     dot: GoValue,
@@ -290,7 +290,7 @@ export class Evaluator {
     throw new Error(`can't evaluate field ${name} in type ${typeName(value)}`);
   }
 
-  #function(
+  #evaluateFunction(
     node: Extract<Operand, { readonly kind: 'function' }>,
     dot: GoValue,
     call: { readonly operands: readonly Operand[]; readonly piped: Piped; readonly place: Place },
@@ -317,7 +317,7 @@ export class Evaluator {
     }
     const typeAt = (n: number): ParameterType => parameters[n] ?? rest ?? 'interface {}';
     if (name === 'and' || name === 'or') return this.#decide(name, given, dot, piped);
-    const values = given.map((operand, n) => this.#argument(operand, dot, typeAt(n)));
+    const values = given.map((operand, n) => this.#evaluateArgument(operand, dot, typeAt(n)));
     if (piped !== undefined) values.push(checkedArgument(piped.value, typeAt(values.length)));
     // Large arguments cost extra steps. They are charged before the call, so that the limit can prevent it.
     const size = values.reduce<number>((sum, value) => sum + sizeOf(value), 0);
@@ -338,14 +338,14 @@ export class Evaluator {
   #decide(name: 'and' | 'or', given: readonly Operand[], dot: GoValue, piped: Piped): GoValue {
     let value: GoValue;
     for (const operand of given) {
-      value = this.#argument(operand, dot, 'interface {}');
+      value = this.#evaluateArgument(operand, dot, 'interface {}');
       if (isTrue(value) === (name === 'or')) return value;
     }
     return piped === undefined ? value : piped.value;
   }
 
   /** @param type - of the parameter; `undefined` for a value whose fields are read */
-  #argument(operand: Operand, dot: GoValue, type: ParameterType | undefined): GoValue {
+  #evaluateArgument(operand: Operand, dot: GoValue, type: ParameterType | undefined): GoValue {
     this.#place = operand;
     const check = (value: GoValue): GoValue => (type === undefined ? value : checkedArgument(value, type));
     const alone = { operands: [], piped: undefined };
@@ -357,13 +357,15 @@ export class Evaluator {
         return null;
       case 'field':
       case 'chain':
-        return check(this.#member(operand, dot, alone));
+        return check(this.#evaluateMember(operand, dot, alone));
       case 'variable':
-        return check(operand.names.length > 0 ? this.#member(operand, dot, alone) : this.#scope.get(operand.name));
+        return check(
+          operand.names.length > 0 ? this.#evaluateMember(operand, dot, alone) : this.#scope.get(operand.name),
+        );
       case 'function':
-        return check(this.#function(operand, dot, { ...alone, place: operand }));
+        return check(this.#evaluateFunction(operand, dot, { ...alone, place: operand }));
       case 'pipeline':
-        return check(this.#pipeline(operand, dot));
+        return check(this.#evaluatePipeline(operand, dot));
       default:
         return type === undefined ? constantValue(operand) : constantArgument(operand, type);
     }

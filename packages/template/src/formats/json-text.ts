@@ -30,10 +30,10 @@ class JsonWriter {
   /** @param line - starts a line at the level of the value */
   write(value: GoValue, line: string): void {
     if (value instanceof GoList) {
-      this.#all('[]', line, value.items, (item, inner) => this.write(item, inner));
+      this.#writeAll('[]', line, value.items, (item, inner) => this.write(item, inner));
     } else if (value instanceof GoMap) {
       if (value.keyType === 'interface {}') throw unsupported(value);
-      this.#members(
+      this.#writeMembers(
         Array.from(value.entries, ([key, item]) => [`${key}`, item] as const).toSorted(([a], [b]) =>
           compareBytes(a, b),
         ),
@@ -46,19 +46,19 @@ class JsonWriter {
     } else if (value.json !== undefined) {
       this.write(value.json, line);
     } else {
-      this.#members(Object.entries(value.fields), line);
+      this.#writeMembers(Object.entries(value.fields), line);
     }
   }
 
-  #members(members: readonly (readonly [string, GoValue])[], line: string): void {
+  #writeMembers(members: readonly (readonly [string, GoValue])[], line: string): void {
     const colon = this.#indent === '' ? ':' : ': ';
-    this.#all('{}', line, members, ([key, item], inner) => {
+    this.#writeAll('{}', line, members, ([key, item], inner) => {
       this.parts.push(this.#quote(key), colon);
       this.write(item, inner);
     });
   }
 
-  #all<T>(brackets: string, line: string, items: readonly T[], write: (item: T, inner: string) => void): void {
+  #writeAll<T>(brackets: string, line: string, items: readonly T[], write: (item: T, inner: string) => void): void {
     if (items.length === 0) return this.parts.push(brackets);
     const inner = line + this.#indent;
     const isPretty = this.#indent !== '';

@@ -48,21 +48,21 @@ class YamlWriter {
       return;
     }
     const entries = entriesOf(value);
-    if (entries === undefined || entries.length === 0) return this.#scalar(value, Math.max(place.indent, 0) + 2);
+    if (entries === undefined || entries.length === 0) return this.#writeScalar(value, Math.max(place.indent, 0) + 2);
     for (const [n, [key, item]] of entries.entries()) {
       this.#startLine(place.indent + 2, n === 0 && !place.isBelowKey);
-      this.#entry(key, item, place.indent + 2);
+      this.#writeEntry(key, item, place.indent + 2);
     }
   }
 
-  #entry(key: GoKey, item: GoValue, indent: number): void {
+  #writeEntry(key: GoKey, item: GoValue, indent: number): void {
     if (typeof key !== 'string' || (!LINE_END.test(key) && Buffer.byteLength(key) <= MAX_KEY)) {
       this.#push(typeof key === 'string' ? yamlLine(key, needsQuotes(key)) : scalarText(key));
       this.#push(':');
       return this.write(item, { indent, isBelowKey: true });
     }
     this.#push('?');
-    this.#scalar(key, indent + 2);
+    this.#writeScalar(key, indent + 2);
     this.#startLine(indent, false);
     this.#push(':');
     this.write(item, { indent, isBelowKey: false });
@@ -75,7 +75,7 @@ class YamlWriter {
     this.#push(' '.repeat(indent));
   }
 
-  #scalar(value: GoValue, indent: number): void {
+  #writeScalar(value: GoValue, indent: number): void {
     if (this.#column > 0) this.#push(' ');
     if (typeof value !== 'string') return this.#push(scalarText(value));
     const block = yamlBlock(value, ' '.repeat(indent));

@@ -42,14 +42,14 @@ class Parser {
   }
 
   run(): ParsedTemplates {
-    const { nodes, end } = this.#list({ isTop: true });
+    const { nodes, end } = this.#parseList({ isTop: true });
     if (end !== 'end of text') throw this.#error(`unexpected {{${end}}}`);
     this.#templates.set('', nodes);
     return this.#templates;
   }
 
   /** Reads nodes up to `end` or `else`, or to the end of the text at the top level. */
-  #list({ isTop = false } = {}): { readonly nodes: readonly TemplateNode[]; readonly end: ListEnd } {
+  #parseList({ isTop = false } = {}): { readonly nodes: readonly TemplateNode[]; readonly end: ListEnd } {
     const nodes: TemplateNode[] = [];
     for (;;) {
       const token = this.#take();
@@ -58,7 +58,7 @@ class Parser {
         if (!isTop) throw this.#error('unexpected EOF');
         return { nodes, end: 'end of text' };
       } else {
-        const found = this.#action({ isTop });
+        const found = this.#parseAction({ isTop });
         if (typeof found === 'string') return { nodes, end: found };
         if (found !== undefined) nodes.push(found);
       }
@@ -66,7 +66,7 @@ class Parser {
   }
 
   /** Reads an action after its left delimiter. @returns `undefined` for a definition */
-  #action({ isTop }: { readonly isTop: boolean }): TemplateNode | ListEnd | undefined {
+  #parseAction({ isTop }: { readonly isTop: boolean }): TemplateNode | ListEnd | undefined {
     this.#skipSpace();
     const { kind, text } = this.#peek();
     const keyword = kind === 'word' ? text : '';
@@ -74,7 +74,7 @@ class Parser {
       case 'if':
       case 'with':
       case 'range':
-        return this.#control(keyword);
+        return this.#parseControl(keyword);
       case 'end':
         this.#take();
         this.#close('end');
@@ -83,12 +83,12 @@ class Parser {
         this.#take();
         return 'else';
       case 'template':
-        return this.#call();
+        return this.#parseCall();
       case 'block':
-        return this.#block();
+        return this.#parseBlock();
       case 'define':
         if (!isTop) throw this.#error('unexpected {{define}}');
-        this.#define();
+        this.#parseDefine();
         return undefined;
       case 'break':
       case 'continue':
@@ -97,74 +97,74 @@ class Parser {
         if (this.#ranges === 0) throw this.#error(`{{${keyword}}} outside {{range}}`);
         return { kind: keyword };
       default: {
-        const pipeline = this.#pipeline('command');
+        const pipeline = this.#parsePipeline('command');
         this.#close('command');
         return { kind: 'action', pipeline };
       }
     }
   }
 
-  #control(kind: 'if' | 'with' | 'range'): TemplateNode {
+  #parseControl(kind: 'if' | 'with' | 'range'): TemplateNode {
     this.#take();
-    return this.#within(() => {
-      const pipeline = this.#pipeline(kind);
+    return this.#parseWithin(() => {
+      const pipeline = this.#parsePipeline(kind);
       this.#close(kind);
       if (kind === 'range') this.#ranges += 1;
-      const { nodes: body, end } = this.#list();
+      const { nodes: body, end } = this.#parseList();
       if (kind === 'range') this.#ranges -= 1;
-      const otherwise = end === 'else' ? this.#otherwise(kind) : [];
+      const otherwise = end === 'else' ? this.#parseOtherwise(kind) : [];
       return { kind, pipeline, body, otherwise };
     });
   }
 
   /** Reads what follows `else`, with the end of the whole block. */
-  #otherwise(kind: 'if' | 'with' | 'range'): readonly TemplateNode[] {
+  #parseOtherwise(kind: 'if' | 'with' | 'range'): readonly TemplateNode[] {
     this.#skipSpace();
     const next = this.#peek();
     // `else if` and `else with` continue a block of the same kind and share its end.
-    if (kind !== 'range' && next.kind === 'word' && next.text === kind) return [this.#control(kind)];
+    if (kind !== 'range' && next.kind === 'word' && next.text === kind) return [this.#parseControl(kind)];
     this.#close('else');
-    const { nodes, end } = this.#list();
+    const { nodes, end } = this.#parseList();
     if (end !== 'end') throw this.#error(`expected end; found {{${end}}}`);
     return nodes;
   }
 
-  #call(): TemplateNode {
+  #parseCall(): TemplateNode {
     this.#take();
     this.#skipSpace();
     const { at } = this.#peek();
-    const name = this.#quotedName('template clause');
+    const name = this.#parseQuotedName('template clause');
     this.#skipSpace();
-    const pipeline = this.#peek().kind === 'right delimiter' ? undefined : this.#pipeline('template clause');
+    const pipeline = this.#peek().kind === 'right delimiter' ? undefined : this.#parsePipeline('template clause');
     this.#close('template clause');
     return { kind: 'template', at, name, pipeline };
   }
 
   /** Defines a template and calls it in the same place. */
-  #block(): TemplateNode {
+  #parseBlock(): TemplateNode {
     this.#take();
     this.#skipSpace();
     const { at } = this.#peek();
-    const name = this.#quotedName('block clause');
-    const pipeline = this.#pipeline('block clause');
+    const name = this.#parseQuotedName('block clause');
+    const pipeline = this.#parsePipeline('block clause');
     this.#close('block clause');
-    this.#body(name);
+    this.#parseBody(name);
     return { kind: 'template', at, name, pipeline };
   }
 
-  #define(): void {
+  #parseDefine(): void {
     this.#take();
-    const name = this.#quotedName('define clause');
+    const name = this.#parseQuotedName('define clause');
     this.#close('define clause');
-    this.#body(name);
+    this.#parseBody(name);
   }
 
   /** Reads the body of a named template, which sees no variables from outside. */
-  #body(name: string): void {
+  #parseBody(name: string): void {
     const [variables, ranges] = [this.#variables, this.#ranges];
     this.#variables = new Scope(null);
     this.#ranges = 0;
-    const { nodes, end } = this.#within(() => this.#list());
+    const { nodes, end } = this.#parseWithin(() => this.#parseList());
     if (end !== 'end') throw this.#error(`unexpected {{${end}}} in define clause`);
     this.#variables = variables;
     this.#ranges = ranges;
@@ -176,23 +176,23 @@ class Parser {
     if (before === undefined || !isEmpty) this.#templates.set(name, nodes);
   }
 
-  #quotedName(context: string): string {
+  #parseQuotedName(context: string): string {
     this.#skipSpace();
     const token = this.#take();
     if (token.kind !== 'string' && token.kind !== 'raw string') throw this.#unexpected(token, context);
-    return this.#textOf(token);
+    return this.#unquote(token);
   }
 
-  #pipeline(context: string): Pipeline {
+  #parsePipeline(context: string): Pipeline {
     this.#skipSpace();
     const { at } = this.#peek();
-    const { variables, isAssignment } = this.#declarations(context);
+    const { variables, isAssignment } = this.#parseDeclarations(context);
     const commands: Command[] = [];
     for (;;) {
       this.#skipSpace();
       const { kind, text } = this.#peek();
       if (kind === 'right delimiter' || (kind === 'punctuation' && text === ')')) break;
-      commands.push(this.#command());
+      commands.push(this.#parseCommand());
     }
     if (commands.length === 0) throw this.#error(`missing value for ${context}`);
     const constant = commands.slice(1).findIndex(({ operands: [first] }) => CONSTANTS.has(first.kind));
@@ -201,7 +201,7 @@ class Parser {
   }
 
   /** Reads `$x :=`, `$x =` and, for ranges, `$i, $x :=`. */
-  #declarations(context: string): Pick<Pipeline, 'variables' | 'isAssignment'> {
+  #parseDeclarations(context: string): Pick<Pipeline, 'variables' | 'isAssignment'> {
     const names: string[] = [];
     const start = this.#next;
     for (;;) {
@@ -228,13 +228,13 @@ class Parser {
     return { variables: [], isAssignment: false };
   }
 
-  #command(): Command {
+  #parseCommand(): Command {
     this.#skipSpace();
     const { at } = this.#peek();
     const operands: Operand[] = [];
     for (;;) {
       this.#skipSpace();
-      const operand = this.#operand();
+      const operand = this.#parseOperand();
       if (operand !== undefined) operands.push(operand);
       const token = this.#peek();
       if (token.kind === 'space') continue;
@@ -252,8 +252,8 @@ class Parser {
   }
 
   /** Reads a value with the fields that follow it directly. */
-  #operand(): Operand | undefined {
-    const value = this.#value();
+  #parseOperand(): Operand | undefined {
+    const value = this.#parseValue();
     const { at } = this.#peek();
     const names: string[] = [];
     while (this.#peek().kind === 'field') names.push(this.#take().text.slice(1));
@@ -273,13 +273,13 @@ class Parser {
     }
   }
 
-  #value(): Operand | undefined {
+  #parseValue(): Operand | undefined {
     const token = this.#peek();
     const { at, kind, text } = token;
     switch (kind) {
       case 'word':
         this.#take();
-        return this.#word(token);
+        return this.#parseWord(token);
       case 'dot':
         this.#take();
         return { kind: 'dot', at };
@@ -299,15 +299,15 @@ class Parser {
       case 'string':
       case 'raw string':
         this.#take();
-        return { kind: 'string', at, source: text, value: this.#textOf(token) };
+        return { kind: 'string', at, source: text, value: this.#unquote(token) };
       case 'punctuation':
-        return text === '(' ? this.#parenthesized() : undefined;
+        return text === '(' ? this.#parseParenthesized() : undefined;
       default:
         return undefined;
     }
   }
 
-  #word({ at, text }: Token): Operand {
+  #parseWord({ at, text }: Token): Operand {
     if (text === 'true' || text === 'false') return { kind: 'boolean', at, value: text === 'true' };
     if (text === 'nil') return { kind: 'nil', at };
     if (KEYWORDS.has(text)) throw this.#error(`unexpected <${text}> in operand`);
@@ -315,10 +315,10 @@ class Parser {
     return { kind: 'function', at, name: text };
   }
 
-  #parenthesized(): Operand {
+  #parseParenthesized(): Operand {
     this.#take();
-    return this.#within(() => {
-      const pipeline = this.#pipeline('parenthesized pipeline');
+    return this.#parseWithin(() => {
+      const pipeline = this.#parsePipeline('parenthesized pipeline');
       const token = this.#take();
       if (token.text !== ')') throw this.#unexpected(token, 'parenthesized pipeline');
       return pipeline;
@@ -334,7 +334,7 @@ class Parser {
     return { integer: BigInt(point), float: point };
   }
 
-  #textOf({ kind, text }: Token): string {
+  #unquote({ kind, text }: Token): string {
     const inside = text.slice(1, -1);
     if (kind === 'raw string') return inside.replaceAll('\r', '');
     const value = unquoteGo(inside, '"');
@@ -350,7 +350,7 @@ class Parser {
   }
 
   /** Enters a nested scope: limits the depth, and drops the variables declared inside afterwards. */
-  #within<T>(read: () => T): T {
+  #parseWithin<T>(read: () => T): T {
     const count = this.#variables.size;
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH) throw tooLarge(`template has more than ${MAX_DEPTH} levels of nested blocks`);

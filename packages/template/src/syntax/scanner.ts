@@ -53,14 +53,14 @@ class Scanner {
   }
 
   run(): void {
-    while (this.#text()) {
-      if (!this.#action()) return;
+    while (this.#scanText()) {
+      if (!this.#scanAction()) return;
     }
     this.#add('end', '');
   }
 
   /** Reads text up to the next action. @returns whether there is one */
-  #text(): boolean {
+  #scanText(): boolean {
     const { left } = this.#delimiters;
     const start = this.#at;
     const next = this.#source.indexOf(left, start);
@@ -74,11 +74,11 @@ class Scanner {
   }
 
   /** Reads one action or comment. @returns whether it is complete */
-  #action(): boolean {
+  #scanAction(): boolean {
     const { left } = this.#delimiters;
     const start = this.#at;
     const inside = start + left.length + (this.#trimsBefore(start + left.length) ? 2 : 0);
-    if (this.#source.startsWith('/*', inside)) return this.#comment(inside);
+    if (this.#source.startsWith('/*', inside)) return this.#scanComment(inside);
     this.tokens.push({ kind: 'left delimiter', text: left, at: start });
     this.#at = inside;
     this.#parentheses = 0;
@@ -90,11 +90,11 @@ class Scanner {
         this.#skipBlanks(end.isTrimmed);
         return true;
       }
-      if (!this.#token()) return false;
+      if (!this.#scanToken()) return false;
     }
   }
 
-  #comment(inside: number): boolean {
+  #scanComment(inside: number): boolean {
     const end = this.#source.indexOf('*/', inside);
     if (end === -1) return this.#fail('unclosed comment');
     this.#at = end + 2;
@@ -106,38 +106,38 @@ class Scanner {
   }
 
   /** Reads one token inside an action. @returns whether it is valid */
-  #token(): boolean {
+  #scanToken(): boolean {
     const char = this.#source[this.#at];
     if (char === undefined) return this.#fail('unclosed action');
-    if (BLANK.test(char)) return this.#blanks();
-    if (char === '"') return this.#quoted('"', 'string');
-    if (char === "'") return this.#quoted("'", 'character');
-    if (char === '`') return this.#raw();
-    if (char === '$') return this.#name('variable');
-    if (char === '.' && !/\d/.test(this.#source[this.#at + 1] ?? '')) return this.#name('field');
-    if (/[\d.+-]/.test(char)) return this.#number();
-    if (char === '(' || char === ')') return this.#parenthesis(char);
+    if (BLANK.test(char)) return this.#scanBlanks();
+    if (char === '"') return this.#scanQuoted('"', 'string');
+    if (char === "'") return this.#scanQuoted("'", 'character');
+    if (char === '`') return this.#scanRaw();
+    if (char === '$') return this.#scanName('variable');
+    if (char === '.' && !/\d/.test(this.#source[this.#at + 1] ?? '')) return this.#scanName('field');
+    if (/[\d.+-]/.test(char)) return this.#scanNumber();
+    if (char === '(' || char === ')') return this.#scanParenthesis(char);
     if (char === ':') {
       return this.#source[this.#at + 1] === '=' ? this.#add('punctuation', ':=') : this.#fail('expected :=');
     }
-    if (LETTER.test(this.#character())) return this.#word();
+    if (LETTER.test(this.#scanCharacter())) return this.#scanWord();
     if (/[!-~]/.test(char)) return this.#add('punctuation', char);
-    return this.#fail(`unrecognized character in action: ${describe(this.#character())}`);
+    return this.#fail(`unrecognized character in action: ${describe(this.#scanCharacter())}`);
   }
 
-  #parenthesis(char: string): boolean {
+  #scanParenthesis(char: string): boolean {
     this.#parentheses += char === '(' ? 1 : -1;
     return this.#parentheses < 0 ? this.#fail('unexpected right paren') : this.#add('punctuation', char);
   }
 
-  #blanks(): boolean {
+  #scanBlanks(): boolean {
     let end = this.#at;
     // The space before a trim marker belongs to the delimiter.
     while (BLANK.test(this.#source[end] ?? '') && this.#endLength(end) === undefined) end += 1;
     return this.#add('space', this.#source.slice(this.#at, end));
   }
 
-  #quoted(quote: string, kind: 'string' | 'character'): boolean {
+  #scanQuoted(quote: string, kind: 'string' | 'character'): boolean {
     let end = this.#at + 1;
     while (this.#source[end] !== quote) {
       if (this.#source[end] === '\\') end += 1;
@@ -150,25 +150,25 @@ class Scanner {
     return this.#add(kind, this.#source.slice(this.#at, end + 1));
   }
 
-  #raw(): boolean {
+  #scanRaw(): boolean {
     const end = this.#source.indexOf('`', this.#at + 1);
     if (end === -1) return this.#fail('unterminated raw quoted string');
     return this.#add('raw string', this.#source.slice(this.#at, end + 1));
   }
 
   /** Reads `$name`, `.name`, `$` or `.`. */
-  #name(kind: 'variable' | 'field'): boolean {
-    const text = this.#letters(this.#at + 1);
+  #scanName(kind: 'variable' | 'field'): boolean {
+    const text = this.#scanLetters(this.#at + 1);
     if (text === '' && kind === 'field') return this.#add('dot', '.');
-    return this.#ended(kind, `${this.#source[this.#at]}${text}`);
+    return this.#addName(kind, `${this.#source[this.#at]}${text}`);
   }
 
-  #word(): boolean {
-    return this.#ended('word', this.#letters(this.#at));
+  #scanWord(): boolean {
+    return this.#addName('word', this.#scanLetters(this.#at));
   }
 
   /** Adds a name, after which only certain characters may follow. */
-  #ended(kind: TokenKind, text: string): boolean {
+  #addName(kind: TokenKind, text: string): boolean {
     const end = this.#at + text.length;
     const next = this.#source[end];
     const isComplete =
@@ -178,10 +178,10 @@ class Scanner {
       text === '$';
     if (isComplete) return this.#add(kind, text);
     this.#at = end;
-    return this.#fail(`bad character ${describe(this.#character())}`);
+    return this.#fail(`bad character ${describe(this.#scanCharacter())}`);
   }
 
-  #number(): boolean {
+  #scanNumber(): boolean {
     const pattern = /[+-]?(?:0[xX][\da-fA-F_]*|0[bB][01_]*|0[oO][0-7_]*|[\d_]*(?:\.[\d_]*)?(?:[eE][+-]?[\d_]*)?)/y;
     pattern.lastIndex = this.#at;
     const text = pattern.exec(this.#source)?.[0] ?? '';
@@ -190,13 +190,13 @@ class Scanner {
     return this.#add('number', text);
   }
 
-  #letters(from: number): string {
+  #scanLetters(from: number): string {
     const pattern = /[\p{L}\p{Nd}_]*/uy;
     pattern.lastIndex = from;
     return pattern.exec(this.#source)?.[0] ?? '';
   }
 
-  #character(): string {
+  #scanCharacter(): string {
     return String.fromCodePoint(this.#source.codePointAt(this.#at) ?? 0);
   }
 

@@ -43,7 +43,7 @@ class Formatter {
       parts.push(this.#format.slice(this.#at, percent === -1 ? undefined : percent));
       if (percent === -1) break;
       this.#at = percent + 1;
-      parts.push(this.#directive());
+      parts.push(this.#formatDirective());
     }
     if (!this.#isReordered && this.#next < this.#args.length) {
       const extra = this.#args.slice(this.#next).map(describe);
@@ -52,16 +52,16 @@ class Formatter {
     return parts.join('');
   }
 
-  #directive(): string {
+  #formatDirective(): string {
     const flags = new Set(this.#take(/[-+# 0]*/y));
     let isIndexValid = this.#chooseArgument();
-    const width = this.#size(isIndexValid);
+    const width = this.#readSize(isIndexValid);
     if (width === 'bad') return '%!(BADWIDTH)';
     if (width !== undefined && width < 0) flags.add('-');
     let precision: number | undefined;
     if (this.#take(/\./y) !== '') {
       isIndexValid = this.#chooseArgument() && isIndexValid;
-      const size = this.#size(isIndexValid) ?? 0;
+      const size = this.#readSize(isIndexValid) ?? 0;
       if (size === 'bad' || size < 0) return '%!(BADPREC)';
       precision = size;
     }
@@ -89,7 +89,7 @@ class Formatter {
   }
 
   /** Reads a width or a precision, which may be an argument (`*`). */
-  #size(isIndexValid: boolean): number | 'bad' | undefined {
+  #readSize(isIndexValid: boolean): number | 'bad' | undefined {
     if (this.#take(/\*/y) === '') {
       const digits = this.#take(/\d*/y);
       if (digits === '') return undefined;

@@ -31,12 +31,12 @@ async function listen(respond: RequestListener, tls?: { readonly requestCert: bo
   return server.url;
 }
 
-const clientOf = (address: string, settings: Partial<VaultSettings> = {}): VaultClient =>
+const createClient = (address: string, settings: Partial<VaultSettings> = {}): VaultClient =>
   new VaultClient(exampleSettings({ address, ...settings }), { clock });
-const failureOf = (sent: Promise<unknown>): Promise<unknown> => sent.catch((error: unknown) => error);
+const awaitFailure = (sent: Promise<unknown>): Promise<unknown> => sent.catch((error: unknown) => error);
 
 test('requests have the namespace, except for the seal status', async () => {
-  const client = clientOf(`${await listen(OK)}/prefix/`, { namespace: 'team' });
+  const client = createClient(`${await listen(OK)}/prefix/`, { namespace: 'team' });
   await client.send({ ...READ, query: { version: '1' } });
   await client.send({ method: 'GET', path: 'sys/seal-status' });
   expect(seen.map(({ url, headers }) => [url, headers['x-vault-token'], headers['x-vault-namespace']])).toEqual([
@@ -47,7 +47,7 @@ test('requests have the namespace, except for the seal status', async () => {
 
 test('the address may be a socket', async () => {
   const { url } = await MockServer.start(OK, { socketPath: join(directory, 'vault.sock') });
-  expect(await clientOf(url).send(READ)).toEqual({ ok: true });
+  expect(await createClient(url).send(READ)).toEqual({ ok: true });
 });
 
 test.each([
@@ -55,12 +55,12 @@ test.each([
   ['a?list=true#b', '/v1/a%3Flist%3Dtrue%23b'],
   ['%2e%2e/a\\..\\b', '/v1/%252e%252e/a%5C..%5Cb'],
 ])('the path %j stays below /v1/', async (path, url) => {
-  await clientOf(await listen(OK)).send({ ...READ, path });
+  await createClient(await listen(OK)).send({ ...READ, path });
   expect(seen[0]?.url).toBe(url);
 });
 
 test.each(['', '../metrics', 'a/./b', 'a\nb', '\ud800', 'a'.repeat(5_000)])('refuses invalid path %#', async (path) => {
-  const error = await failureOf(clientOf(await listen(OK)).send({ ...READ, path }));
+  const error = await awaitFailure(createClient(await listen(OK)).send({ ...READ, path }));
   expect([String(error), isOutage(error), seen]).toEqual([expect.stringContaining('invalid Vault path'), false, []]);
 });
 
@@ -68,9 +68,9 @@ test("errors have Vault's text without secrets", async () => {
   const errors = [`role web: ${READ.token}\n"pass\\"word" pin 12 of 123 hvs.${'A'.repeat(24)}`];
   const address = await listen((_, response) => response.writeHead(400).end(JSON.stringify({ errors })));
   const body = { role: 'web', password: 'pass"word', pin: '12' };
-  const client = clientOf(address.replace('//', '//user:password@'));
+  const client = createClient(address.replace('//', '//user:password@'));
   const text = 'role web: [redacted] "[redacted]" pin [redacted] of 123 [redacted]';
-  expect(await failureOf(client.send({ ...READ, method: 'PUT', body, publicKeys: ['role'] }))).toMatchObject({
+  expect(await awaitFailure(client.send({ ...READ, method: 'PUT', body, publicKeys: ['role'] }))).toMatchObject({
     status: 400,
     message: `Error making API request.\n\nURL: PUT ${address}/v1/secret/a\nCode: 400. Errors:\n\n* ${text}`,
   });
@@ -87,16 +87,18 @@ test.each<[string, (response: ServerResponse) => unknown]>([
   ['it redirects to an invalid address', (response) => response.writeHead(307, { Location: 'ftp://x' }).end()],
   ['it took longer than 1m0s', (response) => response.write('{', () => void clock.advance(60_000))],
 ])('a broken response is an outage: %s', async (text, respond) => {
-  const error = await failureOf(clientOf(await listen((_, response) => void respond(response))).send(READ));
+  const error = await awaitFailure(createClient(await listen((_, response) => void respond(response))).send(READ));
   expect([String(error), isOutage(error)]).toEqual([expect.stringContaining(text), true]);
   expect(String(error)).not.toContain('hunter2');
 });
 
 test('slow reads of one task leave room for other tasks and for its renewals', async () => {
-  const client = clientOf(await listen((request, response) => request.url === '/v1/quick' && OK(request, response)));
+  const client = createClient(
+    await listen((request, response) => request.url === '/v1/quick' && OK(request, response)),
+  );
   const stop = new AbortController();
   const slow = Array.from({ length: 100 }, () =>
-    failureOf(client.send({ ...READ, signal: AbortSignal.any([stop.signal]) })),
+    awaitFailure(client.send({ ...READ, signal: AbortSignal.any([stop.signal]) })),
   );
   await eventually(async () => expect(seen).toHaveLength(16));
   await client.send({ ...READ, path: 'quick', token: 'another' });
@@ -123,7 +125,7 @@ describe('with TLS', () => {
     [{ caFile: join(directory, 'none') }, 'cannot read vault.ca_file'],
     [{}, 'self-signed certificate'],
   ])('the settings %# decide whether Vault is trusted', async (settings, outcome) => {
-    const sent = clientOf(await listen(OK, TLS), settings).send(READ);
+    const sent = createClient(await listen(OK, TLS), settings).send(READ);
     expect(await sent.then(JSON.stringify, String)).toContain(outcome);
   });
 
@@ -136,7 +138,7 @@ describe('with TLS', () => {
     mkdirSync(join(caPath, 'more'), { recursive: true });
     symlinkSync('nowhere', join(caPath, 'dangling'));
     install('stranger');
-    const client = clientOf(await listen(OK, { requestCert: true }), { caPath, certFile, keyFile });
+    const client = createClient(await listen(OK, { requestCert: true }), { caPath, certFile, keyFile });
     await expect(client.send(READ)).rejects.toThrow('self-signed certificate');
     copyFileSync(fixture('ca'), join(caPath, 'more/ca'));
     await expect(client.send(READ)).rejects.toThrow('no valid response from Vault');
@@ -145,10 +147,10 @@ describe('with TLS', () => {
   });
 
   test("follows a standby's redirect, but not to plain HTTP", async () => {
-    const toPlain = clientOf(await listen(redirectTo(await listen(OK)), TLS), TRUSTING);
+    const toPlain = createClient(await listen(redirectTo(await listen(OK)), TLS), TRUSTING);
     await expect(toPlain.send(READ)).rejects.toThrow('would send secrets without TLS');
     expect(seen).toHaveLength(1);
-    const toSecure = clientOf(await listen(redirectTo(await listen(OK, TLS)), TLS), TRUSTING);
+    const toSecure = createClient(await listen(redirectTo(await listen(OK, TLS)), TLS), TRUSTING);
     expect(await toSecure.send({ ...READ, method: 'PUT', body: { a: 1 } })).toEqual({ ok: true });
     expect(seen.at(-1)).toMatchObject({
       method: 'PUT',

@@ -81,7 +81,7 @@ export class VaultClient implements VaultApi {
     let target = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
       const response = await this.#open(target, request, signal);
-      if (!REDIRECTS.has(response.statusCode ?? 0)) return contentOf(response, target.url, request);
+      if (!REDIRECTS.has(response.statusCode ?? 0)) return readContent(response, target.url, request);
       response.destroy();
       target = redirected(target, response.headers.location);
     }
@@ -114,7 +114,7 @@ function redirected(from: Target, location: string | undefined): Target {
   return url.origin === from.url.origin ? { ...from, url } : { url };
 }
 
-async function contentOf(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
+async function readContent(response: IncomingMessage, url: URL, request: VaultRequest): Promise<JsonObject> {
   const status = response.statusCode ?? 0;
   const text = (await readBody(response, MAX_RESPONSE_BYTES)).toString();
   const content = status === 204 ? {} : tryDecodeJson(JSON_OBJECT, text);

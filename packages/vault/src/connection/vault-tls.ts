@@ -16,7 +16,7 @@ type TlsSettings = Pick<
 export async function readTls(settings: TlsSettings): Promise<HttpRequest['tls']> {
   const { caFile, caPath, certFile, keyFile, tlsServerName: name, tlsSkipVerify } = settings;
   const [ca, cert, key] = await Promise.all([
-    caFile === '' ? read('ca_path', caPath, filesBelow) : read('ca_file', caFile, readPem),
+    caFile === '' ? read('ca_path', caPath, readFilesBelow) : read('ca_file', caFile, readPem),
     read('cert_file', certFile, readPem),
     read('key_file', keyFile, readPem),
   ]);
@@ -40,7 +40,7 @@ async function read<T>(key: string, path: string, load: (path: string) => Promis
 
 const readPem = (file: string): Promise<Buffer> => readFile(file);
 
-async function filesBelow(directory: string): Promise<readonly Buffer[]> {
+async function readFilesBelow(directory: string): Promise<readonly Buffer[]> {
   const files: Buffer[] = [];
   for (const name of await readdir(directory, { recursive: true })) {
     const path = join(directory, name);

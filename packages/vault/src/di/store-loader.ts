@@ -17,7 +17,7 @@ export class StoreLoader implements SecretStore {
   }
 
   async load(): Promise<void> {
-    const { vaultStore } = await import('../secrets/vault-store.js');
-    this.#store ??= vaultStore(this.#deps);
+    const { createVaultStore } = await import('../secrets/vault-store.js');
+    this.#store ??= createVaultStore(this.#deps);
   }
 }

@@ -45,7 +45,7 @@ export async function fetchSecret(api: VaultApi, request: StoreRequest, access: 
   const { operation, values } = request;
   const [given = '', ...search] = request.path.split('?');
   const query = Object.fromEntries(new URLSearchParams(search.join('?')));
-  const mount = operation === 'issue' ? UNKNOWN_MOUNT : await mountOf(api, given, access);
+  const mount = operation === 'issue' ? UNKNOWN_MOUNT : await fetchMount(api, given, access);
   const { engine } = mount;
   const path = engine === 'kv2' ? versionedPath(given, mount.path, operation) : given;
   if (operation === 'list') {
@@ -77,7 +77,7 @@ export async function renewLease(api: VaultApi, { kind, id }: Lease, access: Acc
   return decodeRenewal(await api.send({ ...access, ...request, method: 'PUT' }), kind);
 }
 
-async function mountOf(api: VaultApi, path: string, access: Access): Promise<Mount> {
+async function fetchMount(api: VaultApi, path: string, access: Access): Promise<Mount> {
   try {
     const reply = await api.send({ ...access, method: 'GET', path: `sys/internal/ui/mounts/${path}` });
     const { data } = decodeValue(MOUNT_REPLY, reply, { describe: () => noValid('data') });

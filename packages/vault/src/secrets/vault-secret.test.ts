@@ -46,7 +46,7 @@ function open(path: string, operation: StoreRequest['operation'] = 'read', maxBa
         onReplaced: (listener) => void (onReplaced = listener),
         current: () => token,
         doubt: () => void (doubts += 1),
-        beforeSignal: () => undefined,
+        runBeforeSignal: () => undefined,
       },
       retry: { attempts: 3, backoffMs: 1_000, maxBackoffMs },
       maxOutagePauseMs: 15_000,

@@ -67,7 +67,7 @@ export class VaultSecret implements StoredSecret {
 
   async follow(listener: StoreListener, signal: AbortSignal): Promise<void> {
     const { answered, catchUp, failed, isWatched = () => true, superseded } = listener;
-    if (catchUp !== undefined) this.#deps.session.beforeSignal(catchUp, signal);
+    if (catchUp !== undefined) this.#deps.session.runBeforeSignal(catchUp, signal);
     await this.#loaded;
     this.#given = this.#held;
     // A stored value may have changed since it was recorded, and reading it again has no side effect.

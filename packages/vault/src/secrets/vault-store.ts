@@ -10,7 +10,7 @@ export interface VaultStoreDeps extends Pick<VaultSecretDeps, 'api' | 'clock' | 
 }
 
 /** Gives tasks their secrets from Vault, each with its own token. */
-export const vaultStore = ({ sessions, templates, ...deps }: VaultStoreDeps): SecretStore => ({
+export const createVaultStore = ({ sessions, templates, ...deps }: VaultStoreDeps): SecretStore => ({
   open(request, { allocationId, name, record, inTurn }) {
     const session = sessions.of(allocationId, name);
     const { vaultRetry: retry, vaultDefaultLeaseDurationMs: defaultTermMs } = templates;

@@ -17,7 +17,7 @@ const WITHOUT_TOKEN: VaultSession = {
   onReplaced: () => undefined,
   current: () => undefined,
   doubt: () => undefined,
-  beforeSignal: () => undefined,
+  runBeforeSignal: () => undefined,
 };
 
 /** Holds the tokens of all tasks on a node. */

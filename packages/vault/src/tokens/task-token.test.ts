@@ -250,7 +250,7 @@ test.each([
   const scene = new Scene({ changeMode: 'signal' });
   await scene.start();
   await scene.clock.advance(3_000);
-  scene.hook.beforeSignal(() => new Promise((resolve) => void scene.clock.setTimer(filesMs, resolve)), signal);
+  scene.hook.runBeforeSignal(() => new Promise((resolve) => void scene.clock.setTimer(filesMs, resolve)), signal);
   scene.deny('t1');
   scene.hook.doubt();
   await scene.clock.advance(signalMs);

@@ -56,7 +56,7 @@ export class TaskToken implements TaskHook, VaultSession {
   async token(signal: AbortSignal): Promise<string> {
     // A token that is not renewed may expire while its task waits for secrets.
     if (this.#keeper?.isLive === false && this.#deps.task.state().state === 'pending') this.#attend('start');
-    while (this.#token === undefined || this.#token.plan === 'invalid') await this.#nextResult(signal);
+    while (this.#token === undefined || this.#token.plan === 'invalid') await this.#waitForNextResult(signal);
     return this.#token.value;
   }
 
@@ -74,7 +74,7 @@ export class TaskToken implements TaskHook, VaultSession {
     this.#keeper?.doubt();
   }
 
-  beforeSignal(catchUp: CatchUp, signal: AbortSignal): void {
+  runBeforeSignal(catchUp: CatchUp, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#catchUps.set(signal, catchUp);
     signal.addEventListener('abort', () => this.#catchUps.delete(signal), { once: true });
@@ -93,11 +93,13 @@ export class TaskToken implements TaskHook, VaultSession {
     try {
       if (keeper.isLive) {
         keeper.check();
-        await this.#atMost(CHECK_WAIT_MS, (late) => withSignals([signal, late], (either) => this.#nextResult(either)));
+        await this.#waitAtMost(CHECK_WAIT_MS, (late) =>
+          withSignals([signal, late], (either) => this.#waitForNextResult(either)),
+        );
         signal.throwIfAborted();
       }
       while (!keeper.isLive) {
-        const error = await this.#nextResult(signal);
+        const error = await this.#waitForNextResult(signal);
         if (!(error instanceof LoginRefused)) continue;
         const event = TASK_EVENTS.killingBecause(`Vault: failed to derive vault token: ${error.message}`);
         throw hookFailure({ ...event, details: { fails_task: 'true' } }, 'fail', error);
@@ -195,9 +197,9 @@ export class TaskToken implements TaskHook, VaultSession {
     // A signal must not arrive before the files.
     if (task.task().vault?.changeMode === 'signal' && token?.value !== this.#announced) {
       const catchUps = [...new Set(this.#catchUps.values())];
-      await this.#atMost(SIGNAL_WAIT_MS, (late) => Promise.all(catchUps.map((catchUp) => catchUp(late))));
+      await this.#waitAtMost(SIGNAL_WAIT_MS, (late) => Promise.all(catchUps.map((catchUp) => catchUp(late))));
     }
-    await this.#writes.drained();
+    await this.#writes.waitUntilDrained();
     if (token === undefined || token.value !== this.current() || token.value === this.#announced) return;
     if (task.running() === undefined) return;
     this.#announced = token.value;
@@ -205,11 +207,11 @@ export class TaskToken implements TaskHook, VaultSession {
   }
 
   /** Waits until the work has settled, or the time is over. Never rejects. */
-  async #atMost(ms: number, work: (late: AbortSignal) => Promise<unknown>): Promise<void> {
+  async #waitAtMost(ms: number, work: (late: AbortSignal) => Promise<unknown>): Promise<void> {
     await raceDeadline({ clock: this.#deps.clock, timeoutMs: ms }, work).catch(() => undefined);
   }
 
-  async #nextResult(signal: AbortSignal): Promise<unknown> {
+  async #waitForNextResult(signal: AbortSignal): Promise<unknown> {
     const [error]: unknown[] = await once(this.#events, 'result', { signal }).catch(() =>
       Promise.reject(signal.reason),
     );

@@ -50,12 +50,12 @@ export class TokenRequests {
   async login(signal: AbortSignal): Promise<Grant & { readonly value: string }> {
     const { api, settings, task } = this.#deps;
     const role = task.task().vault?.role || settings.createFromRole;
-    const body = { jwt: await this.#identity(), role };
+    const body = { jwt: await this.#obtainIdentity(), role };
     const path = `auth/${settings.jwtAuthBackendPath}/login`;
     const options = { signal, isUrgent: true, publicKeys: ['role'], timeoutMs: LOGIN_TIMEOUT_MS };
     const response = await api
       .send({ method: 'PUT', path, body, ...options })
-      .catch((error: unknown) => Promise.reject(this.#classified(error)));
+      .catch((error: unknown) => Promise.reject(this.#classify(error)));
     this.#staleRefusals = 0;
     const { auth } = decodeValue(LOGIN_REPLY, response, { describe });
     return { value: auth.client_token, ...grantOf(auth) };
@@ -75,7 +75,7 @@ export class TokenRequests {
   }
 
   /** Agents do not store identities, so a restarted one may have to ask the servers. */
-  async #identity(): Promise<string> {
+  async #obtainIdentity(): Promise<string> {
     const { task } = this.#deps;
     const known = this.#staleRefusals === 0 ? task.tokenOf?.(IDENTITY) : undefined;
     const jwt =
@@ -88,7 +88,7 @@ export class TokenRequests {
     return jwt;
   }
 
-  #classified(error: unknown): unknown {
+  #classify(error: unknown): unknown {
     if (!(error instanceof VaultRefusal) || isOutage(error) || KEYS_UNAVAILABLE.test(error.summary)) return error;
     if (STALE_IDENTITY.test(error.summary)) {
       this.#staleRefusals += 1;

@@ -14,7 +14,7 @@ export interface VaultSession {
   /** Vault has denied a request, so the token may have been revoked. Has it checked soon, at a limited rate. */
   doubt(): void;
   /** Makes the `change_signal` of a new token wait a limited time for `catchUp`, until the signal is aborted. */
-  beforeSignal(catchUp: CatchUp, signal: AbortSignal): void;
+  runBeforeSignal(catchUp: CatchUp, signal: AbortSignal): void;
 }
 
 /** The sessions of a node's tasks. */

@@ -16,7 +16,7 @@ function commandsIn(sample: string): readonly (readonly string[])[] {
     .map(([, words = '']) => words.trim().split(/\s+/));
 }
 
-async function problemOf(words: readonly string[]): Promise<string | undefined> {
+async function findProblem(words: readonly string[]): Promise<string | undefined> {
   const line = `${words.join(' ')} `;
   const [entry] = COMMANDS.filter(({ name, alias }) => line.startsWith(`${name} `) || words[0] === alias).toSorted(
     (a, b) => b.name.length - a.name.length,
@@ -46,7 +46,7 @@ test('the commands and flags in samples exist', async () => {
   expect(commands.length).toBeGreaterThan(100);
   const problems: string[] = [];
   for (const { path, words } of commands) {
-    const problem = await problemOf(words);
+    const problem = await findProblem(words);
     if (problem !== undefined) problems.push(`${path}: steppe ${words.join(' ')}: ${problem}`);
   }
   expect(problems).toEqual([]);

@@ -14,7 +14,8 @@ const TIMEOUT_MS = 60_000;
 export const REDIRECT_URI = new URL('settings/tokens', document.baseURI).href;
 
 /** Sends no token, because the one to be replaced may have expired. */
-const clientIn = (name: string): ApiClient => new ApiClient({ address: apiAddress, region: name, retries: 0 });
+const createAnonymousClient = (name: string): ApiClient =>
+  new ApiClient({ address: apiAddress, region: name, retries: 0 });
 
 async function attempt(
   method: string,
@@ -33,7 +34,12 @@ async function attempt(
 
 export const logInWithJwt = (method: string, LoginToken: string): Promise<LoginFailure | undefined> =>
   attempt(method, async (options) => {
-    const token = await clientIn(region).put('/v1/acl/login', {}, { AuthMethodName: method, LoginToken }, options);
+    const token = await createAnonymousClient(region).put(
+      '/v1/acl/login',
+      {},
+      { AuthMethodName: method, LoginToken },
+      options,
+    );
     setToken(token.SecretID);
   });
 
@@ -44,7 +50,7 @@ export const beginOidcLogin = (method: string, returnTo: string): Promise<LoginF
     const bytes = crypto.getRandomValues(new Uint8Array(24));
     const nonce = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
     const request = { AuthMethodName: method, ClientNonce: nonce, RedirectURI: REDIRECT_URI };
-    const { AuthURL } = await clientIn(region).put('/v1/acl/oidc/auth-url', {}, request, options);
+    const { AuthURL } = await createAnonymousClient(region).put('/v1/acl/oidc/auth-url', {}, request, options);
     if (!/^https?:\/\//i.test(AuthURL)) throw new Error('The address of the provider is not an http or https URL.');
     const state = new URL(AuthURL).searchParams.get('state') ?? '';
     sessionStorage.setItem(KEY, JSON.stringify({ method, nonce, state, region, returnTo } satisfies PendingLogin));
@@ -80,7 +86,9 @@ export async function completeOidcLogin(): Promise<
   const failure =
     failureIn(query, pending) ??
     (await attempt(pending.method, async (options) => {
-      setToken((await clientIn(pending.region).put('/v1/acl/oidc/complete-auth', {}, request, options)).SecretID);
+      setToken(
+        (await createAnonymousClient(pending.region).put('/v1/acl/oidc/complete-auth', {}, request, options)).SecretID,
+      );
     }));
   return { region: pending.region, returnTo: pending.returnTo, failure };
 }

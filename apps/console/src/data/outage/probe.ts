@@ -75,16 +75,16 @@ export class Probe {
       return this.#explain(error);
     }
     const ownTrouble = async (): Promise<string | undefined> =>
-      region === homeRegion && !this.#isClientAgent ? this.#ownTrouble().catch(() => undefined) : undefined;
+      region === homeRegion && !this.#isClientAgent ? this.#findOwnTrouble().catch(() => undefined) : undefined;
     if (address === '') {
       onLeaderInDoubt();
       const trouble = await ownTrouble();
       // A starting server cannot check tokens, and keeps such requests waiting.
-      return { state: 'no-leader', trouble, quorum: isStarting(trouble) ? undefined : await this.#quorum(false) };
+      return { state: 'no-leader', trouble, quorum: isStarting(trouble) ? undefined : await this.#fetchQuorum(false) };
     }
-    if (doubtsLeader && !(await this.#reachesLeader())) return { state: 'leader', address, isReachable: false };
-    const quorum = await this.#quorum(true);
-    const health = await this.#leaderHealth();
+    if (doubtsLeader && !(await this.#canReachLeader())) return { state: 'leader', address, isReachable: false };
+    const quorum = await this.#fetchQuorum(true);
+    const health = await this.#fetchLeaderHealth();
     const trouble = health === undefined ? await ownTrouble() : troubleIn(health);
     return { state: 'leader', address, isReachable: true, quorum, trouble };
   }
@@ -95,7 +95,7 @@ export class Probe {
     // Reads that wait for a leader can take all of the browser's connections, and make the agent seem silent.
     if (isTimeout(error)) onLeaderInDoubt();
     try {
-      await this.#ownTrouble();
+      await this.#findOwnTrouble();
     } catch (second) {
       if (isUnreachable(second)) return { state: 'unreachable' };
       return isTimeout(second) ? { state: 'silent' } : { state: 'error', reason: reasonOf(second) };
@@ -111,7 +111,7 @@ export class Probe {
   }
 
   /** Why the server that serves the page is unhealthy. @throws if the agent does not tell */
-  async #ownTrouble(): Promise<string | undefined> {
+  async #findOwnTrouble(): Promise<string | undefined> {
     const { anonymous, timeout, homeRegion } = this.#options;
     const asked = { type: ['server'], stale: true, region: homeRegion } as const;
     const signal = timeout(SECOND_CHANCE_MS);
@@ -121,8 +121,8 @@ export class Probe {
   }
 
   /** Only the leader writes, so only it notices some faults of the storage. */
-  #leaderHealth(): Promise<Health | undefined> {
-    return this.#ifAllowed('health', (client, signal) =>
+  #fetchLeaderHealth(): Promise<Health | undefined> {
+    return this.#askIfAllowed('health', (client, signal) =>
       client
         .get('/v1/agent/health', { type: ['server'], server_id: 'leader', stale: true }, { signal })
         .catch(asReport),
@@ -130,7 +130,7 @@ export class Probe {
   }
 
   /** Sends a small read that is forwarded to the leader. A refusal is a response, too. */
-  #reachesLeader(): Promise<boolean> {
+  #canReachLeader(): Promise<boolean> {
     const { signedIn, timeout } = this.#options;
     return signedIn.get('/v1/namespaces', { prefix: 'default' }, { signal: timeout(FORWARDING_MS) }).then(
       () => true,
@@ -138,22 +138,24 @@ export class Probe {
     );
   }
 
-  async #quorum(hasLeader: boolean): Promise<Quorum | undefined> {
-    const pool = await this.#ifAllowed('members', (client, signal) => client.get('/v1/agent/members', {}, { signal }));
+  async #fetchQuorum(hasLeader: boolean): Promise<Quorum | undefined> {
+    const pool = await this.#askIfAllowed('members', (client, signal) =>
+      client.get('/v1/agent/members', {}, { signal }),
+    );
     if (pool === undefined) return undefined;
     const members: readonly AgentMember[] = pool.Members.filter(
       ({ Tags }) => Tags?.['region'] === this.#options.region,
     );
     const seen = quorumOf(members);
     if (hasLeader && seen.failed.length === 0 && seen.total >= seen.expected) return seen;
-    const raft = await this.#ifAllowed('peers', (client, signal) =>
+    const raft = await this.#askIfAllowed('peers', (client, signal) =>
       client.get('/v1/operator/raft/configuration', { stale: true }, { signal }),
     );
     return quorumOf(members, raft?.Servers ?? undefined);
   }
 
   /** `undefined` if the token may not ask, or if there is no answer. */
-  async #ifAllowed<T>(
+  async #askIfAllowed<T>(
     name: string,
     ask: (client: ApiClient, signal: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {

@@ -5,7 +5,7 @@ import { pause } from '../pause.js';
 import { homeRegion, region } from '../region.js';
 import { onSession, token } from '../session.js';
 import { Store } from '../store.js';
-import { whileVisible } from '../while-visible.js';
+import { runWhileVisible } from '../while-visible.js';
 import type { Evidence, Outage } from './diagnose.js';
 import { diagnose } from './diagnose.js';
 import { LEADER_ERRORS, Probe } from './probe.js';
@@ -21,7 +21,7 @@ export const currentOutage = new Store<Outage | undefined>(undefined);
 /** When the console's data was last known to be current, Unix milliseconds; `undefined` if it never had any. */
 export const currentAt = new Store<number | undefined>(undefined);
 
-const newProbe = (): Probe =>
+const createProbe = (): Probe =>
   new Probe({
     anonymous: new ApiClient({ address: apiAddress, region, retries: 0 }),
     signedIn: new ApiClient({ address: apiAddress, region, retries: 0, token }),
@@ -43,11 +43,11 @@ export function watchOutage(): () => void {
   const end = new AbortController();
   const waker = new EventTarget();
   const wake = (): void => void waker.dispatchEvent(new Event('wake'));
-  let probe = newProbe();
+  let probe = createProbe();
   let doubtsLeader = false;
   const subscriptions = [
     onSession(() => {
-      probe = newProbe();
+      probe = createProbe();
       wake();
     }),
     lastFailure.onChange(() => {
@@ -67,7 +67,7 @@ export function watchOutage(): () => void {
       else if (lastFailure.value === failure) await pause(CALM_MS, signal, waker);
     }
   };
-  whileVisible((signal) => void watch(signal), end.signal);
+  runWhileVisible((signal) => void watch(signal), end.signal);
   return () => {
     end.abort();
     for (const unsubscribe of subscriptions) unsubscribe();

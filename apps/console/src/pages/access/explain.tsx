@@ -1,7 +1,7 @@
 import type { ACLExplanation } from '@steppe/api';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
-import { ownAccessor } from '../../data/use-allowed.js';
+import { fetchOwnAccessor } from '../../data/use-allowed.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { Label } from '../../parts/label.js';
@@ -24,7 +24,7 @@ export function Explain({ isManager }: { readonly isManager: boolean }) {
   const [answer, setAnswer] = useState<ACLExplanation & { readonly request: string }>();
   const ask = async (): Promise<undefined> => {
     setAnswer(undefined);
-    const Token = (isManager ? accessor.trim() : '') || (await ownAccessor());
+    const Token = (isManager ? accessor.trim() : '') || (await fetchOwnAccessor());
     const asked = { ...(Token === '' ? {} : { Token }), Method: method, Path: path };
     setAnswer({ ...(await client.put('/v1/acl/explain', {}, asked)), request: `${method} ${path}` });
     return undefined;

@@ -3,7 +3,7 @@ import { Lock } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { failureOf } from '../../data/use-live.js';
-import { whileConnected } from '../../data/while-connected.js';
+import { runWhileConnected } from '../../data/while-connected.js';
 import { Card } from '../../parts/card.js';
 import { Empty } from '../../parts/empty.js';
 import { LineView } from '../../parts/line-view.js';
@@ -63,7 +63,7 @@ function useAgentLog(target: Target, level: Level) {
         setFailure(failureOf(error));
         if (canPass(error)) setTimeout(() => signal.aborted || follow(signal), PAUSE_MS);
       });
-    whileConnected(follow, leave.signal);
+    runWhileConnected(follow, leave.signal);
     return () => {
       leave.abort();
       window.clearTimeout(timer);

@@ -1,6 +1,6 @@
 import type { JobSubmission } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
-import { submissionOf, variablesOf } from '../../data/job-source.js';
+import { fetchSubmission, variablesOf } from '../../data/job-source.js';
 import type { Live } from '../../data/use-live.js';
 import { failureOf } from '../../data/use-live.js';
 import { Card } from '../../parts/card.js';
@@ -24,7 +24,7 @@ export function Definition({ view: { of, job } }: { readonly view: JobView }) {
   useEffect(() => {
     let isLatest = true;
     setRead(undefined);
-    void submissionOf(of, job.Version).then(
+    void fetchSubmission(of, job.Version).then(
       (value) => isLatest && setRead({ value }),
       (error: unknown) => isLatest && setRead({ value: undefined, ...failureOf(error) }),
     );

@@ -1,7 +1,7 @@
 import { CircleStop, Pencil, Play, Trash2 } from 'lucide-preact';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
-import { submissionOf } from '../../data/job-source.js';
+import { fetchSubmission } from '../../data/job-source.js';
 import { useAllowed } from '../../data/use-allowed.js';
 import { Action } from '../../parts/action.js';
 import { needsPromotion } from './deployment-progress.js';
@@ -55,7 +55,7 @@ function Start({ view: { of, job } }: { readonly view: JobView }) {
   const start = async (): Promise<string> => {
     const request = {
       Job: { ...job, Stop: false },
-      Submission: (await submissionOf(of, job.Version)) ?? null,
+      Submission: (await fetchSubmission(of, job.Version)) ?? null,
       // Somebody else may start or change the job at the same time.
       EnforceIndex: true,
       JobModifyIndex: job.JobModifyIndex,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { textOf } from './file-text.js';
+import { readText } from './file-text.js';
 
 const TEXT = 'job "café" {\n}\n';
 const WINDOWS = `\uFEFF${TEXT.replaceAll('\n', '\r\n')}`;
@@ -17,11 +17,11 @@ test.each([
   ['UTF-16LE', utf16(WINDOWS).flat()],
   ['UTF-16BE', utf16(WINDOWS).flatMap((pair) => pair.toReversed())],
 ])('reads %s', async (_, bytes) => {
-  expect(await textOf(fileOf(bytes))).toBe(TEXT);
+  expect(await readText(fileOf(bytes))).toBe(TEXT);
 });
 
 test('refuses binary and huge files', async () => {
-  await expect(textOf(fileOf([0x89, 0x50]))).rejects.toThrow('"web.hcl" is not text');
-  await expect(textOf(fileOf(utf16('job').flat()))).rejects.toThrow('"web.hcl" is not text');
-  await expect(textOf({ ...fileOf([]), size: 2 ** 30 })).rejects.toThrow('larger than 8 MiB');
+  await expect(readText(fileOf([0x89, 0x50]))).rejects.toThrow('"web.hcl" is not text');
+  await expect(readText(fileOf(utf16('job').flat()))).rejects.toThrow('"web.hcl" is not text');
+  await expect(readText({ ...fileOf([]), size: 2 ** 30 })).rejects.toThrow('larger than 8 MiB');
 });

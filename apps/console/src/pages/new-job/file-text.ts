@@ -16,7 +16,7 @@ function decoded(bytes: Uint8Array): string | undefined {
 }
 
 /** The text of a file in UTF-8, or in UTF-16 with a byte order mark, with LF as its line ending. @throws for other files */
-export async function textOf(file: Pick<File, 'name' | 'size' | 'arrayBuffer'>): Promise<string> {
+export async function readText(file: Pick<File, 'name' | 'size' | 'arrayBuffer'>): Promise<string> {
   if (file.size > MAX_BYTES) throw new Error(`"${file.name}" is larger than 8 MiB.`);
   const text = decoded(new Uint8Array(await file.arrayBuffer()));
   if (text === undefined || text.includes('\0')) {

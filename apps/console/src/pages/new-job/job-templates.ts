@@ -4,7 +4,7 @@ import type { Live } from '../../data/use-live.js';
 import { useWatch } from '../../data/use-live.js';
 
 /** Templates are variables in this directory, as in Nomad's web interface. */
-export const FOLDER = 'nomad/job-templates/';
+export const TEMPLATES_DIRECTORY = 'nomad/job-templates/';
 const MAX_TEMPLATES = 200;
 
 /** A job file that users start new jobs with. */
@@ -17,13 +17,13 @@ export interface JobTemplate {
 
 const templateOf = (variable: Variable): JobTemplate => {
   const { template = '', description = '' } = variable.Items ?? {};
-  return { name: variable.Path.slice(FOLDER.length), description, source: template, variable };
+  return { name: variable.Path.slice(TEMPLATES_DIRECTORY.length), description, source: template, variable };
 };
 
 /** Follows the templates of all namespaces that the user may read. */
 export const useJobTemplates = (): Live<readonly JobTemplate[]> =>
   useWatch('templates', async (change, signal): Promise<Page<readonly JobTemplate[]>> => {
-    const asked = { namespace: '*', prefix: FOLDER, per_page: MAX_TEMPLATES, ...change };
+    const asked = { namespace: '*', prefix: TEMPLATES_DIRECTORY, per_page: MAX_TEMPLATES, ...change };
     const { value, index } = await client.page('/v1/vars', asked, { signal });
     const variables = await Promise.all(
       value.map(({ Path: path, Namespace: namespace }) =>

@@ -13,7 +13,7 @@ import { variableLink } from '../variables/variable-address.js';
 import { isDraft } from './draft.js';
 import { EXAMPLE } from './example.js';
 import type { JobTemplate } from './job-templates.js';
-import { FOLDER, useJobTemplates } from './job-templates.js';
+import { TEMPLATES_DIRECTORY, useJobTemplates } from './job-templates.js';
 
 interface ChooseProps {
   /** The job file in the editor. */
@@ -81,7 +81,7 @@ export function SaveTemplate({ source }: { readonly source: string }) {
   const [name, setName] = useState('');
   const [description, setDescription] = useState('');
   const [namespace, setNamespace] = useState('default');
-  const key = { Path: `${FOLDER}${name}`, Namespace: namespace };
+  const key = { Path: `${TEMPLATES_DIRECTORY}${name}`, Namespace: namespace };
   const existing = templates.value?.find(({ variable }) => variableLink(variable) === variableLink(key));
   const problem = name === '' ? undefined : pathProblem(key.Path);
   const save = async (): Promise<string> => {

@@ -1,7 +1,7 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JobFile } from '../../data/job-source.js';
-import { InvalidValues, isParseError, jobIn } from '../../data/job-source.js';
+import { InvalidValues, isParseError, parseJob } from '../../data/job-source.js';
 import type { CodeProblem } from '../../parts/code-editor/code-problem.js';
 import { isDraft } from './draft.js';
 import { parseProblems, validationProblems } from './job-problems.js';
@@ -52,7 +52,7 @@ export function useJobCheck(file: JobFile): readonly [JobCheck, (check: JobCheck
     pending.current = { file, over };
     if (!isDraft(file.source)) return setCheck(unchecked(file));
     const run = async (): Promise<void> => {
-      const result = await jobIn(file, { signal }).then(
+      const result = await parseJob(file, { signal }).then(
         () => passed(file),
         (error: unknown) => failed(file, error) ?? unchecked(file),
       );

@@ -5,7 +5,7 @@ import { useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { jobLink } from '../../data/job-link.js';
 import type { JobFile } from '../../data/job-source.js';
-import { jobIn } from '../../data/job-source.js';
+import { parseJob } from '../../data/job-source.js';
 import { problemOf } from '../../data/use-live.js';
 import { keepDraft } from './draft.js';
 import type { JobCheck } from './use-job-check.js';
@@ -28,8 +28,8 @@ export interface Planning {
   readonly submit: (planned: Planned) => void;
 }
 
-async function planOf(file: JobFile): Promise<Planned> {
-  const { job, format } = await jobIn(file);
+async function planJobFile(file: JobFile): Promise<Planned> {
+  const { job, format } = await parseJob(file);
   if (!job.ID) throw new Error('The job has no name.');
   const asked = { id: job.ID, namespace: job.Namespace };
   return { job, file, format, plan: await client.put('/v1/job/{id}/plan', asked, { Job: job, Diff: true }) };
@@ -65,7 +65,7 @@ export function usePlan(report: (check: JobCheck) => void): Planning {
     attempt(
       async () => {
         setPlanned(undefined);
-        setPlanned(await planOf(file));
+        setPlanned(await planJobFile(file));
         report(passed(file));
       },
       (error) => {

@@ -6,7 +6,7 @@ import { pause } from '../../data/pause.js';
 import { onSession } from '../../data/session.js';
 import type { Live } from '../../data/use-live.js';
 import { failureOf } from '../../data/use-live.js';
-import { whileConnected } from '../../data/while-connected.js';
+import { runWhileConnected } from '../../data/while-connected.js';
 import type { EventLine } from './event-lines.js';
 import { withEvents } from './event-lines.js';
 
@@ -19,7 +19,7 @@ const OF_JOBS = ['Job', 'Deployment'];
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;
 
 /** Opens the widest stream that the token allows. Many tokens are for a single namespace, which then has to be named. */
-async function* eventsOf(signal: AbortSignal): AsyncGenerator<Events> {
+async function* streamEvents(signal: AbortSignal): AsyncGenerator<Events> {
   const open = (namespace: string, topic: readonly string[]) =>
     client.stream('/v1/event/stream', { namespace, topic }, { signal });
   try {
@@ -38,7 +38,7 @@ async function follow(show: (update: (last: Lines) => Lines) => void, signal: Ab
   while (!signal.aborted) {
     const replayed = setTimeout(() => signal.aborted || show(({ value = [] }) => ({ value })), REPLAY_MS);
     try {
-      for await (const { Events: batch = [] } of eventsOf(signal)) {
+      for await (const { Events: batch = [] } of streamEvents(signal)) {
         show(({ value = [] }) => ({ value: withEvents(value, batch) }));
       }
       show(({ value = [] }) => ({ value }));
@@ -61,7 +61,7 @@ export function useEventLines(): Lines {
   useEffect(() => {
     const leave = new AbortController();
     setLines({ value: undefined });
-    whileConnected((signal) => void follow(setLines, signal), leave.signal);
+    runWhileConnected((signal) => void follow(setLines, signal), leave.signal);
     return () => leave.abort();
   }, [session]);
   return lines;

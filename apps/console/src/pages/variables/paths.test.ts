@@ -46,7 +46,7 @@ test('addresses are those of Nomad', () => {
   expect(directoryLink('', 'apps')).toBe('/variables?namespace=apps');
   expect([directoryAt(''), directoryAt('a/b'), directoryAt('a/b/')]).toEqual(['', 'a/b/', 'a/b/']);
   expect(directoriesAround('a/b/c')).toEqual([
-    { name: 'a', folder: 'a/' },
-    { name: 'b', folder: 'a/b/' },
+    { name: 'a', directory: 'a/' },
+    { name: 'b', directory: 'a/b/' },
   ]);
 });

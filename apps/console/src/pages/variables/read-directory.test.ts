@@ -31,22 +31,22 @@ class Variables {
 const summary = async (keys: readonly string[], directory = '') => {
   const { value } = await readDirectory(directory, new Variables(keys).page(directory));
   return {
-    folders: value.folders.map(({ name, count, hasMore }) => `${name} ${count}${hasMore ? '+' : ''}`),
+    directories: value.directories.map(({ name, count, hasMore }) => `${name} ${count}${hasMore ? '+' : ''}`),
     variables: value.variables.map(({ Namespace, Path }) => `${Namespace} ${Path}`),
   };
 };
 
 test('separates what is directly in a directory from what is below', async () => {
   const keys = ['a/shop', 'a/shop/db', 'a/shop/eu/db', 'a/shop/eu/mail', 'b/shop/eu/db', 'b/shopping'];
-  expect(await summary(keys)).toEqual({ folders: ['shop 4'], variables: ['a shop', 'b shopping'] });
-  expect(await summary(keys, 'shop/')).toEqual({ folders: ['eu 3'], variables: ['a shop/db'] });
+  expect(await summary(keys)).toEqual({ directories: ['shop 4'], variables: ['a shop', 'b shopping'] });
+  expect(await summary(keys, 'shop/')).toEqual({ directories: ['eu 3'], variables: ['a shop/db'] });
 });
 
 test('continues behind a directory with many variables', async () => {
   const many = Array.from({ length: 100 }, (_, index) => `a/big/${index}`);
   const variables = new Variables([...many, 'a/big-one', 'a/big0', 'a/small/1', 'b/big/1']);
   const { value, index } = await readDirectory('', variables.page(''));
-  expect(value.folders).toEqual([
+  expect(value.directories).toEqual([
     { name: 'big', count: 6, hasMore: true },
     { name: 'small', count: 1, hasMore: false },
   ]);
@@ -58,7 +58,7 @@ test('continues behind a directory with many variables', async () => {
 
 test('shows variables with an empty name as such, not as directories', async () => {
   expect(await summary(['a//top', 'a/end/', 'a//b/c', 'a/x//'])).toEqual({
-    folders: ['/b 1', 'x 1'],
+    directories: ['/b 1', 'x 1'],
     variables: ['a /top', 'a end/'],
   });
 });

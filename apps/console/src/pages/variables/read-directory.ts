@@ -1,6 +1,6 @@
 import type { Page, VariableMetadata } from '@steppe/api';
 
-export interface Folder {
+export interface Subdirectory {
   readonly name: string;
   /** Number of variables in it and below. */
   readonly count: number;
@@ -9,7 +9,7 @@ export interface Folder {
 }
 
 export interface DirectoryContent {
-  readonly folders: readonly Folder[];
+  readonly directories: readonly Subdirectory[];
   readonly variables: readonly VariableMetadata[];
 }
 
@@ -28,7 +28,7 @@ const directoryIn = (rest: string): string | undefined => /^(\/*[^/]+)\/./.exec(
  * @param readPage - reads variables of the directory in the order of their paths, from a page token on
  */
 export async function readDirectory(directory: string, readPage: ReadPage): Promise<Page<DirectoryContent>> {
-  const directories = new Map<string, Folder>();
+  const directories = new Map<string, Subdirectory>();
   const variables: VariableMetadata[] = [];
   const first = await readPage(undefined);
   for (let page = first; ; ) {
@@ -41,21 +41,21 @@ export async function readDirectory(directory: string, readPage: ReadPage): Prom
       }
     }
     if (page.nextToken === undefined) break;
-    page = await readPage(skipped(directory, page, directories) ?? page.nextToken);
+    page = await readPage(skipDirectory(directory, page, directories) ?? page.nextToken);
   }
   // Those of several namespaces come one after another.
   const value = {
-    folders: [...directories.values()].toSorted((a, b) => ORDER.compare(a.name, b.name)),
+    directories: [...directories.values()].toSorted((a, b) => ORDER.compare(a.name, b.name)),
     variables: variables.toSorted((a, b) => ORDER.compare(a.Path, b.Path)),
   };
   return { value, ...(first.index === undefined ? {} : { index: first.index }) };
 }
 
 /** If a page ends inside a directory, marks it. @returns the token behind that directory */
-function skipped(
+function skipDirectory(
   directory: string,
   { value, nextToken = '' }: Page<readonly VariableMetadata[]>,
-  directories: Map<string, Folder>,
+  directories: Map<string, Subdirectory>,
 ): string | undefined {
   const last = value.at(-1);
   const known = directories.get(directoryIn(last?.Path.slice(directory.length) ?? '') ?? '');

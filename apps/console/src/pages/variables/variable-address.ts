@@ -25,15 +25,15 @@ export const directoryAt = (address: string): string =>
   address === '' ? '' : `${decoded(address).replace(/\/$/, '')}/`;
 
 /** The directory that contains a variable, and those around it. */
-export function directoriesAround(path: string): readonly { readonly name: string; readonly folder: string }[] {
+export function directoriesAround(path: string): readonly { readonly name: string; readonly directory: string }[] {
   const names = path.split('/').slice(0, -1);
-  return names.map((name, index) => ({ name, folder: `${names.slice(0, index + 1).join('/')}/` }));
+  return names.map((name, index) => ({ name, directory: `${names.slice(0, index + 1).join('/')}/` }));
 }
 
 /** Breadcrumbs for a variable, or for a directory without its last slash. */
 export const parentsOf = (path: string, namespace?: string): readonly (readonly [title: string, href: string])[] => [
   ['Variables', directoryLink('', namespace)],
-  ...directoriesAround(path).map(({ name, folder }) => [name, directoryLink(folder, namespace)] as const),
+  ...directoriesAround(path).map(({ name, directory }) => [name, directoryLink(directory, namespace)] as const),
 ];
 
 /** Addresses that somebody has typed may contain a `%` of their own. */

@@ -4,7 +4,7 @@ import { volumeOf } from './volume-request.js';
 const FORM = {
   name: 'data',
   namespace: 'apps',
-  folder: '',
+  directory: '',
   place: '',
   constraints: '',
   modes: ['single-node-writer'],
@@ -30,7 +30,7 @@ test('describes a new directory on a node that meets conditions', () => {
 });
 
 test('describes a directory that a node has', () => {
-  expect(volumeOf({ ...FORM, place: 'node:n1', folder: '/srv/data' })).toEqual({
+  expect(volumeOf({ ...FORM, place: 'node:n1', directory: '/srv/data' })).toEqual({
     Name: 'data',
     Namespace: 'apps',
     NodeID: 'n1',

@@ -14,7 +14,7 @@ export interface VolumeForm {
   readonly name: string;
   readonly namespace: string;
   /** Directory that exists; empty to create one. */
-  readonly folder: string;
+  readonly directory: string;
   /** `node:ID`, `pool:NAME`, or empty for any node. */
   readonly place: string;
   /** Node constraints, one per line. */
@@ -28,7 +28,7 @@ export interface VolumeForm {
 export function volumeOf({
   name,
   namespace,
-  folder,
+  directory,
   place,
   constraints,
   modes,
@@ -42,9 +42,9 @@ export function volumeOf({
     ...(kind === 'node' ? { NodeID: chosen } : {}),
     ...(kind === 'pool' ? { NodePool: chosen } : {}),
     RequestedCapabilities: modes.map((AccessMode) => ({ AccessMode, AttachmentMode: ATTACHMENT_MODE })),
-    ...(folder === ''
+    ...(directory === ''
       ? { Constraints: constraintsIn(constraints), Parameters: Object.fromEntries(given) }
-      : { HostPath: folder }),
+      : { HostPath: directory }),
   };
 }
 

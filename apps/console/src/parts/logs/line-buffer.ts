@@ -49,7 +49,7 @@ export class LineBuffer<O> {
       .flatMap((raw) => piecesOf(lastVersion(raw)));
     const rest = raws.at(-1) ?? '';
     if (rest === '') raws.pop();
-    const added = raws.map((raw) => this.#line(origin, raw, rank));
+    const added = raws.map((raw) => this.#createLine(origin, raw, rank));
     const [first, last] = [added[0], added.at(-1)];
     if (rest === '' || last === undefined) this.#unfinished.delete(origin);
     else this.#unfinished.set(origin, { id: last.id, raw: rest });
@@ -59,9 +59,9 @@ export class LineBuffer<O> {
   }
 
   /** Adds a remark, after which the writer begins a new line. */
-  remark(origin: O, text: string): void {
+  addRemark(origin: O, text: string): void {
     this.#unfinished.delete(origin);
-    this.#keep([...this.#lines, { ...this.#line(origin, text, LIVE), isRemark: true }]);
+    this.#keep([...this.#lines, { ...this.#createLine(origin, text, LIVE), isRemark: true }]);
   }
 
   /** Frees what is kept for a writer, except its lines. */
@@ -69,7 +69,7 @@ export class LineBuffer<O> {
     this.#unfinished.delete(origin);
   }
 
-  #line(origin: O, raw: string, rank: number): Line<O> {
+  #createLine(origin: O, raw: string, rank: number): Line<O> {
     const spans = spansOf(raw);
     this.#nextId += 1;
     return { id: this.#nextId, origin, text: spans.map(({ text }) => text).join(''), spans, isRemark: false, rank };

@@ -140,7 +140,7 @@ export class LogFeed {
     const { log, cursor, wanted } = reader;
     try {
       const { text, hasGap } = await cursor.advance((bytes) => read(log, bytes, signal));
-      if (hasGap) this.#buffer.remark(log, GAP);
+      if (hasGap) this.#buffer.addRemark(log, GAP);
       this.#buffer.write(log, text, reader.rank);
       const isNews = text !== '' || reader.pauseMs === 0 || reader.error !== undefined;
       const idleMs = Math.min(2 * reader.pauseMs, IDLE_PAUSE_MS * this.#current.length);

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { whileVisible } from '../../data/while-visible.js';
+import { runWhileVisible } from '../../data/while-visible.js';
 import type { FeedState, LogType, WantedLog } from './log-feed.js';
 import { LogFeed } from './log-feed.js';
 import type { LogSource } from './log-sources.js';
@@ -32,7 +32,7 @@ export function useLogs(view: string, sources: readonly LogSource[], output: str
   useEffect(() => {
     const leave = new AbortController();
     let drawn = news.count;
-    whileVisible((signal) => {
+    runWhileVisible((signal) => {
       const tick = (): void => {
         void feed.poll(signal);
         if (drawn !== news.count) setDrawn((count) => count + 1);

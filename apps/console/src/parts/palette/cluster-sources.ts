@@ -21,7 +21,7 @@ export const nodes: Source = async ({ text, signal }) => {
   return found.map(nodeItem);
 };
 
-const servers: Source = async ({ once }) => {
+const searchServers: Source = async ({ once }) => {
   const { Members } = await once('members', (signal) => client.get('/v1/agent/members', {}, { signal }));
   return Members.filter(({ Tags }) => Tags?.['region'] === shownRegion).map(({ Name, Addr, Tags, Status }) => ({
     kind: 'Servers',
@@ -34,7 +34,7 @@ const servers: Source = async ({ once }) => {
   }));
 };
 
-const variables: Source = async ({ text, signal }) => {
+const searchVariables: Source = async ({ text, signal }) => {
   const found = await narrow(text, { names: ['Path'] }, (filter) =>
     client.page('/v1/vars', { ...EVERYWHERE, ...PAGE, filter }, { signal }),
   );
@@ -54,7 +54,7 @@ const volumeItem = (volume: Pick<HostVolumeStub, 'ID' | 'Name' | 'Namespace'>): 
   href: volumeLink(volume),
 });
 
-const volumes: Source = async (query) => {
+const searchVolumes: Source = async (query) => {
   const list = async (prefix: string, signal: AbortSignal): Promise<readonly Item[]> =>
     (await client.get('/v1/volumes', { ...EVERYWHERE, type: 'host', prefix }, { signal })).map(volumeItem);
   const Context = 'host_volumes';
@@ -72,7 +72,7 @@ const volumes: Source = async (query) => {
   ];
 };
 
-const namespaces: Source = async ({ once }) =>
+const searchNamespaces: Source = async ({ once }) =>
   (await once('namespaces', (signal) => client.get('/v1/namespaces', {}, { signal }))).map(({ Name, Description }) => ({
     kind: 'Namespaces',
     title: Name,
@@ -80,7 +80,7 @@ const namespaces: Source = async ({ once }) =>
     href: withQuery('/jobs', { namespace: Name }),
   }));
 
-const nodePools: Source = async ({ once }) =>
+const searchNodePools: Source = async ({ once }) =>
   (await once('pools', (signal) => client.get('/v1/node/pools', {}, { signal }))).map(({ Name, Description }) => ({
     kind: 'Node pools',
     title: Name,
@@ -89,7 +89,7 @@ const nodePools: Source = async ({ once }) =>
     href: Name === 'all' ? '/clients' : withQuery('/clients', { pool: Name }),
   }));
 
-const policies: Source = async ({ once }) =>
+const searchPolicies: Source = async ({ once }) =>
   (await once('policies', (signal) => client.get('/v1/acl/policies', {}, { signal }))).map(({ Name, Description }) => ({
     kind: 'Policies',
     title: Name,
@@ -97,7 +97,7 @@ const policies: Source = async ({ once }) =>
     href: accessLink('policy', Name),
   }));
 
-const roles: Source = async ({ once }) =>
+const searchRoles: Source = async ({ once }) =>
   (await once('roles', (signal) => client.get('/v1/acl/roles', {}, { signal }))).map(({ ID, Name, Description }) => ({
     kind: 'Roles',
     title: Name,
@@ -106,7 +106,7 @@ const roles: Source = async ({ once }) =>
     href: accessLink('role', ID),
   }));
 
-const tokens: Source = async ({ text, signal }) => {
+const searchTokens: Source = async ({ text, signal }) => {
   const found = await narrow(text, { names: ['Name'], ids: ['AccessorID'] }, (filter) =>
     client.page('/v1/acl/tokens', { ...PAGE, filter }, { signal }),
   );
@@ -119,7 +119,7 @@ const tokens: Source = async ({ text, signal }) => {
   }));
 };
 
-const authMethods: Source = async ({ once }) =>
+const searchAuthMethods: Source = async ({ once }) =>
   (await once('methods', (signal) => client.get('/v1/acl/auth-methods', {}, { signal }))).map(({ Name, Type }) => ({
     kind: 'Auth methods',
     title: Name,
@@ -128,7 +128,14 @@ const authMethods: Source = async ({ once }) =>
   }));
 
 /** Machines, data and what divides them. */
-export const CLUSTER_SOURCES: readonly Source[] = [nodes, servers, variables, volumes, namespaces, nodePools];
+export const CLUSTER_SOURCES: readonly Source[] = [
+  nodes,
+  searchServers,
+  searchVariables,
+  searchVolumes,
+  searchNamespaces,
+  searchNodePools,
+];
 
 /** Agents without ACLs refuse these. */
-export const ACL_SOURCES: readonly Source[] = [policies, roles, tokens, authMethods];
+export const ACL_SOURCES: readonly Source[] = [searchPolicies, searchRoles, searchTokens, searchAuthMethods];

@@ -22,7 +22,7 @@ function commonStart(first: string, second: string): string {
 }
 
 /** @returns none from servers that do not derive health */
-async function healthOf(found: readonly JobListStub[], signal: AbortSignal): Promise<readonly JobHealth[]> {
+async function fetchHealth(found: readonly JobListStub[], signal: AbortSignal): Promise<readonly JobHealth[]> {
   const ids = [...new Set(found.map(({ ID }) => ID))].slice(0, MAX_HEALTH);
   if (ids.length === 0) return [];
   // A prefix spares the server most of the filtering.
@@ -37,7 +37,7 @@ export const jobs: Source = async ({ text, signal }) => {
   const found = await narrow(text, { names: ['ID', 'Name'] }, (filter) =>
     client.page('/v1/jobs', { ...EVERYWHERE, ...PAGE, filter: `${scope}(${filter})` }, { signal }),
   );
-  const healths = await healthOf(found, signal);
+  const healths = await fetchHealth(found, signal);
   return found.map((job): Item => {
     const health = healths.find(({ ID, Namespace }) => ID === job.ID && Namespace === job.Namespace);
     return {
@@ -61,7 +61,7 @@ const partOfJob = (title: string, [Namespace = '', ID = '', group]: readonly str
   href: jobLink({ ID, Namespace }),
 });
 
-const groupsAndTasks: Source = async (query) => {
+const searchGroupsAndTasks: Source = async (query) => {
   const found = await fuzzy('jobs', query);
   if (found !== undefined) {
     return [...found.of('groups'), ...found.of('tasks')].map(({ ID, Scope = [] }) => partOfJob(ID, Scope));
@@ -81,7 +81,7 @@ const groupsAndTasks: Source = async (query) => {
   return read.flat();
 };
 
-const allocations: Source = async ({ text, signal }) => {
+const searchAllocations: Source = async ({ text, signal }) => {
   const read = (filter: string) =>
     client.page('/v1/allocations', { ...EVERYWHERE, ...PAGE, reverse: true, filter }, { signal });
   const selectors = { names: ['Name'], ids: ['ID'] };
@@ -94,7 +94,7 @@ const allocations: Source = async ({ text, signal }) => {
   return [...running, ...newest].map((allocation) => allocationItem(allocation, Date.now()));
 };
 
-const evaluations: Source = async ({ text, signal }) => {
+const searchEvaluations: Source = async ({ text, signal }) => {
   if (!isIdPrefix(text)) return [];
   const found = await client.get('/v1/evaluations', { ...EVERYWHERE, ...PAGE, prefix: text.toLowerCase() }, { signal });
   return found.map(({ ID, JobID, Namespace, TriggeredBy, Status, CreateTime }) => ({
@@ -108,7 +108,7 @@ const evaluations: Source = async ({ text, signal }) => {
   }));
 };
 
-const deployments: Source = async ({ text, signal }) => {
+const searchDeployments: Source = async ({ text, signal }) => {
   if (!isIdPrefix(text)) return [];
   const found = await client.get('/v1/deployments', { ...EVERYWHERE, ...PAGE, prefix: text.toLowerCase() }, { signal });
   return found.map(({ ID, JobID, JobVersion, Namespace, Status, CreateTime }) => ({
@@ -129,7 +129,7 @@ const serviceItem = (name: string, namespace: string): Item => ({
   href: serviceLink(name, namespace),
 });
 
-const services: Source = async (query) => {
+const searchServices: Source = async (query) => {
   const found = await fuzzy('services', query);
   if (found === undefined) {
     const all = await query.once('services', (signal) =>
@@ -149,7 +149,7 @@ const services: Source = async (query) => {
   return [...instances.map(({ ServiceName, Namespace }) => serviceItem(ServiceName, Namespace)), ...items];
 };
 
-const serviceAddresses: Source = async ({ text, signal }) => {
+const searchServiceAddresses: Source = async ({ text, signal }) => {
   if (!isAddressPrefix(text)) return [];
   const Context = 'service_addresses';
   const find = (Prefix: string) => client.put('/v1/search', EVERYWHERE, { Prefix, Context }, { signal });
@@ -180,10 +180,10 @@ const serviceAddresses: Source = async ({ text, signal }) => {
 /** Jobs and what belongs to them. */
 export const WORK_SOURCES: readonly Source[] = [
   jobs,
-  allocations,
-  services,
-  serviceAddresses,
-  groupsAndTasks,
-  evaluations,
-  deployments,
+  searchAllocations,
+  searchServices,
+  searchServiceAddresses,
+  searchGroupsAndTasks,
+  searchEvaluations,
+  searchDeployments,
 ];

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { deadlineSignal } from '../../data/deadline.js';
 import { onSession } from '../../data/session.js';
-import { whileVisible } from '../../data/while-visible.js';
+import { runWhileVisible } from '../../data/while-visible.js';
 import { isRefused } from './absence.js';
 
 const TIMEOUT_MS = 15_000;
@@ -36,7 +36,7 @@ export function usePolled<T>(
   useEffect(() => {
     if (key === undefined) return;
     const leave = new AbortController();
-    whileVisible((signal) => {
+    runWhileVisible((signal) => {
       let timer: number | undefined;
       const poll = async (): Promise<void> => {
         const result: Polled<T> = await read(deadlineSignal(TIMEOUT_MS, signal)).then(

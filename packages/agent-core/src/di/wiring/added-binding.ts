@@ -43,7 +43,7 @@ export class AddedBinding {
   /** @returns the syntax to hand to the module */
   observe<T>(syntax: BindToFluentSyntax<T>): BindToFluentSyntax<T> {
     return intercept(syntax, (method, args, call) => {
-      const next = call(...this.#argumentsOf(method, args)) as BindWhenOnFluentSyntax<T> | undefined;
+      const next = call(...this.#interceptArguments(method, args)) as BindWhenOnFluentSyntax<T> | undefined;
       if (next === undefined) return undefined;
       this.identifier = next.getIdentifier();
       next.onActivation((context, instance) => this.#activate(context, instance) as T);
@@ -51,7 +51,7 @@ export class AddedBinding {
     });
   }
 
-  #argumentsOf(method: string, args: readonly unknown[]): readonly unknown[] {
+  #interceptArguments(method: string, args: readonly unknown[]): readonly unknown[] {
     const [first, second] = args;
     if (method === 'toService') this.target = first as ServiceIdentifier;
     if (method === 'to' || method === 'toSelf') this.type = (first ?? this.service) as { readonly name: string };

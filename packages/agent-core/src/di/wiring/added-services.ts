@@ -24,7 +24,7 @@ export class AddedServices {
     if (typeof instance === 'object' && instance !== null) this.#origins.set(instance, origin);
   }
 
-  atStop(origin: string, service: string, run: () => unknown): void {
+  runAtStop(origin: string, service: string, run: () => unknown): void {
     this.#deactivations.push({ origin, service, run });
   }
 
@@ -60,7 +60,7 @@ export class AddedServices {
   async #deactivate({ clock, logger }: DeactivationDeps): Promise<void> {
     for (const { origin, service, run } of this.#deactivations.toReversed()) {
       try {
-        await withinTimeout(run, clock);
+        await runWithTimeout(run, clock);
       } catch (error) {
         logger.error('failed to deactivate service', { origin, service, error: errorMessage(error) });
       }
@@ -68,7 +68,7 @@ export class AddedServices {
   }
 }
 
-function withinTimeout(run: () => unknown, clock: Clock): Promise<unknown> {
+function runWithTimeout(run: () => unknown, clock: Clock): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(DEACTIVATION_TIMEOUT_MS, () =>
       reject(new Error(`not finished after ${DEACTIVATION_TIMEOUT_MS} ms`)),

@@ -72,7 +72,7 @@ export class ModuleLoader implements Wiring {
         throw new Error('expected a ContainerModule');
       }
       refusePromise(
-        module.load(this.#observed(options, origin)),
+        module.load(this.#observe(options, origin)),
         `${origin}: the module is asynchronous; wait before you create it, for example in the function of an extension`,
       );
     };
@@ -87,13 +87,13 @@ export class ModuleLoader implements Wiring {
   registerDeactivations(): void {
     for (const { service, origin, handler } of this.#deactivations) {
       this.#container.onActivation(service, (_, instance) => {
-        this.#services.atStop(origin, serviceName(service), () => handler(instance));
+        this.#services.runAtStop(origin, serviceName(service), () => handler(instance));
         return instance;
       });
     }
   }
 
-  #observed(options: ContainerModuleLoadOptions, origin: string): ContainerModuleLoadOptions {
+  #observe(options: ContainerModuleLoadOptions, origin: string): ContainerModuleLoadOptions {
     const note = (call: Override['call'], service: ServiceIdentifier): Override => {
       const override = { call, service, origin };
       if (!this.bound.has(service)) this.misses.push(override);
@@ -132,7 +132,7 @@ export class ModuleLoader implements Wiring {
     if (problem !== undefined) throw new WiringProblem(`${origin}: ${problem}`);
     const binding: AddedBinding = new AddedBinding(service, origin, {
       guard: (callback, what) => this.#guarded(callback, origin, what),
-      onCreated: (instance) => this.#created(binding, instance),
+      onCreated: (instance) => this.#handleCreated(binding, instance),
     });
     this.bound.add(service);
     this.bindings.push(binding);
@@ -163,16 +163,16 @@ export class ModuleLoader implements Wiring {
     this.#deactivations = this.#deactivations.filter(({ service }) => service !== what);
   }
 
-  #created(binding: AddedBinding, instance: unknown): void {
+  #handleCreated(binding: AddedBinding, instance: unknown): void {
     const { origin, name, identifier, type, onDeactivation } = binding;
     const problem = contributionProblem(binding.service, instance);
     if (problem !== undefined) throw new WiringProblem(`${origin}: ${name}: ${problem}`);
     this.#services.created(origin, instance);
     if (!binding.isSingleton) return;
-    if (onDeactivation !== undefined) this.#services.atStop(origin, name, () => onDeactivation(instance));
+    if (onDeactivation !== undefined) this.#services.runAtStop(origin, name, () => onDeactivation(instance));
     // Only unbinding makes the container call the `@preDestroy` methods of a class.
     if (type !== undefined && identifier !== undefined) {
-      this.#services.atStop(origin, name, () => this.#container.unbindAsync(identifier));
+      this.#services.runAtStop(origin, name, () => this.#container.unbindAsync(identifier));
     }
   }
 }

@@ -18,25 +18,25 @@ export function followed(
   open: (signal: AbortSignal) => AsyncIterable<FileFrame>,
   { plain, clock }: { readonly plain: boolean; readonly clock: Clock },
 ): Reply {
-  return plain ? byteStream((signal) => dataOf(open(signal))) : frameStream(open, clock);
+  return plain ? byteStream((signal) => extractData(open(signal))) : frameStream(open, clock);
 }
 
 function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, clock: Clock): Reply {
   return stream('application/json', async (sink, { signal }) => {
     const beat = clock.setTicker(HEARTBEAT_MS, () => void sink.write(HEARTBEAT));
     try {
-      await pump(encoded(open(signal)), sink, signal);
+      await pump(encodeFrames(open(signal)), sink, signal);
     } finally {
       beat.cancel();
     }
   });
 }
 
-async function* dataOf(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
+async function* extractData(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
   for await (const { data } of frames) if (data.length > 0) yield data;
 }
 
-async function* encoded(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
+async function* encodeFrames(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
   for await (const { file, offset, data, fileEvent } of frames) {
     const event = fileEvent === '' ? {} : { FileEvent: fileEvent };
     yield Buffer.from(encodeJson({ Data: data, File: file, ...event, Offset: offset }));
@@ -46,11 +46,11 @@ async function* encoded(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8A
 async function pump(chunks: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
   for await (const chunk of chunks) {
     if (signal.aborted) return;
-    if (!sink.write(chunk)) await drained(sink, signal);
+    if (!sink.write(chunk)) await waitForDrain(sink, signal);
   }
 }
 
-function drained(sink: ByteSink, signal: AbortSignal): Promise<void> {
+function waitForDrain(sink: ByteSink, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const go = (): void => {
       signal.removeEventListener('abort', go);

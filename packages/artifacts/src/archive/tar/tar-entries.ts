@@ -1,4 +1,4 @@
-import { textOf } from '../../files/byte-path.js';
+import { displayPath } from '../../files/byte-path.js';
 import type { ArchiveEntry, Piece } from '../archive-entry.js';
 import type { Region } from './file-layout.js';
 import { readLayout } from './file-layout.js';
@@ -16,17 +16,17 @@ const ZEROS = Buffer.alloc(BLOCK);
  * Reads an archive in the formats v7, ustar, GNU or pax.
  * @throws an `Error` for anything that it cannot reproduce exactly
  */
-export async function* tarEntries(chunks: AsyncGenerator<Buffer>): AsyncGenerator<ArchiveEntry> {
+export async function* readTarEntries(chunks: AsyncGenerator<Buffer>): AsyncGenerator<ArchiveEntry> {
   try {
     const input = new TarInput(chunks);
-    yield* entriesOf(input);
+    yield* readEntries(input);
     await readEnd(input);
   } finally {
     await chunks.return(undefined);
   }
 }
 
-async function* entriesOf(input: TarInput): AsyncGenerator<ArchiveEntry> {
+async function* readEntries(input: TarInput): AsyncGenerator<ArchiveEntry> {
   let global: PaxRecords = new Map();
   let local: PaxRecords = new Map();
   const longNames = new Map<string, string>();
@@ -77,13 +77,13 @@ async function readEntry(
   }
   if (flag === '0' || flag === '7' || (flag === 'S' && header.isGnu)) {
     const layout = await readLayout(input, block, header, records);
-    return { ...attributes, type: 'file', size: layout.size, content: piecesOf(input, layout.regions, size) };
+    return { ...attributes, type: 'file', size: layout.size, content: readPieces(input, layout.regions, size) };
   }
-  if (['3', '4', '6'].includes(flag)) throw new Error(`entry is a device or a pipe: ${textOf(name)}`);
-  throw new Error(`entry has the unsupported type ${JSON.stringify(flag)}: ${textOf(name)}`);
+  if (['3', '4', '6'].includes(flag)) throw new Error(`entry is a device or a pipe: ${displayPath(name)}`);
+  throw new Error(`entry has the unsupported type ${JSON.stringify(flag)}: ${displayPath(name)}`);
 }
 
-async function* piecesOf(input: TarInput, regions: readonly Region[], stored: number): AsyncGenerator<Piece> {
+async function* readPieces(input: TarInput, regions: readonly Region[], stored: number): AsyncGenerator<Piece> {
   for (const region of regions) {
     let { offset } = region;
     for await (const data of input.stream(region.length)) {

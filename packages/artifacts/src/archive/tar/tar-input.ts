@@ -17,7 +17,7 @@ export class TarInput {
   /** @throws an `Error` if the stream ends first */
   async *stream(length: number): AsyncGenerator<Buffer> {
     for (let missing = length; missing > 0; ) {
-      const data = await this.#some(missing);
+      const data = await this.#readSome(missing);
       if (data === undefined) throw truncated();
       missing -= data.length;
       yield data;
@@ -35,7 +35,7 @@ export class TarInput {
   async readAtMost(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     for (let missing = length; missing > 0; ) {
-      const data = await this.#some(missing);
+      const data = await this.#readSome(missing);
       if (data === undefined) break;
       missing -= data.length;
       parts.push(data);
@@ -48,7 +48,7 @@ export class TarInput {
     while ((await data.next()).done !== true);
   }
 
-  async #some(limit: number): Promise<Buffer | undefined> {
+  async #readSome(limit: number): Promise<Buffer | undefined> {
     while (this.#rest.length === 0) {
       const next = await this.#chunks.next();
       if (next.done === true) return undefined;

@@ -33,7 +33,7 @@ const unavailable = (what: string, error: unknown, { aborted }: AbortSignal): re
 export async function logLines(inquiry: Inquiry, task: string): Promise<readonly string[]> {
   try {
     for (const type of ['stderr', 'stdout']) {
-      const lines = await tailOf(inquiry, { task, type });
+      const lines = await fetchTail(inquiry, { task, type });
       if (lines.length > 0) return quoted(type, lines.slice(-MAX_LINES));
     }
     return [];
@@ -42,7 +42,7 @@ export async function logLines(inquiry: Inquiry, task: string): Promise<readonly
   }
 }
 
-async function tailOf(
+async function fetchTail(
   { client, alloc, signal }: Inquiry,
   log: { task: string; type: string },
 ): Promise<readonly string[]> {

@@ -24,16 +24,16 @@ interface DisplayOptions {
 }
 
 /** The section about failures; empty if there are none. Never rejects. */
-export async function failureSection(
+export async function buildFailureSection(
   client: ApiClient,
   failures: readonly Failure[],
   options: DisplayOptions,
 ): Promise<string> {
-  return failures.length === 0 ? '' : section('Failures', await failureTexts(client, failures, options));
+  return failures.length === 0 ? '' : section('Failures', await buildFailureTexts(client, failures, options));
 }
 
 /** Describes the first failures, with what their nodes know about one allocation of each. Never rejects. */
-export async function failureTexts(
+export async function buildFailureTexts(
   client: ApiClient,
   failures: readonly Failure[],
   { isVerbose, signal: interrupt }: DisplayOptions,
@@ -43,17 +43,17 @@ export async function failureTexts(
     Promise.all(
       failures
         .slice(0, MAX_FAILURES)
-        .map((failure) => failureText(failure, { client, alloc: failure.example, signal }, isVerbose)),
+        .map((failure) => buildFailureText(failure, { client, alloc: failure.example, signal }, isVerbose)),
     ),
   );
   const more = failures.length - MAX_FAILURES;
   return [...texts, ...(more > 0 ? [`Other causes, not shown: ${more}`] : [])].join('\n');
 }
 
-async function failureText(failure: Failure, inquiry: Inquiry, isVerbose: boolean): Promise<string> {
+async function buildFailureText(failure: Failure, inquiry: Inquiry, isVerbose: boolean): Promise<string> {
   const { cause, example, count } = failure;
   const [task, output, logs] = await Promise.all([
-    needsTask(failure) ? taskOf(inquiry, cause.task) : undefined,
+    needsTask(failure) ? fetchTask(inquiry, cause.task) : undefined,
     cause.check === undefined ? [] : checkLines(inquiry, cause.check),
     cause.logsHelp ? logLines(inquiry, cause.task) : [],
   ]);
@@ -82,7 +82,7 @@ function needsTask({ cause, example }: Failure): boolean {
 }
 
 /** The task in the job version of the allocation; `undefined` if that cannot be read. */
-async function taskOf({ client, alloc, signal }: Inquiry, name: string): Promise<Task | undefined> {
+async function fetchTask({ client, alloc, signal }: Inquiry, name: string): Promise<Task | undefined> {
   const whole = await client
     .get('/v1/allocation/{id}', { id: alloc.ID, ...inNamespace(alloc.Namespace) }, { signal })
     .catch(() => undefined);

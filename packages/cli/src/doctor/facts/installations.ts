@@ -35,7 +35,7 @@ export function findInstallations(
   const directories = [SYSTEM_DIRECTORY, ...(isAbsolute(base) ? [join(base, 'steppe')] : [])];
   return directories.flatMap((directory) => {
     const candidates = FILE_NAMES.map((name) => join(directory, name));
-    const presence = candidates.map(presenceOf);
+    const presence = candidates.map(checkPresence);
     // Nothing shows which of the files a closed directory has.
     if (presence.includes('forbidden')) {
       return { paths: [directory], loaded: { missing: `${directory}: permission denied` }, isForbidden: true };
@@ -56,7 +56,7 @@ export const roleOf = ({ server }: AgentConfig): 'server' | 'client' => (server.
 export const isForbidden = (error: unknown): boolean =>
   error instanceof Error && ((error as NodeJS.ErrnoException).code === 'EACCES' || isForbidden(error.cause));
 
-function presenceOf(path: string): 'present' | 'absent' | 'forbidden' {
+function checkPresence(path: string): 'present' | 'absent' | 'forbidden' {
   try {
     statSync(path);
     return 'present';

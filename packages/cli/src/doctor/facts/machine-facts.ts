@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { diskFiles, readSources } from '@steppe/config';
 import type { DiskSpace } from '@steppe/config/internal';
-import { dataDiskSpace } from '@steppe/config/internal';
+import { readDataDiskSpace } from '@steppe/config/internal';
 import { findEtcd } from '@steppe/etcd-members/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
@@ -52,25 +52,25 @@ const CGROUP_ROOT = '/sys/fs/cgroup';
 const SERVICE_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin';
 const SECRET_SETTINGS = ['server.encrypt', 'client.key', 'server.state.etcd.password', 'acl.replicationToken'];
 
-export async function machineFacts(
+export async function collectMachineFacts(
   installations: readonly Installation[],
   environment: CliIo['environment'],
   deadline: Deadline,
 ): Promise<MachineFacts> {
   const inspect = async (paths: readonly string[], config: AgentConfig): Promise<InstalledAgent> => {
     const [etcdProblem, disks, health] = await Promise.all([
-      needsEtcd(config) ? deadline.attempt(() => etcdProblemOf(config, environment)) : undefined,
-      deadline.attempt(() => dataDiskSpace(config)),
+      needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, environment)) : undefined,
+      deadline.attempt(() => readDataDiskSpace(config)),
       askLocalAgent(config, deadline),
     ]);
     return {
       paths,
       role: roleOf(config),
       tls: config.tls.http || config.tls.rpc ? readTlsFiles(config, Date.now()) : undefined,
-      secretFiles: secretPaths(config).map((path) => ({ path, mode: modeOf(path) })),
+      secretFiles: secretPaths(config).map((path) => ({ path, mode: readMode(path) })),
       etcdProblem,
       disks,
-      cgroups: config.client.enabled ? cgroupsFor(config) : undefined,
+      cgroups: config.client.enabled ? inspectCgroups(config) : undefined,
       health,
     };
   };
@@ -83,7 +83,7 @@ export async function machineFacts(
 const needsEtcd = ({ server: { enabled, bootstrapExpect, state } }: AgentConfig): boolean =>
   enabled && (state.engine === 'etcd' ? state.etcd.addresses.length === 0 : state.engine === '' && bootstrapExpect > 1);
 
-const etcdProblemOf = ({ server }: AgentConfig, { PATH }: CliIo['environment']): Promise<string | null> =>
+const findEtcdProblem = ({ server }: AgentConfig, { PATH }: CliIo['environment']): Promise<string | null> =>
   findEtcd(server.state.etcd.program, PATH === undefined ? SERVICE_PATH : `${PATH}:${SERVICE_PATH}`).then(
     () => null,
     errorMessage,
@@ -98,7 +98,7 @@ function secretPaths({ tls, server, files }: AgentConfig): readonly string[] {
   return [...keys, ...withSecrets.map(({ file }) => file)].filter((path) => path !== '');
 }
 
-function modeOf(path: string): Fact<number | null> {
+function readMode(path: string): Fact<number | null> {
   try {
     return { value: statSync(path).mode & 0o777 };
   } catch (error) {
@@ -107,7 +107,7 @@ function modeOf(path: string): Fact<number | null> {
 }
 
 /** Only reads, whereas the agent finds out by creating its cgroups. */
-function cgroupsFor({ files }: AgentConfig): Cgroups {
+function inspectCgroups({ files }: AgentConfig): Cgroups {
   const unified = join(CGROUP_ROOT, 'cgroup.controllers');
   const isUnified = existsSync(unified);
   if (!isUnified && !existsSync(join(CGROUP_ROOT, 'cpu'))) return 'absent';

@@ -36,7 +36,7 @@ const CONCURRENCY = 16;
 /** A name is the node's own choice, and need not be unique. */
 export const nodeSubject = ({ Name, ID }: NodeListStub): string => `node ${shorten(Name)} (${ID.slice(0, 8)})`;
 
-export async function regionFacts(
+export async function collectRegionFacts(
   connection: ConnectionOptions,
   { allNodes }: { readonly allNodes: boolean },
   deadline: Deadline,
@@ -66,7 +66,7 @@ export async function regionFacts(
       valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
     ),
     reader.jobs(),
-    reader.seesAllJobs(),
+    reader.canSeeAllJobs(),
     ask(`the agent at ${address}`, '', {}),
     reading.servers.then((all) =>
       mapLimit(

@@ -77,13 +77,13 @@ export class RegionReader {
   }
 
   nodes(): Promise<Fact<readonly NodeListStub[]>> {
-    return this.#pages('node:read', (page, options) =>
+    return this.#fetchPages('node:read', (page, options) =>
       this.#client.page('/v1/nodes', { ...page, resources: true }, options),
     );
   }
 
   jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
-    return this.#pages('list-jobs and read-job', async (page, options) => {
+    return this.#fetchPages('list-jobs and read-job', async (page, options) => {
       const query = { ...page, namespace: '*', status: 'failing,degraded,blocked,deploying' };
       const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
       const jobs = decodeValue(JOBS, await json(body));
@@ -103,7 +103,7 @@ export class RegionReader {
   }
 
   /** A list of all namespaces silently omits those that the token may not see. */
-  async seesAllJobs(): Promise<Fact<unknown>> {
+  async canSeeAllJobs(): Promise<Fact<unknown>> {
     return this.#read('list-jobs and read-job in namespace "*"', (options) =>
       this.#client
         .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
@@ -130,7 +130,7 @@ export class RegionReader {
     });
   }
 
-  async #pages<T>(
+  async #fetchPages<T>(
     permission: string,
     read: (
       page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },

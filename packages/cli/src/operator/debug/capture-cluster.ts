@@ -31,14 +31,14 @@ export async function captureCluster(session: DebugSession, { members, leader }:
 }
 
 /** Captures information about the host of an agent. */
-export async function captureHost(session: DebugSession, { id, folder, query }: DebugTarget): Promise<void> {
+export async function captureHost(session: DebugSession, { id, directory, query }: DebugTarget): Promise<void> {
   const what = `Failed to query the host of ${id}`;
   try {
     const named = query.node_id === '' ? { server_id: query.server_id } : { node_id: query.node_id };
     const text = (await session.bytes('/v1/agent/host', named)).toString('utf8');
     // Agents without this route respond with their web UI.
     if (text.startsWith('<')) throw new Error('unavailable on this agent');
-    await session.bundle.writeJson(`${folder}/agent-host.json`, JSON.parse(text));
+    await session.bundle.writeJson(`${directory}/agent-host.json`, JSON.parse(text));
   } catch (error) {
     session.report(what, error);
   }

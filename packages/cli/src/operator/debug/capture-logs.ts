@@ -11,7 +11,7 @@ export async function captureLog(
   target: DebugTarget,
   options: RequestParameters,
 ): Promise<void> {
-  const file = await session.bundle.openText(`${target.folder}/monitor.log`);
+  const file = await session.bundle.openText(`${target.directory}/monitor.log`);
   try {
     await new LogFollower(session.client, {
       query: { ...session.query, ...options, ...nameOf(target) },
@@ -19,7 +19,7 @@ export async function captureLog(
       isFollowing: true,
       signal: session.signal,
       onLines: (lines) => file.write(lines),
-      onNotice: (text) => void session.bundle.fail(`${target.folder}/monitor.log`, new Error(text)),
+      onNotice: (text) => void session.bundle.fail(`${target.directory}/monitor.log`, new Error(text)),
     }).run();
   } catch (error) {
     session.report(`Failed to follow the log of ${target.id}`, error);
@@ -31,7 +31,7 @@ export async function captureLog(
 
 /** Copies past logs of an agent, at most until the capture ends. */
 export async function exportLog(session: DebugSession, target: DebugTarget, options: RequestParameters): Promise<void> {
-  const file = await session.bundle.openText(`${target.folder}/monitor_export.log`);
+  const file = await session.bundle.openText(`${target.directory}/monitor_export.log`);
   try {
     const query = { ...session.query, ...options, ...nameOf(target) };
     const log = await session.client.download('/v1/agent/monitor/export', query, { signal: session.signal });

@@ -22,11 +22,11 @@ const PROFILES: readonly ProfileFile[] = [
 /** Takes all profiles of an agent one after another, because an agent takes only one CPU profile or trace at a time. */
 export async function captureProfiles(
   session: DebugSession,
-  { id, folder, query }: DebugTarget,
+  { id, directory, query }: DebugTarget,
   { round, seconds }: { readonly round: string; readonly seconds: number },
 ): Promise<void> {
   for (const [i, { name, debug, file }] of PROFILES.entries()) {
-    const path = `${folder}/${file(round)}`;
+    const path = `${directory}/${file(round)}`;
     const isText = debug !== 0 || name === 'trace';
     try {
       const parameters = { rest: name, ...query, seconds: `${seconds}`, debug: `${debug}`, gc: '0' };

@@ -71,16 +71,16 @@ export class DebugBundle {
   async close(captured: object): Promise<void> {
     const redactions = this.#redactor.report.map(({ file, what, count }) => ({ File: file, What: what, Count: count }));
     await this.#write('redactions.json', encodeJson(redactions, { pretty: true }));
-    const files = await Promise.all(this.paths.map((path) => this.#indexed(path)));
+    const files = await Promise.all(this.paths.map((path) => this.#indexFile(path)));
     const failures = this.#failures.map(({ what, error }) => ({ What: what, Error: error }));
     const index = { ...captured, Files: files, Failures: failures, Redactions: redactions.length };
     await this.#write('index.json', encodeJson(index, { pretty: true }));
     await this.#write('index.html', indexPage(files, failures));
-    const sums = await Promise.all(this.paths.map((path) => this.#indexed(path)));
+    const sums = await Promise.all(this.paths.map((path) => this.#indexFile(path)));
     await this.#write('SHA256SUMS', sums.map(({ Path, SHA256 }) => `${SHA256}  ${Path}\n`).join(''));
   }
 
-  async #indexed(path: string): Promise<IndexedFile> {
+  async #indexFile(path: string): Promise<IndexedFile> {
     const file = join(this.#directory, path);
     const hash = createHash('sha256');
     for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);

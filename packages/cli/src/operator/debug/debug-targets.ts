@@ -1,7 +1,7 @@
 import type { AgentMember, ApiClient, NodeListStub, RequestParameters, ServerMembers } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
-import { matchingNodes } from '../../node/node-lookup.js';
+import { findMatchingNodes } from '../../node/node-lookup.js';
 
 /** An agent whose log and profiles are captured. */
 export interface DebugTarget {
@@ -10,7 +10,7 @@ export interface DebugTarget {
   readonly id: string;
   readonly version: string;
   /** Directory for its files. */
-  readonly folder: string;
+  readonly directory: string;
   /** Parameters that select the agent; the other one is empty. */
   readonly query: { readonly node_id: string; readonly server_id: string };
 }
@@ -45,7 +45,7 @@ const MAX_DIR_NAME = 80;
 /** Finds the agents to capture, with the same requests as Nomad. @throws an `Error` for the user */
 export async function debugTargets(client: ApiClient, choice: TargetChoice): Promise<DebugTargets> {
   const warnings: string[] = [];
-  const { nodes, nodeCount } = await chosenNodes(client, choice, warnings);
+  const { nodes, nodeCount } = await chooseNodes(client, choice, warnings);
   const limit = choice.maxNodes === 0 ? nodes.length : choice.maxNodes;
 
   const members: ServerMembers | null = await client.get('/v1/agent/members', choice.query).catch((error: unknown) => {
@@ -83,14 +83,16 @@ export async function debugTargets(client: ApiClient, choice: TargetChoice): Pro
   };
 }
 
-async function chosenNodes(
+async function chooseNodes(
   client: ApiClient,
   { nodeIds, nodeClass, query }: TargetChoice,
   warnings: string[],
 ): Promise<{ readonly nodes: readonly NodeListStub[]; readonly nodeCount: number }> {
   const list = async (text: string): Promise<readonly NodeListStub[]> => {
     try {
-      return text === '' ? ((await client.get('/v1/nodes', query)) ?? []) : await matchingNodes(client, text, query);
+      return text === ''
+        ? ((await client.get('/v1/nodes', query)) ?? [])
+        : await findMatchingNodes(client, text, query);
     } catch (error) {
       throw new Error(`Error querying node info: ${errorMessage(error)}`, { cause: error });
     }
@@ -119,7 +121,7 @@ const targetOf = (kind: 'client' | 'server', id: string, version: string) => ({
   kind,
   id,
   version,
-  folder: `${kind}/${directoryName(id)}`,
+  directory: `${kind}/${directoryName(id)}`,
 });
 
 /** A directory name for an ID. It cannot escape the parent directory, and different IDs get different names. */

@@ -5,7 +5,7 @@ import { AbortScope } from '@steppe/runtime/internal';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../../shared/command.js';
 import { captureCluster, captureHost, captureState, versionWarnings } from './capture-cluster.js';
 import { captureEvents, captureLog, exportLog } from './capture-logs.js';
 import { captureProfiles } from './capture-profiles.js';
@@ -57,7 +57,7 @@ export const operatorDebug = defineCommand({
   help: 'Captures logs, profiles and the state of a cluster in one archive, without secrets. Exits with 2 if it cannot write.',
   run: async ({ flags, io }) => {
     const plan = planOf(flags);
-    const client = clientOf({ flags, io });
+    const client = createCommandClient({ flags, io });
     io.writeOut('Starting debugger...\n\n');
     const query: RequestParameters = flags.stale === true ? { stale: '' } : {};
     const targets = await debugTargets(client, {
@@ -73,15 +73,18 @@ export const operatorDebug = defineCommand({
     io.writeOut(summary(targets, plan));
 
     const name = `steppe-debug-${stamp()}`;
-    let folder: string;
+    let directory: string;
     try {
-      folder = await newDir(flags.output, name);
+      directory = await createOutputDirectory(flags.output, name);
     } catch (error) {
       io.writeError(`Failed to create the output directory: ${errorMessage(error)}\n`);
       return NOT_WRITTEN;
     }
     const { token, httpAuth } = connectionOf({ flags, io });
-    const bundle = new DebugBundle(folder, new Redactor([token, httpAuth, httpAuth.slice(httpAuth.indexOf(':') + 1)]));
+    const bundle = new DebugBundle(
+      directory,
+      new Redactor([token, httpAuth, httpAuth.slice(httpAuth.indexOf(':') + 1)]),
+    );
     const scope = new AbortScope({ clock: new SystemClock(), timeoutMs: plan.durationMs });
     const stopListening = io.onInterrupt(() => scope.abort());
     try {
@@ -95,10 +98,10 @@ export const operatorDebug = defineCommand({
       );
       await bundle.close({ Name: name, Servers: targets.servers.length, Clients: targets.nodes.length });
       const archive = `${name}.tar.gz`;
-      if (flags.output === undefined) await writeTarGz({ folder, paths: bundle.paths, root: name, file: archive });
+      if (flags.output === undefined) await writeTarGz({ directory, paths: bundle.paths, root: name, file: archive });
       printFailures(bundle, io.writeOut, flags.verbose === true);
       io.writeOut(
-        flags.output === undefined ? `Created debug archive: ${archive}\n` : `Created debug directory: ${folder}\n`,
+        flags.output === undefined ? `Created debug archive: ${archive}\n` : `Created debug directory: ${directory}\n`,
       );
       return 0;
     } catch (error) {
@@ -107,7 +110,7 @@ export const operatorDebug = defineCommand({
     } finally {
       scope.abort();
       stopListening();
-      if (flags.output === undefined) await rm(folder, { recursive: true, force: true });
+      if (flags.output === undefined) await rm(directory, { recursive: true, force: true });
     }
   },
 });
@@ -252,7 +255,7 @@ function stamp(): string {
 }
 
 /** Creates the output directory. @throws the file system's error, for example if the directory already exists */
-async function newDir(output: string | undefined, name: string): Promise<string> {
+async function createOutputDirectory(output: string | undefined, name: string): Promise<string> {
   if (output === undefined) return mkdtemp(join(tmpdir(), `${name}-`));
   await mkdir(output, { recursive: true });
   const directory = join(output, name);

@@ -23,7 +23,7 @@ describe('writeTarGz', () => {
     };
     for (const [path, text] of Object.entries(files)) writeFileSync(join(directory, 'in', path), text);
     const file = join(directory, 'out.tar.gz');
-    const options = { folder: join(directory, 'in'), paths: Object.keys(files), root: 'steppe-debug', file };
+    const options = { directory: join(directory, 'in'), paths: Object.keys(files), root: 'steppe-debug', file };
     await writeTarGz(options);
     expect(execFileSync('tar', ['-tzf', file], { encoding: 'utf8' })).toBe(
       options.paths.map((path) => `steppe-debug/${path}\n`).join(''),

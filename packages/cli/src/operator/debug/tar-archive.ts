@@ -9,7 +9,7 @@ const OWNERSHIP = { mode: 0o600, uid: 0, gid: 0, uname: '', gname: '' } as const
 
 export interface TarOptions {
   /** Base directory of the paths. */
-  readonly folder: string;
+  readonly directory: string;
   /** Relative paths with `/`, in archive order. */
   readonly paths: readonly string[];
   /** Directory inside the archive that contains all files. */
@@ -19,9 +19,9 @@ export interface TarOptions {
 }
 
 /** Packs files as a gzipped tar archive. @throws the file system's error, for example if the archive already exists */
-export async function writeTarGz({ folder, paths, root, file }: TarOptions): Promise<void> {
+export async function writeTarGz({ directory, paths, root, file }: TarOptions): Promise<void> {
   const sources = paths.map(
-    (path) => ({ type: 'file', source: join(folder, path), target: `${root}/${path}`, ...OWNERSHIP }) as const,
+    (path) => ({ type: 'file', source: join(directory, path), target: `${root}/${path}`, ...OWNERSHIP }) as const,
   );
   await pipeline(packTar(sources), createGzip(), createWriteStream(file, { mode: 0o600, flags: 'wx', flush: true }));
 }

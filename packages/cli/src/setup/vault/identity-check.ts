@@ -8,7 +8,7 @@ export interface JobWithoutIdentity {
 }
 
 /** The jobs of all namespaces with tasks that use Vault and cannot log in. Children are copies of their parents. */
-export async function jobsWithoutIdentity(client: ApiClient): Promise<readonly JobWithoutIdentity[]> {
+export async function findJobsWithoutIdentity(client: ApiClient): Promise<readonly JobWithoutIdentity[]> {
   const found: JobWithoutIdentity[] = [];
   for (const job of await client.get('/v1/jobs', { namespace: '*' })) {
     if (job.ParentID !== '' || job.Stop) continue;

@@ -16,7 +16,7 @@ export interface KeySource {
 }
 
 /** Settings without a flag come from the connection to the cluster. */
-export async function keySource(
+export async function resolveKeySource(
   given: { readonly url: string | undefined; readonly caFile: string | undefined },
   { address, caCert }: Pick<ConnectionOptions, 'address' | 'caCert'>,
 ): Promise<KeySource> {
@@ -26,14 +26,14 @@ export async function keySource(
   // On another port, a proxy with a certificate of its own is more likely than an agent.
   const isAgent = url.protocol === 'https:' && url.port === agent.port;
   const caFile = given.caFile ?? (isAgent ? caCert : '');
-  return { url: url.href, caPem: caFile === '' ? '' : await certificatesIn(caFile) };
+  return { url: url.href, caPem: caFile === '' ? '' : await readCertificates(caFile) };
 }
 
 const httpUrl = (text: string): URL | undefined =>
   /^https?:\/\//i.test(text) && URL.canParse(text) ? new URL(text) : undefined;
 
 /** Leaves out everything else, such as a private key. */
-async function certificatesIn(file: string): Promise<string> {
+async function readCertificates(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch((error: unknown) => {
     throw new Error(`Cannot read the CA of the JWKS URL from ${file}: ${fileProblem(file, error)}`);
   });

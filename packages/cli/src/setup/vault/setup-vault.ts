@@ -1,12 +1,12 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../../shared/cli-io.js';
-import { CLIENT_FLAGS, clientOf, connectionOf, defineCommand, UsageError } from '../../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../../shared/command.js';
 import { isYes } from '../../shared/confirm.js';
 import { formatted, OUTPUT_FLAGS } from '../../shared/output-formats.js';
 import { Prompter } from '../../shared/prompter.js';
-import { identityReport, jobsWithoutIdentity } from './identity-check.js';
-import { keySource } from './key-source.js';
+import { identityReport, findJobsWithoutIdentity } from './identity-check.js';
+import { resolveKeySource } from './key-source.js';
 import { VaultConnection } from './vault-connection.js';
 import { AUDIENCE } from './vault-objects.js';
 import { VaultSetup } from './vault-setup.js';
@@ -58,7 +58,7 @@ function rejectIdleFlags(flags: Flags): void {
 }
 
 async function check(flags: Flags, io: CliIo): Promise<void> {
-  const found = await jobsWithoutIdentity(clientOf({ flags, io }));
+  const found = await findJobsWithoutIdentity(createCommandClient({ flags, io }));
   // Nomad's other lists are about tokens that its servers once created.
   const report = { JobsWithoutVaultIdentity: found.map(({ job }) => job), OutdatedNodes: [], VaultTokens: [] };
   io.writeOut(formatted(flags, report) ?? identityReport(found, flags.verbose === true));
@@ -68,7 +68,7 @@ async function change(flags: Flags, io: CliIo): Promise<void> {
   if (flags.y !== true && io.isInputTerminal !== true)
     throw new UsageError('Without a terminal, this command needs -y');
   const given = { url: flags['jwks-url'], caFile: flags['jwks-ca-file'] };
-  const keys = flags.destroy === true ? undefined : await keySource(given, connectionOf({ flags, io }));
+  const keys = flags.destroy === true ? undefined : await resolveKeySource(given, connectionOf({ flags, io }));
   const vault = await VaultConnection.open(io.environment);
   const say = (text: string): void => io.writeOut(`${text}\n`);
   const prompter = new Prompter(io);

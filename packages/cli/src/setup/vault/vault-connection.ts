@@ -47,7 +47,7 @@ export class VaultConnection {
       throw new Error(`Vault at ${address} is not initialized. Run \`vault operator init\` first.`);
     }
     if (sealed) throw new Error(`Vault at ${address} is sealed. Run \`vault operator unseal\` first.`);
-    return new VaultConnection(address, api, await tokenOf(environment));
+    return new VaultConnection(address, api, await readToken(environment));
   }
 
   /** The `data` of an object; `undefined` if it does not exist. */
@@ -100,7 +100,7 @@ function settingsOf(environment: Environment) {
 }
 
 /** `vault login` saves its token in the home directory. */
-async function tokenOf({ VAULT_TOKEN, HOME }: Environment): Promise<string> {
+async function readToken({ VAULT_TOKEN, HOME }: Environment): Promise<string> {
   const saved = async (): Promise<string> => (HOME ? readFile(join(HOME, '.vault-token'), 'utf8').catch(() => '') : '');
   const token = (VAULT_TOKEN || (await saved())).trim();
   if (token === '') throw new Error('There is no token for Vault. Set VAULT_TOKEN, or run `vault login`.');

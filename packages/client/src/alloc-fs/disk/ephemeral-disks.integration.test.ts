@@ -155,7 +155,7 @@ describe('a transfer', () => {
   });
 
   test('is not offered while the allocation is removed', async () => {
-    await sender.whileRemoving(OLD, async () => expect(await receive()).toBeUndefined());
+    await sender.runRemoval(OLD, async () => expect(await receive()).toBeUndefined());
   });
 
   test('of an allocation that was never set up is empty', async () => {

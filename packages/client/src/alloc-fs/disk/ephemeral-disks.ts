@@ -71,7 +71,7 @@ export class EphemeralDisks {
   }
 
   /** Runs the removal of an allocation, and keeps its partly removed disk from being taken for a complete one. */
-  async whileRemoving(allocId: string, remove: () => Promise<void>): Promise<void> {
+  async runRemoval(allocId: string, remove: () => Promise<void>): Promise<void> {
     this.#removing.add(allocId);
     try {
       await remove();

@@ -28,7 +28,7 @@ const EMPTY = Buffer.alloc(0);
 export async function* pack(roots: ReadonlyMap<string, Directory>, verify: () => void): AsyncGenerator<Uint8Array> {
   const packer = new Packer([...roots.values()]);
   yield encodeRecord(RecordType.begin);
-  for (const [name, root] of roots) yield* packer.tree(Buffer.from(name), root);
+  for (const [name, root] of roots) yield* packer.packTree(Buffer.from(name), root);
   verify();
   yield packer.end();
 }
@@ -48,7 +48,7 @@ class Packer {
     this.#roots = roots;
   }
 
-  async *tree(rootName: Buffer, root: Directory): AsyncGenerator<Uint8Array> {
+  async *packTree(rootName: Buffer, root: Directory): AsyncGenerator<Uint8Array> {
     this.#add(encodeEntry(RecordType.directory, entryOf(rootName, root.stats)));
     for (const step of walkTree(root)) {
       await this.#slices.step();
@@ -62,7 +62,7 @@ class Packer {
           const target = parent.call(() => readlinkSync(parent.pathOf(name), 'buffer'));
           this.#add(encodeEntry(RecordType.symlink, { ...described, target }));
         } else if (entry.stats.isFile() && !(isPrivateLink(entry.stats) && (await this.#leadsOutside(entry)))) {
-          yield* this.#file(described, entry);
+          yield* this.#packFile(described, entry);
         } else this.#omitted += 1;
       }
       if (this.#pendingBytes >= CHUNK_BYTES) yield this.#flush();
@@ -75,11 +75,11 @@ class Packer {
     return this.#flush();
   }
 
-  async *#file(described: ArchiveEntry, entry: Entry): AsyncGenerator<Uint8Array> {
+  async *#packFile(described: ArchiveEntry, entry: Entry): AsyncGenerator<Uint8Array> {
     const { size, blocks, nlink } = entry.stats;
     let linkId = 0;
     if (nlink > 1) {
-      const inode = inodeOf(entry);
+      const inode = readInode(entry);
       const known = this.#linkIds.get(inode);
       if (known !== undefined) return this.#add(encodeEntry(RecordType.link, { ...described, linkId: known }));
       linkId = this.#linkIds.size + 1;
@@ -92,7 +92,7 @@ class Packer {
     // With `O_NONBLOCK`, the call fails instead of waiting for a lease on the file.
     const descriptor = entry.call(() => openSync(entry.pinnedPath, constants.O_RDONLY | constants.O_NONBLOCK));
     try {
-      if (size > CHUNK_BYTES) return yield* this.#content(descriptor, entry);
+      if (size > CHUNK_BYTES) return yield* this.#packContent(descriptor, entry);
       const content = Buffer.allocUnsafe(size);
       if (readSync(descriptor, content, 0, size, 0) !== size) throw shrunk(entry);
       this.#add(encodeRecord(RecordType.data, size), content);
@@ -102,7 +102,7 @@ class Packer {
   }
 
   /** Node.js has no `SEEK_HOLE`, so holes are found by reading them. */
-  async *#content(descriptor: number, entry: Entry): AsyncGenerator<Uint8Array> {
+  async *#packContent(descriptor: number, entry: Entry): AsyncGenerator<Uint8Array> {
     const { size, blocks } = entry.stats;
     const isSparse = blocks * 512 < size;
     let holeBytes = 0;
@@ -144,14 +144,14 @@ class Packer {
       for (const root of this.#roots) await this.#countNames(root, counts);
       this.#privateNames = counts;
     }
-    return this.#privateNames.get(inodeOf(file)) !== file.stats.nlink;
+    return this.#privateNames.get(readInode(file)) !== file.stats.nlink;
   }
 
   async #countNames(root: Directory, counts: Map<string, number>): Promise<void> {
     for (const step of walkTree(root)) {
       await this.#slices.step();
       if (step.kind !== 'leaf' || !isPrivateLink(step.entry.stats)) continue;
-      const inode = inodeOf(step.entry);
+      const inode = readInode(step.entry);
       counts.set(inode, (counts.get(inode) ?? 0) + 1);
     }
   }
@@ -201,7 +201,7 @@ const entryOf = (name: Buffer, { mode, uid, gid, mtimeMs }: Stats): ArchiveEntry
 });
 
 /** Inode numbers can exceed the precision of a `number`. */
-function inodeOf(file: Entry): string {
+function readInode(file: Entry): string {
   const { dev, ino } = file.call(() => statSync(file.pinnedPath, { bigint: true }));
   return `${dev}:${ino}`;
 }

@@ -89,7 +89,7 @@ class Unpacker {
 
   async run(): Promise<TransferSummary> {
     for (;;) {
-      const record = await this.#next();
+      const record = await this.#readRecord();
       if (record.type === RecordType.end) {
         if (this.#open.length > 0) throw invalidArchive('it ends inside a directory');
         return { ...this.#summary, omitted: decodeNumber(payloadOf(record)) };
@@ -103,7 +103,7 @@ class Unpacker {
     for (const { directory } of this.#open.splice(0)) directory.close();
   }
 
-  async #next(): Promise<ArchiveRecord> {
+  async #readRecord(): Promise<ArchiveRecord> {
     await this.#slices.step();
     const record = await this.#records.next();
     this.#options.signal.throwIfAborted();
@@ -144,7 +144,7 @@ class Unpacker {
     const level = this.#open.at(-1);
     if (level === undefined) throw invalidArchive('it escapes its root directory');
     const { directory, entry } = level;
-    ifPermitted(() => directory.chown(entry));
+    chownIfPermitted(() => directory.chown(entry));
     directory.chmod(entry.mode);
     utimesSync(directory.pinnedPath, timeOf(entry), timeOf(entry));
     this.#open.pop();
@@ -157,7 +157,7 @@ class Unpacker {
     try {
       if (linkId !== 0) linkSync(path, this.#options.links.pathOf(`${linkId}`));
       if ((await this.#writeContent(descriptor, size)) < size) ftruncateSync(descriptor, size);
-      ifPermitted(() => fchownSync(descriptor, uid, gid));
+      chownIfPermitted(() => fchownSync(descriptor, uid, gid));
       // The sender chooses the content and the owner, so these bits would let it run code as any user.
       if ((mode & SETUID_AND_SETGID) !== 0) this.#summary.demoted += 1;
       fchmodSync(descriptor, mode & ~SETUID_AND_SETGID);
@@ -171,7 +171,7 @@ class Unpacker {
   async #writeContent(descriptor: number, size: number): Promise<number> {
     let end = 0;
     for (let position = 0; position < size; ) {
-      const record = await this.#next();
+      const record = await this.#readRecord();
       const isData = record.type === RecordType.data;
       const length = record.type === RecordType.hole ? decodeNumber(payloadOf(record)) : isData ? record.length : 0;
       if (length === 0 || position + length > size) throw invalidArchive('a file does not have its declared size');
@@ -200,12 +200,12 @@ async function writeAll(descriptor: number, { parts, length }: ArchiveRecord, po
 
 function createSymlink(path: Buffer, entry: ArchiveEntry): void {
   symlinkSync(entry.target, path);
-  ifPermitted(() => lchownSync(path, entry.uid, entry.gid));
+  chownIfPermitted(() => lchownSync(path, entry.uid, entry.gid));
   lutimesSync(path, timeOf(entry), timeOf(entry));
 }
 
 /** Files stay the agent's if it is not root, or if its user namespace lacks the id. */
-function ifPermitted(chown: () => void): void {
+function chownIfPermitted(chown: () => void): void {
   try {
     chown();
   } catch (error) {

@@ -10,7 +10,7 @@ import { clientError } from '../../errors.js';
 import { isFile } from '../../host/file-checks.js';
 import type { Launch } from '../supervisor/launch.js';
 import { launchOf } from '../supervisor/launch.js';
-import { childOf, killGroup } from '../supervisor/process-group.js';
+import { findChild, killGroup } from '../supervisor/process-group.js';
 import type { SystemTools } from '../../host/system-tools.js';
 import { findSystemTools, TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningCommand, TaskCommand, TaskStart } from '../task-driver.js';
@@ -96,6 +96,7 @@ function kill({ pid }: ChildProcessWithoutNullStreams, hasTerminal: boolean): vo
   if (pid === undefined) return;
   const groups = [pid];
   // A command with a terminal is a session leader, and its launchers may be too.
-  for (let next = hasTerminal ? childOf(pid) : undefined; next !== undefined; next = childOf(next)) groups.push(next);
+  for (let next = hasTerminal ? findChild(pid) : undefined; next !== undefined; next = findChild(next))
+    groups.push(next);
   for (const group of groups.toReversed()) killGroup(group, 'SIGKILL');
 }

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { childOf } from '../supervisor/process-group.js';
+import { findChild } from '../supervisor/process-group.js';
 import { TOOL_PATH } from '../../host/system-tools.js';
 
 /** Number of attempts to find a terminal, and the delay between them in milliseconds. */
@@ -14,7 +14,7 @@ export async function resizeTerminal(
   pid: number,
   { height, width }: { readonly height: number; readonly width: number },
 ): Promise<void> {
-  const terminal = await terminalBelow(pid);
+  const terminal = await waitForTerminal(pid);
   if (terminal === undefined) return;
   // The terminal has just been closed.
   await promisify(execFile)('stty', ['-F', terminal, 'rows', `${height}`, 'cols', `${width}`], {
@@ -23,17 +23,17 @@ export async function resizeTerminal(
 }
 
 /** Waits until the command has its terminal. */
-async function terminalBelow(pid: number): Promise<string | undefined> {
+async function waitForTerminal(pid: number): Promise<string | undefined> {
   for (let n = 0; n < ATTEMPTS; n += 1) {
-    const child = childOf(pid);
-    const path = child === undefined ? undefined : terminalOf(child);
+    const child = findChild(pid);
+    const path = child === undefined ? undefined : findTerminal(child);
     if (path !== undefined) return path;
     await setTimeout(PAUSE_MS);
   }
   return undefined;
 }
 
-function terminalOf(pid: number): string | undefined {
+function findTerminal(pid: number): string | undefined {
   try {
     const path = readlinkSync(`/proc/${pid}/fd/0`);
     return path.startsWith('/dev/') ? path : undefined;

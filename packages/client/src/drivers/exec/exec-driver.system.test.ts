@@ -38,7 +38,7 @@ beforeEach(() => {
 
 function startOf(script: string, { surroundings = {}, config = {}, ...rest }: StartChanges = {}): TaskStart {
   const shared = join(allocation, 'alloc');
-  const taskFolder = join(allocation, 'main');
+  const taskDirectory = join(allocation, 'main');
   return {
     allocId: 'a1',
     taskName: 'main',
@@ -46,11 +46,11 @@ function startOf(script: string, { surroundings = {}, config = {}, ...rest }: St
     env: { PATH: '/usr/bin:/bin', 'odd.name': 'kept' },
     user: '',
     resources: { cpu: 100, memoryMb: 32, memoryMaxMb: 0 } as TaskStart['resources'],
-    taskFolder,
+    taskFolder: taskDirectory,
     logFolder: join(shared, 'logs'),
     logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: false },
     surroundings: {
-      folders: { allocation, shared, local: join(taskFolder, 'local'), secrets: join(taskFolder, 'secrets') },
+      folders: { allocation, shared, local: join(taskDirectory, 'local'), secrets: join(taskDirectory, 'secrets') },
       origin: {} as AllocContext['origin'],
       ports: [],
       mounts: [],

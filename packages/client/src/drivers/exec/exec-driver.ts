@@ -16,7 +16,7 @@ import { writeResolverFile } from '../resolver-file.js';
 import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
-import { processUser } from '../process-user.js';
+import { resolveProcessUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
 import { SupervisedTasks } from '../supervisor/supervised-task.js';
 import { TOOL_PATH } from '../../host/system-tools.js';
@@ -38,7 +38,7 @@ import {
 import type { TaskBind } from './root-dir.js';
 import { ownBinds, rootDirScript, unsafeTarget, volumeBinds } from './root-dir.js';
 import { SystemView } from './system-view.js';
-import { firstIsolatedPid, isolatedShell } from './waiting-shell.js';
+import { firstIsolatedPid, waitForIsolatedShell } from './waiting-shell.js';
 
 export interface ExecDriverDeps {
   readonly clock: Clock;
@@ -87,7 +87,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
-    const problem = await this.#problem();
+    const problem = await this.#findProblem();
     return problem === undefined
       ? { attributes: { 'driver.exec': '1' }, detected: true, healthy: true, healthDescription: 'Healthy' }
       : { attributes: {}, detected: false, healthy: false, healthDescription: problem };
@@ -99,7 +99,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     const pidMode = taskNamespaceMode(config, 'pid', this.#options);
     const ipcMode = taskNamespaceMode(config, 'ipc', this.#options);
     const system = SystemView.ofTask(this.#options.chrootEnv);
-    const confinement = await this.#confinement(task, config, system);
+    const confinement = await this.#buildConfinement(task, config, system);
     const { surroundings, taskFolder } = task;
     if (surroundings === undefined) throw refused('the allocation directories are unknown');
     const binds = bindsOf(taskFolder, surroundings, system);
@@ -108,7 +108,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       system,
       binds,
       hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
-      resolverFile: await resolverFile(taskFolder, surroundings, system),
+      resolverFile: await prepareResolverFile(taskFolder, surroundings, system),
     });
     const namespaces = createNamespaces({
       title: taskProcessTitle('exec', task),
@@ -138,16 +138,16 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
 
   protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
-    const confinement = await this.#confinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
-    const shell = await isolatedShell(pid, this.#clock);
+    const confinement = await this.#buildConfinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
+    const shell = await waitForIsolatedShell(pid, this.#clock);
     if (shell === undefined) throw refused('the task has just ended');
     const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
     if (this.tasks.isImported(task)) {
-      const { user, workFolder } = confinement;
+      const { user, workDirectory } = confinement;
       if (user === undefined || user.uid === 0) {
         throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
       }
-      return { ...common, launcher: enterLegacyTask(shell, user), folder: workFolder };
+      return { ...common, launcher: enterLegacyTask(shell, user), folder: workDirectory };
     }
     const { launcher, prefix } = this.#confine(confinement);
     const title = taskProcessTitle('command', task);
@@ -170,22 +170,22 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       : { launcher: drop, prefix: enter };
   }
 
-  async #confinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {
+  async #buildConfinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {
     const { allowedCapabilities, allowedUserCapabilities = allowedCapabilities, deniedIds } = this.#options;
-    const workFolder = config.text('work_dir', '/');
-    if (!isAbsolute(workFolder)) {
-      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workFolder)}`);
+    const workDirectory = config.text('work_dir', '/');
+    if (!isAbsolute(workDirectory)) {
+      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workDirectory)}`);
     }
     const asked = { add: config.texts('cap_add'), drop: config.texts('cap_drop') };
     const ofRoot = capabilitiesOf({ ...asked, defaults: DEFAULT_CAPABILITIES, allowed: allowedCapabilities });
-    const problem = await this.#problem();
+    const problem = await this.#findProblem();
     if (problem !== undefined) throw refused(`tasks cannot be isolated: ${problem}`);
-    const user = await processUser({ user: task.user || DEFAULT_USER }, config, deniedIds);
+    const user = await resolveProcessUser({ user: task.user || DEFAULT_USER }, config, deniedIds);
     const capabilities =
       user === undefined || user.uid === 0
         ? ofRoot
         : capabilitiesOf({ ...asked, defaults: UNPRIVILEGED_CAPABILITIES, allowed: allowedUserCapabilities });
-    return { user, capabilities, workFolder, innerSetpriv: SETPRIV_PATHS.find((path) => system.hasFile(path)) };
+    return { user, capabilities, workDirectory, innerSetpriv: SETPRIV_PATHS.find((path) => system.hasFile(path)) };
   }
 
   shareCores(cores: readonly number[]): void {
@@ -193,7 +193,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   }
 
   /** Why this node cannot isolate tasks; `undefined` if it can. */
-  async #problem(): Promise<string | undefined> {
+  async #findProblem(): Promise<string | undefined> {
     if (this.#canIsolate) return undefined;
     if (process.platform !== 'linux') return 'Driver needs Linux';
     if (process.getuid?.() !== 0) return 'Driver must run as root';
@@ -232,7 +232,11 @@ function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView
 }
 
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function resolverFile(taskDir: string, { dns, fallbackDns }: AllocContext, system: SystemView): Promise<string> {
+async function prepareResolverFile(
+  taskDir: string,
+  { dns, fallbackDns }: AllocContext,
+  system: SystemView,
+): Promise<string> {
   // `chroot_env` may give tasks a file of the operator's choice.
   const settings = dns ?? (system.showsOwn('/etc/resolv.conf') ? fallbackDns : undefined);
   return settings === undefined ? '' : writeResolverFile(taskDir, settings);

@@ -22,7 +22,7 @@ export interface Confinement {
   readonly user: ProcessUser | undefined;
   /** See {@link capabilitiesOf}. */
   readonly capabilities: readonly string[];
-  readonly workFolder: string;
+  readonly workDirectory: string;
   /** Path of `setpriv` in the task's root; `undefined` if it has none. */
   readonly innerSetpriv: string | undefined;
 }
@@ -119,11 +119,11 @@ export function dropPrivileges(confinement: Confinement): readonly string[] {
  * program.
  */
 export function enterRoot(confinement: Confinement): readonly string[] {
-  const { workFolder, capabilities, innerSetpriv = '' } = confinement;
+  const { workDirectory, capabilities, innerSetpriv = '' } = confinement;
   return [
     toolPath('unshare', SYSTEM_PATH),
     '--root=/..',
-    `--wd=${workFolder}`,
+    `--wd=${workDirectory}`,
     '--',
     ...(dropsChrootInside(confinement) ? [innerSetpriv, ...exactly(capabilities), '--'] : []),
   ];

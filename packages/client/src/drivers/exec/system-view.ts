@@ -35,16 +35,16 @@ export class SystemView {
 
   /** Only the programs and libraries. */
   static ofPrograms(): SystemView {
-    return SystemView.#of(PROGRAM_DIRS);
+    return SystemView.#fromPaths(PROGRAM_DIRS);
   }
 
   /**
    * @param chrootEnv - maps host paths to paths in the task, skipping missing ones; default: the system's directories
    */
   static ofTask(chrootEnv: Readonly<Record<string, string>> | undefined): SystemView {
-    if (chrootEnv === undefined) return SystemView.#of(DEFAULT_DIRS);
+    if (chrootEnv === undefined) return SystemView.#fromPaths(DEFAULT_DIRS);
     const given = Object.entries(chrootEnv).flatMap(([path, target]) =>
-      realPaths([path]).map((source) => ({ source, target: posix.resolve('/', target) })),
+      resolveRealPaths([path]).map((source) => ({ source, target: posix.resolve('/', target) })),
     );
     const links = new Map<string, string>();
     const binds: Bind[] = [];
@@ -56,13 +56,13 @@ export class SystemView {
     return new SystemView(binds, links);
   }
 
-  static #of(paths: readonly string[]): SystemView {
+  static #fromPaths(paths: readonly string[]): SystemView {
     const links = new Map<string, string>();
     const binds: Bind[] = [];
     for (const path of paths) {
       const link = linkAt(path);
       if (link !== undefined) links.set(path, link);
-      else binds.push(...realPaths([path]).map((source) => ({ source, target: path })));
+      else binds.push(...resolveRealPaths([path]).map((source) => ({ source, target: path })));
     }
     return new SystemView(binds, links);
   }
@@ -95,17 +95,17 @@ export class SystemView {
   /** Whether a path is the same file for the task as on the node. */
   showsOwn(path: string): boolean {
     const shown = this.onNode(path);
-    return shown !== undefined && isLeaf(path) && realPaths([shown])[0] === realPaths([path])[0];
+    return shown !== undefined && isLeaf(path) && resolveRealPaths([shown])[0] === resolveRealPaths([path])[0];
   }
 
   /** Whether the task finds a regular file at a path. */
   hasFile(path: string): boolean {
-    return statOf(this.onNode(this.resolve(path)))?.isFile() === true;
+    return tryLstat(this.onNode(this.resolve(path)))?.isFile() === true;
   }
 
   /** Where paths of the node appear as part of a larger directory, parents first. */
   appearancesOf(paths: readonly string[]): readonly Bind[] {
-    const found = realPaths(paths).flatMap((source) =>
+    const found = resolveRealPaths(paths).flatMap((source) =>
       this.binds.flatMap((bind) => {
         const names = namesBelow(bind.source, source);
         if (names === undefined || (names.length === 0 && bind.isImplicit !== true)) return [];
@@ -130,15 +130,15 @@ export const isAtOrBelow = (directory: string, path: string): boolean =>
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
 /** Whether a path of the node leads to something other than a directory, such as a file or a socket. */
-export const isLeaf = (path: string): boolean => statOf(realPaths([path])[0])?.isDirectory() === false;
+export const isLeaf = (path: string): boolean => tryLstat(resolveRealPaths([path])[0])?.isDirectory() === false;
 
 const linkAt = (path: string | undefined): string | undefined =>
-  path !== undefined && statOf(path)?.isSymbolicLink() === true ? readlinkSync(path) : undefined;
+  path !== undefined && tryLstat(path)?.isSymbolicLink() === true ? readlinkSync(path) : undefined;
 
-const statOf = (path: string | undefined) => (path === undefined ? undefined : attempt(() => lstatSync(path)));
+const tryLstat = (path: string | undefined) => (path === undefined ? undefined : attempt(() => lstatSync(path)));
 
 /** Leaves out the paths that do not exist. */
-const realPaths = (paths: readonly string[]): readonly string[] =>
+const resolveRealPaths = (paths: readonly string[]): readonly string[] =>
   paths.flatMap((path) => attempt(() => realpathSync(path)) ?? []);
 
 function attempt<T>(read: () => T): T | undefined {

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import { PROCESSES, sleep } from '@steppe/runtime';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { childOf } from '../supervisor/process-group.js';
+import { findChild } from '../supervisor/process-group.js';
 import { SCAFFOLDING } from './root-dir.js';
 
 const POLL_MS = 20;
@@ -13,8 +13,8 @@ const ATTEMPTS = 1_500;
  * @param shim - pid of the task's shim
  */
 export function firstIsolatedPid(shim: number): number | undefined {
-  const waiting = childOf(shim);
-  return waiting === undefined ? undefined : childOf(waiting);
+  const waiting = findChild(shim);
+  return waiting === undefined ? undefined : findChild(waiting);
 }
 
 /**
@@ -22,9 +22,9 @@ export function firstIsolatedPid(shim: number): number | undefined {
  * namespaces would see the node's files.
  * @returns `undefined` if the task has ended
  */
-export async function isolatedShell(shim: number, clock: Clock): Promise<number | undefined> {
+export async function waitForIsolatedShell(shim: number, clock: Clock): Promise<number | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    const waiting = childOf(shim);
+    const waiting = findChild(shim);
     if (waiting === undefined) return undefined;
     if (isIsolated(waiting)) return waiting;
     await sleep(clock, POLL_MS);

@@ -56,7 +56,7 @@ class ThreadTask implements RunningTask {
     this.#worker = worker;
     this.#clock = clock;
     if (!start.logs.disabled) for (const name of ['stdout', 'stderr'] as const) this.#keep(start, name);
-    const stderr = start.logs.disabled ? undefined : outputOf(start, 'stderr');
+    const stderr = start.logs.disabled ? undefined : openOutput(start, 'stderr');
     worker.on('error', (error: NodeJS.ErrnoException) => {
       this.#exitCode = 1;
       this.#reason ||= error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'out of memory' : '';
@@ -112,13 +112,13 @@ class ThreadTask implements RunningTask {
   }
 
   #keep(start: TaskStart, name: 'stdout' | 'stderr'): void {
-    const file = outputOf(start, name);
+    const file = openOutput(start, name);
     this.#worker[name].on('data', (chunk: Buffer) => file.write(chunk));
     this.#worker[name].once('close', () => file.close());
   }
 }
 
-function outputOf({ logFolder, logs, taskName }: TaskStart, name: 'stdout' | 'stderr'): RotatingFile {
+function openOutput({ logFolder, logs, taskName }: TaskStart, name: 'stdout' | 'stderr'): RotatingFile {
   const { maxFiles, maxFileSizeMb } = logs;
   return new RotatingFile({ folder: logFolder, name: `${taskName}.${name}`, maxFiles, maxBytes: maxFileSizeMb * MIB });
 }

@@ -34,9 +34,9 @@ function holding(file: string) {
 
 function imported(record: object): RunStateFile {
   writeFileSync(join(legacy, 'run.json'), JSON.stringify({ run: 'r1', ...record }));
-  const taskFolder = join(directory, 'a1/web');
-  const stateFile = new RunStateFile(recordsDirectory(taskFolder));
-  importLegacyRunState({ taskFolder }, stateFile);
+  const taskDirectory = join(directory, 'a1/web');
+  const stateFile = new RunStateFile(recordsDirectory(taskDirectory));
+  importLegacyRunState({ taskFolder: taskDirectory }, stateFile);
   return stateFile;
 }
 
@@ -58,14 +58,19 @@ testOnLinux('a shim is adopted if it holds the exit file of the task', () => {
 testOnLinux('notes that the job has forged name no process, cgroup or log directory of others', () => {
   const bystander = holding(join(directory, 'other'));
   symlinkSync(join(directory, 'other'), join(legacy, 'exit'));
-  const folders = [
+  const directories = [
     '/sys/fs/cgroup/memory',
     `${OWN_CGROUP}/..`,
     join(directory, 'a1.web'),
     '/sys/fs/cgroup/../../a1.web',
   ];
   const logs = { folder: '/etc', task: '../passwd' };
-  const record = imported({ ...bystander, supervisor: bystander, logs, cgroup: { version: 1, folders } }).read();
+  const record = imported({
+    ...bystander,
+    supervisor: bystander,
+    logs,
+    cgroup: { version: 1, folders: directories },
+  }).read();
   expect([record?.pid, record?.supervisor.pid]).not.toContain(bystander.pid);
   expect(record?.cgroup).toBeUndefined();
   expect(record?.logs).toMatchObject({ folder: join(directory, 'a1/alloc/logs'), task: 'web' });

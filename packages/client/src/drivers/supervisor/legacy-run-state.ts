@@ -9,7 +9,7 @@ import { privateDirectory } from '../../alloc-fs/records.js';
 import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import type { TaskExit } from '../task-driver.js';
 import { SHIM_EXIT } from './shim.js';
-import { holdsFile, supervisorDirOf } from './own-processes.js';
+import { holdsFile, findSupervisorDir } from './own-processes.js';
 import type { RunStateFile } from './run-state-file.js';
 import { EXIT, SHIM_EXIT_FILE, RECORD } from './run-state-file.js';
 
@@ -73,7 +73,7 @@ export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile):
   // Other systems cannot confirm anything, but have no driver that isolates processes either.
   const isConfirmed = (check: () => boolean): boolean => process.platform !== 'linux' || check();
   const isShim = isConfirmed(() => exitFile?.isFile() === true && holdsFile(shim.pid, SHIM_EXIT, exitFile));
-  const isSupervisor = isConfirmed(() => supervisorDirOf(supervisor.pid) === privateDirectory(dirname(allocation)));
+  const isSupervisor = isConfirmed(() => findSupervisorDir(supervisor.pid) === privateDirectory(dirname(allocation)));
   const exit = legacyExit(task.taskFolder);
   if (exit !== undefined) stateFile.writeExit(exit);
   stateFile.write({

@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import type { TaskExit, TaskStart } from '../task-driver.js';
 import { killGroup } from './process-group.js';
 import { legacyExit } from './legacy-run-state.js';
-import { supervisorDirOf } from './own-processes.js';
+import { findSupervisorDir } from './own-processes.js';
 
 /** A task started by an earlier version of the agent, with its own supervisor. */
 export interface LegacyRun extends ProcessId {
@@ -41,10 +41,10 @@ export async function exitOfLegacyRun(
  * Finds running legacy tasks, by task directory. They may have no record if their agent was killed before writing one.
  */
 export function findLegacyRuns(): ReadonlyMap<string, LegacyRun> {
-  const pids = processes();
+  const pids = listProcesses();
   const supervisors = new Map<number, string>();
   for (const pid of pids) {
-    const directory = supervisorDirOf(pid);
+    const directory = findSupervisorDir(pid);
     if (directory !== undefined) supervisors.set(pid, directory);
   }
   const found = new Map<string, LegacyRun>();
@@ -56,7 +56,7 @@ export function findLegacyRuns(): ReadonlyMap<string, LegacyRun> {
   return found;
 }
 
-function processes(): readonly number[] {
+function listProcesses(): readonly number[] {
   try {
     return readdirSync(PROCESSES)
       .filter((name) => /^\d+$/.test(name))

@@ -9,35 +9,35 @@ import type { SupervisedCommand } from './supervised-command.js';
 
 const NOBODY = 65_534;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = createTempDirectory();
-  chmodSync(folder, 0o755);
+  directory = createTempDirectory();
+  chmodSync(directory, 0o755);
 });
 
 /** Runs a command to its end on a system with limited `env` and `chroot` tools. */
 async function run(command: Partial<SupervisedCommand>) {
   const supervisor = new NodeSupervisor({
     clock: new SystemClock(),
-    pipes: new PipeStore(folder),
+    pipes: new PipeStore(directory),
     tools: { hasEnvTemplates: false, hasUserSwitch: false },
     onIdle: () => undefined,
   });
-  const notes = join(folder, 'notes');
+  const notes = join(directory, 'notes');
   mkdirSync(notes, { recursive: true });
   await supervisor.start({
     run: 'r1',
     command: '/usr/bin/env',
     args: [],
-    folder,
+    folder: directory,
     env: {},
     notes,
-    logs: { folder: join(folder, 'logs'), task: 'main', maxFiles: 1, maxBytes: 1_000, disabled: false },
+    logs: { folder: join(directory, 'logs'), task: 'main', maxFiles: 1, maxBytes: 1_000, disabled: false },
     heartbeatMs: 0,
     ...command,
   });
   const exit = await supervisor.exit(notes, 'r1');
-  return { exit, output: readFileSync(join(folder, 'logs', 'main.stdout.0'), 'utf8') };
+  return { exit, output: readFileSync(join(directory, 'logs', 'main.stdout.0'), 'utf8') };
 }
 
 test('passes variables and arguments and returns the exit code without special system tools', async () => {
@@ -52,8 +52,8 @@ test('passes variables and arguments and returns the exit code without special s
 });
 
 test('starts a program whose path looks like a variable', async () => {
-  symlinkSync('/bin/echo', join(folder, 'a=b'));
-  expect((await run({ command: join(folder, 'a=b'), args: ['here'] })).output).toBe('here\n');
+  symlinkSync('/bin/echo', join(directory, 'a=b'));
+  expect((await run({ command: join(directory, 'a=b'), args: ['here'] })).output).toBe('here\n');
 });
 
 const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');

@@ -9,7 +9,7 @@ import { createCgroup, endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
 import { assertStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
 import type { Pipe, PipeStore } from './pipe-store.js';
-import { pipeOf } from './pipe-store.js';
+import { openPipe } from './pipe-store.js';
 import { killGroup } from './process-group.js';
 import { exitOfSignal, RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
@@ -101,7 +101,7 @@ export class NodeSupervisor {
       const [stdout, stderr, heartbeat] = [pipe(), pipe(), heartbeatMs > 0 ? pipe() : undefined];
       const exit = stateFile.reserveExit();
       open.push(exit);
-      if (cgroup !== undefined) limit(cgroup);
+      if (cgroup !== undefined) applyLimits(cgroup);
       const files = { stdout: stdout.write, stderr: stderr.write, heartbeat: heartbeat?.write, exit };
       const shim = withoutOomProtection(() => startShim(command, files, tools));
       shim.once('error', () => undefined);
@@ -145,7 +145,7 @@ export class NodeSupervisor {
       return stateFile.exit() ?? KILLED;
     };
     while (isSameProcess(record)) {
-      const output = outputOf(record);
+      const output = openOutput(record);
       if (output !== undefined) {
         quietly(() => stateFile.write({ ...record, supervisor: this.#self }));
         return watchRun(record, output, { clock, ended: ended() });
@@ -182,7 +182,7 @@ const UNKNOWN: TaskExit = { exitCode: -1, signal: 0, oomKilled: false, reason: '
 const hasCgroup = ({ cgroup }: RunRecord): boolean =>
   cgroup?.folders.some((directory) => existsSync(directory)) === true;
 
-function limit(cgroup: CgroupPlan): void {
+function applyLimits(cgroup: CgroupPlan): void {
   try {
     createCgroup(cgroup);
   } catch (error) {
@@ -191,11 +191,11 @@ function limit(cgroup: CgroupPlan): void {
 }
 
 /** Opens the output pipes of a running task; `undefined` if that fails. */
-function outputOf({ pid, heartbeatMs }: RunRecord): RunOutput | undefined {
+function openOutput({ pid, heartbeatMs }: RunRecord): RunOutput | undefined {
   const open: number[] = [];
   try {
     const descriptors = [SHIM_STDOUT, SHIM_STDERR, ...(heartbeatMs > 0 ? [SHIM_HEARTBEAT] : [])];
-    for (const descriptor of descriptors) open.push(pipeOf(pid, descriptor));
+    for (const descriptor of descriptors) open.push(openPipe(pid, descriptor));
     const [stdout = -1, stderr = -1, heartbeat] = open;
     return { stdout, stderr, heartbeat };
   } catch {

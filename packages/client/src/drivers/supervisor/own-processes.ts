@@ -9,8 +9,8 @@ const PROGRAM = /task-supervisor\.m?js$/;
  * The directory that a supervisor of an earlier release was started for; `undefined` for other processes. A task can
  * spoof its command line, so only processes that an agent may have started count.
  */
-export function supervisorDirOf(pid: number): string | undefined {
-  if (!isBesideAgent(pid) || statOf(pid, '.')?.uid !== process.getuid?.()) return undefined;
+export function findSupervisorDir(pid: number): string | undefined {
+  if (!isBesideAgent(pid) || statProcessFile(pid, '.')?.uid !== process.getuid?.()) return undefined;
   const [, ...args] = attempt(() => readFileSync(join(PROCESSES, `${pid}`, 'cmdline'), 'utf8').split('\0')) ?? [];
   const program = args.findIndex((argument) => PROGRAM.test(argument));
   return program < 0 ? undefined : args[program + 1];
@@ -18,7 +18,7 @@ export function supervisorDirOf(pid: number): string | undefined {
 
 /** Whether a process outside of any container has a file open under this descriptor. */
 export function holdsFile(pid: number, descriptor: number, file: Stats): boolean {
-  const held = isBesideAgent(pid) ? statOf(pid, `fd/${descriptor}`) : undefined;
+  const held = isBesideAgent(pid) ? statProcessFile(pid, `fd/${descriptor}`) : undefined;
   return held?.dev === file.dev && held.ino === file.ino;
 }
 
@@ -28,7 +28,7 @@ function isBesideAgent(pid: number): boolean {
   return own !== undefined && own === other;
 }
 
-const statOf = (pid: number, path: string): Stats | undefined =>
+const statProcessFile = (pid: number, path: string): Stats | undefined =>
   attempt(() => statSync(join(PROCESSES, `${pid}`, path)));
 
 /** `undefined` if the process has ended or belongs to another user. */

@@ -73,7 +73,7 @@ export class PipeStore {
 }
 
 /** Opens the pipe behind a process's file descriptor, to continue where another reader stopped. */
-export function pipeOf(pid: number, descriptor: number): number {
+export function openPipe(pid: number, descriptor: number): number {
   const opened = openForReading(join(PROCESSES, `${pid}`, 'fd', `${descriptor}`));
   if (fstatSync(opened).isFIFO()) return opened;
   closeSync(opened);

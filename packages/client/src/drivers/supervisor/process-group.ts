@@ -22,7 +22,7 @@ export function signalProcess(pid: number, signal: NodeJS.Signals | 0): void {
 }
 
 /** The first child of a process; `undefined` if there is none. */
-export function childOf(pid: number): number | undefined {
+export function findChild(pid: number): number | undefined {
   try {
     const [child = ''] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ');
     return child === '' ? undefined : Number(child);

@@ -6,18 +6,19 @@ import { join } from 'node:path';
 import { RotatingFile } from './rotating-file.js';
 
 let root: string;
-let folder: string;
+let directory: string;
 beforeEach(() => {
   root = createTempDirectory();
-  folder = join(root, 'logs');
+  directory = join(root, 'logs');
 });
 
-const open = (maxFiles = 3): RotatingFile => new RotatingFile({ folder, name: 'main.stdout', maxFiles, maxBytes: 4 });
+const open = (maxFiles = 3): RotatingFile =>
+  new RotatingFile({ folder: directory, name: 'main.stdout', maxFiles, maxBytes: 4 });
 const content = (): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    readdirSync(folder, { withFileTypes: true })
+    readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .map(({ name }) => [name.replace('main.stdout.', ''), readFileSync(join(folder, name), 'utf8')]),
+      .map(({ name }) => [name.replace('main.stdout.', ''), readFileSync(join(directory, name), 'utf8')]),
   );
 
 test('keeps the newest files, each up to the size limit', () => {
@@ -31,11 +32,11 @@ test('keeps the newest files, each up to the size limit', () => {
 test('rotates later without losing data if the next file could not be created', () => {
   const file = open();
   file.write(Buffer.from('aaaa'));
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   // No file can be created in this directory.
-  writeFileSync(folder, '');
+  writeFileSync(directory, '');
   for (let i = 0; i < 5; i += 1) file.write(Buffer.from('lost'));
-  rmSync(folder);
+  rmSync(directory);
   file.close();
   file.write(Buffer.from('bbbbcc'));
   expect(content()).toEqual({ 0: 'bbbb', 1: 'cc' });
@@ -48,7 +49,7 @@ testOnLinux('continues after its file descriptor was closed from outside', () =>
   file.write(Buffer.from('aa'));
   const descriptor = readdirSync('/proc/self/fd').find((name) => {
     try {
-      return readlinkSync(`/proc/self/fd/${name}`) === join(folder, 'main.stdout.0');
+      return readlinkSync(`/proc/self/fd/${name}`) === join(directory, 'main.stdout.0');
     } catch {
       return false;
     }
@@ -61,10 +62,10 @@ testOnLinux('continues after its file descriptor was closed from outside', () =>
 
 test('skips files that a task has put in its way', () => {
   writeFileSync(join(root, 'precious'), 'mine');
-  mkdirSync(folder);
-  linkSync(join(root, 'precious'), join(folder, 'main.stdout.0'));
+  mkdirSync(directory);
+  linkSync(join(root, 'precious'), join(directory, 'main.stdout.0'));
   const file = open(9);
-  mkdirSync(join(folder, 'main.stdout.2'));
+  mkdirSync(join(directory, 'main.stdout.2'));
   file.write(Buffer.from('aaaabb'));
   expect(content()).toEqual({ 0: 'mine', 1: 'aaaa', 3: 'bb' });
   expect(readFileSync(join(root, 'precious'), 'utf8')).toBe('mine');
@@ -72,14 +73,14 @@ test('skips files that a task has put in its way', () => {
 
 test('a file that cannot be rotated stops at twice its limit', () => {
   const file = open();
-  for (let number = 1; number <= 100; number += 1) mkdirSync(join(folder, `main.stdout.${number}`));
+  for (let number = 1; number <= 100; number += 1) mkdirSync(join(directory, `main.stdout.${number}`));
   file.write(Buffer.from('aaaabbbbcccc'));
   expect(content()).toEqual({ 0: 'aaaabbbb' });
 });
 
 test('stops writing to a file that was deleted with its directory', () => {
   const file = open();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   file.write(Buffer.from('aaaabbbbc'));
   file.write(Buffer.from('dd'));
   expect(content()).toEqual({ 0: 'dd' });

@@ -101,7 +101,7 @@ export class RotatingFile {
 
   /** Appends to the newest existing file. */
   #openNewest(directory: Directory): OpenFile {
-    const newest = this.#numbers(directory).at(-1) ?? 0;
+    const newest = this.#listNumbers(directory).at(-1) ?? 0;
     return this.#open(directory, newest) ?? this.#openAfter(directory, newest);
   }
 
@@ -135,7 +135,7 @@ export class RotatingFile {
 
   #removeOld(directory: Directory, newest: number): void {
     try {
-      for (const number of this.#numbers(directory)) {
+      for (const number of this.#listNumbers(directory)) {
         const name = this.#name(number);
         const isOld = number <= newest - this.#options.maxFiles;
         if (isOld && directory.lstat(name)?.isDirectory() === false) directory.unlinkSync(name);
@@ -149,7 +149,10 @@ export class RotatingFile {
   #files(): readonly FilePosition[] {
     try {
       return using(this.#directory(), (directory) =>
-        this.#numbers(directory).map((number) => ({ number, size: directory.lstat(this.#name(number))?.size ?? 0 })),
+        this.#listNumbers(directory).map((number) => ({
+          number,
+          size: directory.lstat(this.#name(number))?.size ?? 0,
+        })),
       );
     } catch {
       // The directory has been removed or replaced.
@@ -158,7 +161,7 @@ export class RotatingFile {
   }
 
   /** Numbers of the existing files, ascending. */
-  #numbers(directory: Directory): readonly number[] {
+  #listNumbers(directory: Directory): readonly number[] {
     const prefix = `${this.#options.name}.`;
     return listNamesSync(directory, MAX_ENTRIES)
       .filter((file) => file.startsWith(prefix) && /^\d{1,9}$/.test(file.slice(prefix.length)))

@@ -64,7 +64,7 @@ export class RunStateFile {
   exit(): TaskExit | undefined {
     const exit = this.#decode(EXIT, decodeTaskExit);
     if (exit !== undefined) return exit;
-    const code = /^ended (\d+)$/m.exec(this.#text(SHIM_EXIT_FILE))?.[1];
+    const code = /^ended (\d+)$/m.exec(this.#readText(SHIM_EXIT_FILE))?.[1];
     return code === undefined ? undefined : exitOfShell(Number(code));
   }
 
@@ -91,13 +91,13 @@ export class RunStateFile {
 
   #json(name: string): unknown {
     try {
-      return JSON.parse(this.#text(name)) as unknown;
+      return JSON.parse(this.#readText(name)) as unknown;
     } catch {
       return undefined;
     }
   }
 
-  #text(name: string): string {
+  #readText(name: string): string {
     try {
       // The shim's file may have come from the task's directory, where an earlier release kept it.
       const file = using(Directory.open(this.folder), (directory) => directory.entry(name));

@@ -6,18 +6,18 @@ import type { RunRecord } from './supervised-command.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
+const objectOrEmpty = (value: unknown): Fields => Object(value) as Fields;
 
 const hasTypes = (value: unknown, types: Readonly<Record<string, string>>): boolean =>
-  Object.entries(types).every(([key, type]) => typeof fieldsOf(value)[key] === type);
+  Object.entries(types).every(([key, type]) => typeof objectOrEmpty(value)[key] === type);
 
 /** Signals for a pid below 1 would go to other processes. */
 const isProcess = (value: unknown): value is ProcessId =>
-  hasTypes(value, { pid: 'number', start: 'string' }) && Number(fieldsOf(value)['pid']) > 0;
+  hasTypes(value, { pid: 'number', start: 'string' }) && Number(objectOrEmpty(value)['pid']) > 0;
 
 /** Decodes `run.json`; `undefined` if it is invalid. */
 export function decodeRunRecord(value: unknown): RunRecord | undefined {
-  const { run, supervisor, logs, user, cgroup, heartbeatMs = 0 } = fieldsOf(value);
+  const { run, supervisor, logs, user, cgroup, heartbeatMs = 0 } = objectOrEmpty(value);
   const isValid =
     isProcess(value) &&
     isProcess(supervisor) &&
@@ -25,13 +25,13 @@ export function decodeRunRecord(value: unknown): RunRecord | undefined {
     typeof heartbeatMs === 'number' &&
     hasTypes(logs, { folder: 'string', task: 'string', maxFiles: 'number', maxBytes: 'number' }) &&
     (user === undefined || hasTypes(user, { uid: 'number', gid: 'number' })) &&
-    (cgroup === undefined || Array.isArray(fieldsOf(cgroup)['folders']));
+    (cgroup === undefined || Array.isArray(objectOrEmpty(cgroup)['folders']));
   return isValid ? ({ ...value, heartbeatMs } as RunRecord) : undefined;
 }
 
 /** Decodes `exit.json`; `undefined` if it is invalid. */
 export function decodeTaskExit(value: unknown): TaskExit | undefined {
-  const exit = { signal: 0, oomKilled: false, reason: '', ...fieldsOf(value) };
+  const exit = { signal: 0, oomKilled: false, reason: '', ...objectOrEmpty(value) };
   const isValid = hasTypes(exit, { exitCode: 'number', signal: 'number', oomKilled: 'boolean', reason: 'string' });
   return isValid ? (exit as TaskExit) : undefined;
 }

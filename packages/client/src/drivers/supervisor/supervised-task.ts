@@ -14,7 +14,7 @@ import type { LegacyRun } from './legacy-task.js';
 import { exitOfLegacyRun, findLegacyRuns, isLegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
 import { importLegacyRunState, legacyExit } from './legacy-run-state.js';
-import { childOf, killGroup, signalProcess } from './process-group.js';
+import { findChild, killGroup, signalProcess } from './process-group.js';
 import { RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import type { SupervisorClient, SupervisorDeps } from './supervisor-client.js';
@@ -67,7 +67,7 @@ export class SupervisedTasks {
   readonly #clock: Clock;
   #legacy: ReadonlyMap<string, LegacyRun> | undefined;
 
-  constructor({ mainProcess = childOf, ...deps }: SupervisedTasksDeps) {
+  constructor({ mainProcess = findChild, ...deps }: SupervisedTasksDeps) {
     this.#supervisors = new Supervisors(deps);
     this.#mainProcess = mainProcess;
     this.#clock = deps.clock;
@@ -84,7 +84,7 @@ export class SupervisedTasks {
     if (command.user !== undefined) await handOver(task.taskFolder, command.user);
     try {
       const record = await this.#supervisorOf(task).start(supervised(task, command, stateFile));
-      return this.#taskOf(task, record, command.notes);
+      return this.#superviseTask(task, record, command.notes);
     } catch (error) {
       throw clientError(
         { code: 'DRIVER_START_FAILED', task: task.taskName },
@@ -105,7 +105,7 @@ export class SupervisedTasks {
     if (!exists && (stateFileOf(task).read() !== undefined || legacyExit(task.taskFolder) === undefined)) {
       return undefined;
     }
-    return this.#legacyTask(handle, task);
+    return this.#superviseLegacyTask(handle, task);
   }
 
   /**
@@ -120,7 +120,7 @@ export class SupervisedTasks {
     if (record.run !== (handle?.run ?? record.run) || record.run === runBefore(task)) return undefined;
     // A supervisor that is still running knows the exit status.
     const isKnown = isSameProcess(record) || stateFile.exit() !== undefined || isSameProcess(record.supervisor);
-    return isKnown ? this.#taskOf(task, record) : undefined;
+    return isKnown ? this.#superviseTask(task, record) : undefined;
   }
 
   /** Whether an earlier release has started the latest run of a task. */
@@ -129,11 +129,11 @@ export class SupervisedTasks {
   }
 
   /** Stops the task in a directory whose allocation no longer exists. */
-  async clear(taskFolder: string): Promise<void> {
-    await this.find({ taskFolder })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
+  async clear(taskDirectory: string): Promise<void> {
+    await this.find({ taskFolder: taskDirectory })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
   }
 
-  #taskOf(task: TaskLocation, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
+  #superviseTask(task: TaskLocation, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
     const exit = this.#supervisorOf(task).exit(recordsDirectory(task.taskFolder), run);
     return new SupervisedTask(
       { run, pid, start, ...(boot === undefined ? {} : { boot }) },
@@ -151,10 +151,10 @@ export class SupervisedTasks {
     // One scan is enough, because no new legacy tasks are started.
     this.#legacy ??= findLegacyRuns();
     const found = this.#legacy.get(task.taskFolder);
-    return found !== undefined && isSameProcess(found) ? this.#legacyTask(found, task) : undefined;
+    return found !== undefined && isSameProcess(found) ? this.#superviseLegacyTask(found, task) : undefined;
   }
 
-  #legacyTask(handle: LegacyRun, task: TaskLocation): RunningTask {
+  #superviseLegacyTask(handle: LegacyRun, task: TaskLocation): RunningTask {
     const clock = this.#clock;
     return new SupervisedTask(handle, { clock, exit: exitOfLegacyRun(handle, task, { clock }) });
   }
@@ -198,12 +198,17 @@ function supervised(task: TaskStart, command: TaskCommand, stateFile: RunStateFi
 
 function commandLine(
   { launcher, network, ...given }: TaskCommand,
-  folder: string,
+  directory: string,
 ): Pick<SupervisedCommand, 'command' | 'args' | 'isolated'> {
   const { command, args } = given;
   if (launcher !== undefined) return { command: '', args: [], isolated: { launcher, command, args } };
   if (network === undefined) return { command, args };
-  const isolated = { launcher: enterNetwork({ ...given, folder }, network), command, args, entersFolder: true };
+  const isolated = {
+    launcher: enterNetwork({ ...given, folder: directory }, network),
+    command,
+    args,
+    entersFolder: true,
+  };
   return { command: '', args: [], isolated };
 }
 

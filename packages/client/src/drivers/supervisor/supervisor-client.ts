@@ -104,7 +104,7 @@ export class SupervisorClient {
 
   async #send(request: SupervisorRequest): Promise<void> {
     try {
-      const socket = await this.#connected();
+      const socket = await this.#ensureConnected();
       // Waiting for an exit status must not keep this process alive.
       if (request.kind === 'start') socket.ref();
       socket.write(jsonLine(request));
@@ -122,7 +122,7 @@ export class SupervisorClient {
     this.#pending.delete(id);
   }
 
-  #connected(): Promise<Socket> {
+  #ensureConnected(): Promise<Socket> {
     this.#connection ??= this.#connect().catch((error: unknown) => {
       this.#connection = undefined;
       throw error;
@@ -134,7 +134,7 @@ export class SupervisorClient {
     makePrivateFolder(this.#directory);
     let problem = '';
     for (let launches = 0; ; launches += 1) {
-      const socket = await connected(this.#sockets.pathOf(SOCKET_NAME));
+      const socket = await tryConnect(this.#sockets.pathOf(SOCKET_NAME));
       if (socket !== undefined) return this.#use(socket);
       if (launches === MAX_LAUNCHES) throw new Error(`failed to start the task supervisor: ${problem}`);
       problem = await this.#launchOnce();
@@ -188,7 +188,7 @@ export class SupervisorClient {
   }
 }
 
-const connected = (path: string): Promise<Socket | undefined> =>
+const tryConnect = (path: string): Promise<Socket | undefined> =>
   new Promise((resolve) => {
     const socket = connect(path, () => resolve(socket));
     socket.on('error', () => resolve(undefined));

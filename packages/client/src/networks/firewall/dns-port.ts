@@ -17,7 +17,7 @@ interface DnsPortDeps {
 export async function openDnsPort(bridge: BridgeSettings, deps: DnsPortDeps): Promise<void> {
   const failed = (error: unknown): readonly Problem[] => [{ message: BLOCKED, fields: { error: errorMessage(error) } }];
   const ofIptables = await openIptables(bridge, deps).then(() => [], failed);
-  deps.log.problems('dns', [...ofIptables, ...(await blockingChains(bridge, deps.run).catch(failed))]);
+  deps.log.problems('dns', [...ofIptables, ...(await findBlockingChains(bridge, deps.run).catch(failed))]);
 }
 
 async function openIptables({ gateway }: BridgeSettings, { run, log }: DnsPortDeps): Promise<void> {
@@ -31,7 +31,10 @@ async function openIptables({ gateway }: BridgeSettings, { run, log }: DnsPortDe
   }
 }
 
-async function blockingChains({ name, subnet, gateway }: BridgeSettings, run: RunProgram): Promise<readonly Problem[]> {
+async function findBlockingChains(
+  { name, subnet, gateway }: BridgeSettings,
+  run: RunProgram,
+): Promise<readonly Problem[]> {
   const query = { in: name, out: '', source: subnet, destination: gateway, protocol: 'udp', state: ['new'] };
   const problems: Problem[] = [];
   for (const chain of baseChains(await run('nft', ['-j', 'list', 'chains']).catch(() => '{}'), 'input')) {

@@ -45,12 +45,14 @@ export class HostFirewall {
       const opening = { bridge: bridge.name, traffic, isOfEngine };
       const found: Problem[] = [];
       if (facts.includes('has-legacy-table')) {
-        found.push(...(await this.#attempt(async () => (await this.#iptables('iptables-legacy', opening)) ?? [])));
+        found.push(
+          ...(await this.#attempt(async () => (await this.#inspectIptables('iptables-legacy', opening)) ?? [])),
+        );
       }
       // Nodes that run only containers need not have `nft`.
       const listing = await this.#run('nft', ['-j', 'list', 'chains']).catch(() => '{}');
       for (const chain of baseChains(listing, 'forward'))
-        found.push(...(await this.#attempt(() => this.#chain(chain, opening))));
+        found.push(...(await this.#attempt(() => this.#inspectChain(chain, opening))));
       return found;
     });
     this.#log.problems('firewall', problems);
@@ -65,7 +67,10 @@ export class HostFirewall {
   }
 
   /** @returns `undefined` if no program can list the rules */
-  async #iptables(variant: string, { bridge, traffic, isOfEngine }: Opening): Promise<readonly Problem[] | undefined> {
+  async #inspectIptables(
+    variant: string,
+    { bridge, traffic, isOfEngine }: Opening,
+  ): Promise<readonly Problem[] | undefined> {
     for (const program of [variant, 'iptables']) {
       const listing = await this.#run(program, ['-w', '-S']).catch(() => '');
       if (!listing.includes('-P FORWARD ')) continue;
@@ -86,11 +91,11 @@ export class HostFirewall {
     return undefined;
   }
 
-  async #chain(chain: BaseChain, opening: Opening): Promise<readonly Problem[]> {
+  async #inspectChain(chain: BaseChain, opening: Opening): Promise<readonly Problem[]> {
     const { family, table, name } = chain;
     const { bridge, traffic } = opening;
     const isOfIptables = family === 'ip' && table === 'filter' && name === 'FORWARD';
-    const handled = isOfIptables ? await this.#iptables('iptables-nft', opening) : undefined;
+    const handled = isOfIptables ? await this.#inspectIptables('iptables-nft', opening) : undefined;
     if (handled !== undefined) return handled;
     const rules = nftRuleSet(await this.#run('nft', ['-j', 'list', 'table', family, table]), chain);
     const outgoing = blockedPaths(rules, traffic.fromGroups);

@@ -82,7 +82,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
       restartSlots: restartSlots(parts),
       drivers: parts.enabledDrivers,
       hooks: [...collectByKey('AllocationHook', parts.hooks, ({ name }) => name).values()],
-      folders: storage.folders,
+      directories: storage.directories,
       store: records === undefined ? noAllocStore : new FileAllocStore(records, parts),
       networks: nodeNetworks(parts),
       // Allocations are restored and started only after the node has been fingerprinted.

@@ -141,7 +141,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
 }
 
 export const createHostMeter = ({ storage, clock }: Pick<RuntimeParts, 'storage' | 'clock'>): HostMeter =>
-  new HostMeterImpl({ allocFolder: storage.allocRoot }, { clock });
+  new HostMeterImpl({ allocDirectory: storage.allocRoot }, { clock });
 
 export const createGroupNetworks = ({ logger }: { readonly logger: Logger }): GroupNetworks =>
   new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });

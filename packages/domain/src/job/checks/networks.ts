@@ -21,7 +21,7 @@ export function networkProblems(networks: readonly JobNetwork[]): readonly strin
         ...portProblems(port, network, reserved),
       ];
     }),
-    ...cniProblems(network, cniArguments),
+    ...checkCniArguments(network, cniArguments),
     ...(isHostname(network.hostname) ? [] : ['Hostname is not a valid DNS name']),
   ]);
   return partProblems('Task group network validation failed: ', problems);
@@ -31,7 +31,7 @@ function portProblems(port: Port, { mode }: JobNetwork, reserved: Map<string, st
   const { label, value, to, ignoreCollision } = port;
   const problems: string[] = [];
   if (value > MAX_PORT) problems.push(`Port ${label} (${value}) cannot be greater than ${MAX_PORT}`);
-  else if (value > 0 && !ignoreCollision) problems.push(...reservationProblems(port, reserved));
+  else if (value > 0 && !ignoreCollision) problems.push(...checkReservation(port, reserved));
   // -1 means the host port.
   if (to < -1) problems.push(`Port ${goQuote(label)} cannot be mapped to negative value ${to}`);
   if (to > MAX_PORT) {
@@ -43,14 +43,14 @@ function portProblems(port: Port, { mode }: JobNetwork, reserved: Map<string, st
   return problems;
 }
 
-function reservationProblems({ label, value, hostNetwork }: Port, reserved: Map<string, string>): readonly string[] {
+function checkReservation({ label, value, hostNetwork }: Port, reserved: Map<string, string>): readonly string[] {
   const place = `${hostNetwork || DEFAULT_HOST_NETWORK}:${value}`;
   const other = reserved.get(place);
   reserved.set(place, label);
   return other === undefined ? [] : [`Static port ${value} already reserved by taskgroup network:${other}`];
 }
 
-function cniProblems({ cni }: JobNetwork, names: Set<string>): readonly string[] {
+function checkCniArguments({ cni }: JobNetwork, names: Set<string>): readonly string[] {
   return Object.entries(cni?.args ?? {})
     .toSorted(([a], [b]) => compareBytes(a, b))
     .flatMap(([name, value]) => {

@@ -15,7 +15,7 @@ export function timeZone(name: string): TimeZone | undefined {
   if (name === '' || name === 'UTC') return { offsetAt: () => 0 };
   // A sign starts an offset, not the name of a time zone.
   if (/^[+-]/.test(name)) return undefined;
-  const format = formatOf(name === 'Local' ? undefined : name);
+  const format = createFormat(name === 'Local' ? undefined : name);
   if (format === undefined) return undefined;
   // Formatting is slow, and every expression of a job searches for the same DST transitions.
   const offsets = new Map<number, number>();
@@ -28,7 +28,7 @@ export function timeZone(name: string): TimeZone | undefined {
   };
 }
 
-function formatOf(name: string | undefined): Intl.DateTimeFormat | undefined {
+function createFormat(name: string | undefined): Intl.DateTimeFormat | undefined {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
   } catch {

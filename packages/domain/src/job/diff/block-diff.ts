@@ -15,7 +15,7 @@ import {
   WITHOUT_CONTEXT,
 } from './diff-forms.js';
 import type { DiffType, FieldDiff, ObjectDiff } from './diff-shapes.js';
-import { fieldDiffs, isChange, textOf, textsByPath, textSetDiff } from './field-diffs.js';
+import { fieldDiffs, isChange, displayValue, textsByPath, textSetDiff } from './field-diffs.js';
 import type { Block, BlockPair } from './pair-blocks.js';
 import { pairBlocks } from './pair-blocks.js';
 
@@ -75,7 +75,7 @@ function textsOf(
     // Missing values are zero values that were omitted.
     const value = block[name] === undefined ? zeroOf(type) : (block[name] ?? NULL_TEXTS[key]);
     if (value === undefined || value === null) continue;
-    if (isPlain(type)) texts.set(FIELD_NAMES[key] ?? name, textOf(value));
+    if (isPlain(type)) texts.set(FIELD_NAMES[key] ?? name, displayValue(value));
     else if (JOINED.has(key)) texts.set(name, (value as readonly string[]).join(','));
     else if (type.kind === 'map' && (isPlain(type.of) || INLINE.has(key))) {
       for (const [entry, text] of textsByPath(value)) texts.set(UNWRAPPED.has(key) ? entry : `${name}[${entry}]`, text);

@@ -34,7 +34,9 @@ export function textSetDiff(
   before: readonly unknown[],
   after: readonly unknown[],
 ): ObjectDiff | undefined {
-  const [old, fresh] = [before, after].map((items) => new Map(items.map((item) => [textOf(item), textOf(item)])));
+  const [old, fresh] = [before, after].map(
+    (items) => new Map(items.map((item) => [displayValue(item), displayValue(item)])),
+  );
   const fields = fieldDiffs(old, fresh, true).map((field) => ({ ...field, Name: name }));
   if (fields.length === 0) return undefined;
   const types = new Set(fields.map(({ Type }) => Type));
@@ -56,12 +58,12 @@ const typeOfChange = (types: ReadonlySet<DiffType>): DiffType => {
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
 
 /** Shows a string, a number or similar. */
-export const textOf = (value: unknown): string => (typeof value === 'string' ? value : encodeJson(value));
+export const displayValue = (value: unknown): string => (typeof value === 'string' ? value : encodeJson(value));
 
 /** The values within free-form settings by path, such as `args[0]` or `mounts[0][target]`. */
 export function textsByPath(value: unknown, path = '', texts = new Map<string, string>()): Texts {
   if (typeof value === 'object' && value !== null) {
     for (const [key, item] of Object.entries(value)) textsByPath(item, path === '' ? key : `${path}[${key}]`, texts);
-  } else if (path !== '') texts.set(path, value === null ? 'nil' : textOf(value));
+  } else if (path !== '') texts.set(path, value === null ? 'nil' : displayValue(value));
   return texts;
 }

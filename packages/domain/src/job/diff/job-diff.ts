@@ -6,7 +6,7 @@ import { TASK_GROUP_WIRE } from '../task-group.js';
 import { TASK_WIRE } from '../task.js';
 import { differences, orNull, typeOf } from './block-diff.js';
 import type { DiffType, JobDiff, ObjectDiff, TaskDiff, TaskGroupDiff } from './diff-shapes.js';
-import { isChange, textOf } from './field-diffs.js';
+import { isChange, displayValue } from './field-diffs.js';
 import type { Block, BlockPair } from './pair-blocks.js';
 
 /**
@@ -70,7 +70,7 @@ const typeOfPart = ([before, after]: BlockPair): DiffType =>
 /** Pairs named objects with those that had the same name before, sorted by name. */
 function pairsByName(pair: BlockPair, field: string): readonly (readonly [name: string, pair: BlockPair])[] {
   const [old, fresh] = pair.map(
-    (block) => new Map(((block?.[field] ?? []) as readonly Block[]).map((part) => [textOf(part['Name']), part])),
+    (block) => new Map(((block?.[field] ?? []) as readonly Block[]).map((part) => [displayValue(part['Name']), part])),
   );
   const names = [...new Set([...(fresh?.keys() ?? []), ...(old?.keys() ?? [])])].toSorted();
   return names.map((name) => [name, [old?.get(name), fresh?.get(name)]]);

@@ -7,7 +7,7 @@ import { zeroOf } from './zero-value.js';
 export function fillBlock(schema: WireSchema<unknown>, block: DocumentBlock): DocumentBlock {
   // Many times faster than iterating over entries.
   const filled: Record<string, DocumentValue> = {};
-  for (const field of fieldsOf(schema)) filled[field.name] = fillField(field, block[field.name]);
+  for (const field of fieldsWithDefaults(schema)) filled[field.name] = fillField(field, block[field.name]);
   return filled;
 }
 
@@ -22,7 +22,7 @@ interface FilledField {
 }
 
 /** The fields of a schema with their defaults, computed once. */
-function fieldsOf(schema: WireSchema<unknown>): readonly FilledField[] {
+function fieldsWithDefaults(schema: WireSchema<unknown>): readonly FilledField[] {
   let fields = FIELDS.get(schema);
   if (fields === undefined) {
     fields = Object.values(schema.fields).map((field) => {

@@ -107,34 +107,34 @@ class SizeCheck {
       const { name, type } = field;
       given.set(name, json[key]);
       const maxText = type.kind === 'bytes' ? Number.POSITIVE_INFINITY : (TEXT_LIMITS.get(name) ?? MAX_TEXT);
-      this.#value(type, json[key], { field: name, path: `${path}.${name}`, maxText, depth: 0 });
+      this.#checkValue(type, json[key], { field: name, path: `${path}.${name}`, maxText, depth: 0 });
     }
     return given;
   }
 
-  #value(type: WireType, json: unknown, place: Place): void {
+  #checkValue(type: WireType, json: unknown, place: Place): void {
     if (place.depth > MAX_DEPTH) return;
     if (place.field === '') this.#count(CHARACTERS, place.path.length);
-    if (typeof json === 'string') this.#text(json, place);
-    else if (type.kind === 'object') this.#nestedBlock(type.schema, json, place);
+    if (typeof json === 'string') this.#checkText(json, place);
+    else if (type.kind === 'object') this.#checkNestedBlock(type.schema, json, place);
     else if (Array.isArray(json)) this.#list('of' in type ? type.of : ANY, json, place);
     else if (isObject(json)) this.#map('of' in type ? type.of : ANY, json, place);
   }
 
-  #nestedBlock(schema: WireSchema<unknown>, json: unknown, { field, path }: Place): void {
+  #checkNestedBlock(schema: WireSchema<unknown>, json: unknown, { field, path }: Place): void {
     const outer = this.#group;
     if (field === 'TaskGroups') this.#group = { path, counts: new Map() };
     const given = this.block(schema, json, path);
     this.#group = outer;
     const target = given.get('RTarget');
-    if (typeof target === 'string') this.#operand(given.get('Operand'), target);
+    if (typeof target === 'string') this.#checkOperand(given.get('Operand'), target);
     if (field === 'Secrets' && this.#secretProviders.add(given.get('Provider')).size > MAX_SECRET_PROVIDERS) {
       throw new LimitExceeded(`it has more than ${MAX_SECRET_PROVIDERS} secret providers`);
     }
   }
 
   /** Validation compiles the targets of these operators. */
-  #operand(operand: unknown, target: string): void {
+  #checkOperand(operand: unknown, target: string): void {
     if (operand === 'version' || operand === 'semver') this.#count(VERSION_CHARACTERS, target.length);
     if (operand !== 'regexp') return;
     // Patterns that are too large by themselves are not compiled, and get an error of their own.
@@ -143,35 +143,35 @@ class SizeCheck {
 
   #list(of: WireType, items: readonly unknown[], place: Place): void {
     const limit = of.kind === 'object' ? COUNT_LIMITS.get(place.field) : undefined;
-    if (limit === undefined) this.#entries(items.length, place);
+    if (limit === undefined) this.#checkEntries(items.length, place);
     else this.#count(limit, items.length);
     if (place.field === 'Datacenters' && items.filter(hasWildcard).length > MAX_WILDCARD_DATACENTERS) {
       throw new LimitExceeded(`${place.path} has more than ${MAX_WILDCARD_DATACENTERS} entries with a wildcard`);
     }
     for (const [index, item] of items.entries()) {
-      this.#value(of, item, { ...place, path: `${place.path}[${index}]`, depth: place.depth + 1 });
+      this.#checkValue(of, item, { ...place, path: `${place.path}[${index}]`, depth: place.depth + 1 });
     }
   }
 
   #map(of: WireType, map: Readonly<Record<string, unknown>>, place: Place): void {
     const keys = Object.keys(map);
-    this.#entries(keys.length, place);
+    this.#checkEntries(keys.length, place);
     for (const key of keys) {
       const path = `${place.path}.${key}`;
       if (path.length > MAX_PATH) {
         throw new LimitExceeded(`the path of ${path.slice(0, 100)}... has more than ${MAX_PATH} characters`);
       }
-      this.#value(of, map[key], { field: '', path, maxText: Number.POSITIVE_INFINITY, depth: place.depth + 1 });
+      this.#checkValue(of, map[key], { field: '', path, maxText: Number.POSITIVE_INFINITY, depth: place.depth + 1 });
     }
   }
 
-  #entries(count: number, { field, path }: Place): void {
+  #checkEntries(count: number, { field, path }: Place): void {
     const limit = LENGTH_LIMITS.get(field) ?? MAX_LENGTH;
     if (count > limit) throw new LimitExceeded(`${path} has more than ${limit} entries`);
     this.#count(ENTRIES, count);
   }
 
-  #text({ length }: string, { maxText, path }: Place): void {
+  #checkText({ length }: string, { maxText, path }: Place): void {
     if (length > maxText) throw new LimitExceeded(`${path} has more than ${maxText} characters`);
     this.#count(CHARACTERS, length);
   }

@@ -18,7 +18,7 @@ export class FileContext {
   }
 
   /** Evaluates expressions that must be constant. */
-  constantEvaluator(source: SourceText): Evaluator {
+  createConstantEvaluator(source: SourceText): Evaluator {
     return new Evaluator({ source, functions: undefined, budget: this.budget, otherNames: 'error' });
   }
 

@@ -10,7 +10,7 @@ interface Definition {
 }
 
 /** The values of all `locals` blocks, which may refer to one another in any order. */
-export function localValues(body: Body, scope: Scope, context: FileContext): ReadonlyMap<string, Value> {
+export function evaluateLocals(body: Body, scope: Scope, context: FileContext): ReadonlyMap<string, Value> {
   const expressions = new Map(
     body.blocks
       .filter(({ type }) => type === 'locals')

@@ -21,10 +21,10 @@ import { FileContext, rangeOf } from './file-context.js';
 import { jobDocumentOfBlock } from './job-document-of-block.js';
 import { JOB_SHAPE } from './job-shape.js';
 import { isJsonSource } from './job-source.js';
-import { localValues } from './local-values.js';
+import { evaluateLocals } from './local-values.js';
 import { warningsOfLineEnds, warningsOfReferences } from './file-warnings.js';
 import type { VariableDeclaration } from './variable-declarations.js';
-import { declaredVariables, VARIABLE_BLOCKS } from './variable-declarations.js';
+import { readDeclaredVariables, VARIABLE_BLOCKS } from './variable-declarations.js';
 import { UnreadableVariableFile } from './variable-files.js';
 import type { VariableSources } from './variable-values.js';
 import { variableValues } from './variable-values.js';
@@ -95,10 +95,10 @@ class JobFileReading {
     const { diagnostics: found } = this.#context;
     const job = this.#onlyJob(body);
     if (hasErrors(found)) return this.failed(found);
-    this.#declared = declaredVariables(body, this.#context);
+    this.#declared = readDeclaredVariables(body, this.#context);
     const values = variableValues(this.#declared, this.#variables, this.#context);
     const variables = new Scope([['var', object(values)]]);
-    const locals = localValues(body, variables, this.#context);
+    const locals = evaluateLocals(body, variables, this.#context);
     if (hasErrors(found)) return this.failed(found);
     return this.#job(body, job as Block, variables.with([['local', object(locals)]]));
   }

@@ -54,11 +54,11 @@ export const VARIABLE_BLOCKS: BlockShape['blocks'] = {
 const NAME = /^[\p{ID_Start}_][\p{ID_Continue}-]*$/u;
 
 /** Reads the variables that a file declares. Invalid ones count as not declared. */
-export function declaredVariables(body: Body, context: FileContext): ReadonlyMap<string, VariableDeclaration> {
+export function readDeclaredVariables(body: Body, context: FileContext): ReadonlyMap<string, VariableDeclaration> {
   const declared = new Map<string, VariableDeclaration>();
   for (const block of body.blocks) {
     if (!Object.hasOwn(VARIABLE_BLOCKS, block.type)) continue;
-    const evaluator = context.constantEvaluator(body.source);
+    const evaluator = context.createConstantEvaluator(body.source);
     const alone: Body = { ...body, attributes: [], blocks: [block] };
     const { blocks } = new BlockReader(evaluator).read(alone, { attributes: {}, blocks: VARIABLE_BLOCKS }, new Scope());
     const problems = evaluator.takeDiagnostics();

@@ -28,12 +28,12 @@ export interface FileValue {
 }
 
 /** The values in variable files by name; later files take precedence. @throws {@link UnreadableVariableFile} */
-export function valuesOfFiles(files: readonly VariableFile[], context: FileContext): ReadonlyMap<string, FileValue> {
+export function readFileValues(files: readonly VariableFile[], context: FileContext): ReadonlyMap<string, FileValue> {
   const found = new Map<string, FileValue>();
   const parsed = files.map(({ name, text }) => parseVariableFile(new SourceText(name, text)));
   for (const { body } of parsed) {
     for (const block of body.blocks) reportBlock(block, body.source, context);
-    const evaluator = context.constantEvaluator(body.source);
+    const evaluator = context.createConstantEvaluator(body.source);
     for (const { name, value } of body.attributes) {
       found.set(name, { value: evaluator.evaluate(value, new Scope()), range: rangeOf(body.source, value) });
     }

@@ -16,7 +16,7 @@ import type { FileContext } from './file-context.js';
 import { rangeOf } from './file-context.js';
 import type { VariableDeclaration } from './variable-declarations.js';
 import type { FileValue, VariableFile } from './variable-files.js';
-import { valuesOfFiles } from './variable-files.js';
+import { readFileValues } from './variable-files.js';
 
 /** Sources of variable values besides their defaults. Later ones take precedence. */
 export interface VariableSources {
@@ -60,7 +60,7 @@ export function variableValues(
   { environment = {}, files = [], flags = [], isStrict = true }: VariableSources,
   context: FileContext,
 ): ReadonlyMap<string, Value> {
-  const given = valuesOfFiles(files, context);
+  const given = readFileValues(files, context);
   const ofFlags = new Map(flags.map(splitFlag).filter((flag) => flag !== undefined));
   reportUndeclared(declared, given, ofFlags, isStrict, context);
   const values = new Map<string, Value>();
@@ -116,7 +116,7 @@ function ofText(
 ): ChosenValue | undefined {
   if (given === undefined) return undefined;
   const takesText = type === undefined || type.kind === 'text' || type.kind === 'number';
-  const parsed = takesText ? { value: text(given), range: NOWHERE } : parsedValue(name, given, origin, context);
+  const parsed = takesText ? { value: text(given), range: NOWHERE } : parseValue(name, given, origin, context);
   if (parsed === undefined) return { value: text(''), range: NOWHERE, origin };
   const wrongType =
     origin === 'cmd'
@@ -125,7 +125,7 @@ function ofText(
   return { ...inType(parsed, type, wrongType, context), origin };
 }
 
-function parsedValue(
+function parseValue(
   name: string,
   given: string,
   origin: 'cmd' | 'env',
@@ -137,7 +137,7 @@ function parsedValue(
     context.diagnostics.push(...parsed.diagnostics);
     return undefined;
   }
-  const evaluator = context.constantEvaluator(source);
+  const evaluator = context.createConstantEvaluator(source);
   const value = evaluator.evaluate(parsed.expression, new Scope());
   const problems = evaluator.takeDiagnostics();
   context.diagnostics.push(...problems);

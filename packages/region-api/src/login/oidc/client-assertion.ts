@@ -26,7 +26,7 @@ export async function signAssertion(
   const now = Math.floor(nowMs / 1_000);
   const [first = config.oidcDiscoveryUrl, ...others] = assertion.audience;
   try {
-    const { key, header } = await keyOf(config, assertion, rootKey);
+    const { key, header } = await readKey(config, assertion, rootKey);
     return await new SignJWT({ jti: randomUUID(), iat: now, nbf: now - 1, exp: now + LIFETIME_S })
       .setIssuer(config.oidcClientId)
       .setSubject(config.oidcClientId)
@@ -38,7 +38,7 @@ export async function signAssertion(
   }
 }
 
-async function keyOf(
+async function readKey(
   { oidcClientSecret }: AuthMethodConfig,
   { keySource, privateKey }: ClientAssertion,
   rootKey: SigningKey,
@@ -52,10 +52,10 @@ async function keyOf(
   if (privateKey === undefined) throw new Error('PrivateKey is missing');
   const pem = privateKey.pemKey.reveal() || (await readPem('PemKeyFile', privateKey.pemKeyFile));
   const key = parsed('the private key', () => createPrivateKey(pem));
-  return { key, header: await keyIdOf(privateKey) };
+  return { key, header: await readKeyId(privateKey) };
 }
 
-async function keyIdOf(settings: NonNullable<ClientAssertion['privateKey']>): Promise<Header> {
+async function readKeyId(settings: NonNullable<ClientAssertion['privateKey']>): Promise<Header> {
   const { keyId, keyIdHeader, pemCert, pemCertFile } = settings;
   if (keyId !== '') return { [keyIdHeader]: keyId };
   const pem = pemCert || (await readPem('PemCertFile', pemCertFile));

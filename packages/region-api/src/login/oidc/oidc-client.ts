@@ -54,7 +54,7 @@ export class OidcClient {
   }
 
   /** @throws OIDC_PROVIDER_UNUSABLE */
-  async authUrl({ nonce, redirectUri }: BeginRequest, { state, verifier }: BegunLogin): Promise<string> {
+  async buildAuthUrl({ nonce, redirectUri }: BeginRequest, { state, verifier }: BegunLogin): Promise<string> {
     const { oidcScopes, oidcEnablePkce } = this.#config;
     return openid.buildAuthorizationUrl(this.#configure(await this.discover()), {
       nonce,

@@ -36,7 +36,7 @@ interface ProviderReply {
 
 /** Sends a request with credentials, which therefore follows no redirect. */
 export function sendToProvider(url: URL, request: ProviderRequest, link: ProviderLink): Promise<ProviderReply> {
-  return inTime(url, link, async (timed) => {
+  return runWithDeadline(url, link, async (timed) => {
     const reply = await exchange(url, request, timed);
     if (REDIRECTS.has(reply.status)) throw new Error('the provider redirects a request with credentials');
     return reply;
@@ -45,7 +45,7 @@ export function sendToProvider(url: URL, request: ProviderRequest, link: Provide
 
 /** Fetches a public JSON document. Errors name its URL, also those of `decode`. */
 export function fetchDocument<T>(url: URL, link: ProviderLink, decode: (document: object) => T): Promise<T> {
-  return inTime(url, link, async (timed) => {
+  return runWithDeadline(url, link, async (timed) => {
     let next = url;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
       const request = { method: 'GET', headers: { accept: 'application/json, */*' } };
@@ -72,7 +72,7 @@ export function linkedUrl(name: string, value: unknown, from: URL): URL {
   throw new Error(`${name} has no ${from.protocol === 'https:' ? 'HTTPS' : 'HTTP or HTTPS'} URL`);
 }
 
-async function inTime<T>(url: URL, link: ProviderLink, work: (link: ProviderLink) => Promise<T>): Promise<T> {
+async function runWithDeadline<T>(url: URL, link: ProviderLink, work: (link: ProviderLink) => Promise<T>): Promise<T> {
   const reason = (): Error => new Error(`no complete response within ${TIMEOUT_MS / 1_000} s`);
   const deadline = { clock: link.clock, timeoutMs: TIMEOUT_MS, signals: [link.signal], reason };
   try {

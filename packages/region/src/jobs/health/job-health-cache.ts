@@ -73,7 +73,7 @@ export class JobHealthCache implements Startable {
 
   /** Index of the last change to a job's health. */
   indexOf(job: JobKey): number {
-    return this.#known(this.#entries.get(jobKey(job))?.index ?? this.#firstIndex);
+    return this.#markKnown(this.#entries.get(jobKey(job))?.index ?? this.#firstIndex);
   }
 
   /** Index of the last change to a list of jobs. @param statuses - empty for all */
@@ -84,7 +84,7 @@ export class JobHealthCache implements Startable {
       for (const [status, index] of indexes)
         if (statuses.length === 0 || statuses.includes(status)) last = Math.max(last, index);
     }
-    return this.#known(last);
+    return this.#markKnown(last);
   }
 
   /** Brings one job, or all, up to date. Concurrent callers share the work. */
@@ -159,7 +159,7 @@ export class JobHealthCache implements Startable {
   #put(key: string, namespace: string, health: JobHealth): void {
     const before = this.#entries.get(key);
     if (isDeepStrictEqual(before?.health, health)) return;
-    const entry = { namespace, health, index: this.#nextIndex() };
+    const entry = { namespace, health, index: this.#advanceIndex() };
     this.#entries.set(key, entry);
     if (before !== undefined) this.#didChange(before, entry.index);
     this.#didChange(entry, entry.index);
@@ -168,7 +168,7 @@ export class JobHealthCache implements Startable {
   #remove(key: string): void {
     const before = this.#entries.get(key);
     for (const each of [this.#entries, this.#stale, this.#expiries, this.#dependingOnNodes]) each.delete(key);
-    if (before !== undefined) this.#didChange(before, this.#nextIndex());
+    if (before !== undefined) this.#didChange(before, this.#advanceIndex());
   }
 
   #didChange({ namespace, health }: Entry, index: number): void {
@@ -176,13 +176,13 @@ export class JobHealthCache implements Startable {
     this.#listIndexes.set(namespace, indexes.set(health.status, index));
   }
 
-  #nextIndex(): number {
+  #advanceIndex(): number {
     this.#index = Math.max(this.#state.index, this.#index + (this.#isIndexKnown ? 1 : 0));
     this.#isIndexKnown = false;
     return this.#index;
   }
 
-  #known(index: number): number {
+  #markKnown(index: number): number {
     if (index === this.#index) this.#isIndexKnown = true;
     return index;
   }
@@ -203,7 +203,7 @@ export class JobHealthCache implements Startable {
   #follow(): void {
     if (this.#unlisten !== undefined) return;
     let before = this.#state.snapshot();
-    this.#firstIndex = this.#nextIndex();
+    this.#firstIndex = this.#advanceIndex();
     this.#unlisten = this.#state.onDidCommit((commit) => {
       const after = this.#state.snapshot();
       if (commit === undefined) this.#reset();
@@ -216,7 +216,7 @@ export class JobHealthCache implements Startable {
   #reset(): void {
     this.#isComplete = false;
     this.#isIndexKnown = true;
-    this.#firstIndex = this.#nextIndex();
+    this.#firstIndex = this.#advanceIndex();
     for (const key of [...this.#entries.keys(), ...this.#computing.keys()]) this.#invalidate(key);
     this.#notify(ALL);
   }

@@ -46,7 +46,7 @@ beforeEach(() => {
 
 const parse = (source: string, rest: Partial<ParseRequest> = {}) =>
   parser.parse({ source, variables: '', isFilled: false, isPretty: false, ...rest });
-const idOf = async (answer: ReturnType<typeof parse>): Promise<unknown> => {
+const readId = async (answer: ReturnType<typeof parse>): Promise<unknown> => {
   const { json } = (await answer) as { readonly json: string };
   return (JSON.parse(json) as { readonly ID: unknown }).ID;
 };
@@ -54,7 +54,7 @@ const idOf = async (answer: ReturnType<typeof parse>): Promise<unknown> => {
 test('parses all files in one thread, which starts with the first file', async () => {
   expect(threads).toHaveLength(0);
   const answers = [parse('job "a" {}'), parse('job "b" {}')];
-  expect(await Promise.all(answers.map(idOf))).toEqual(['a', 'b']);
+  expect(await Promise.all(answers.map(readId))).toEqual(['a', 'b']);
   expect(threads).toHaveLength(1);
   expect(clock.pending).toBe(0);
 });
@@ -71,7 +71,7 @@ test('reports a parse error with its position', async () => {
 
 test('ends the thread after two seconds, and parses the next file in a new one', async () => {
   const endless = expect(parse('endless')).rejects.toThrow('Failed to parse job: timed out after 2 seconds');
-  const next = idOf(parse('job "b" {}'));
+  const next = readId(parse('job "b" {}'));
   await clock.advance(2_000);
   await endless;
   expect(await next).toBe('b');
@@ -80,10 +80,10 @@ test('ends the thread after two seconds, and parses the next file in a new one',
 
 test('fails only the current file when the thread dies', async () => {
   await expect(parse('huge')).rejects.toThrow('Failed to parse job: out of memory');
-  expect(await idOf(parse('job "b" {}'))).toBe('b');
+  expect(await readId(parse('job "b" {}'))).toBe('b');
 });
 
 test('parses in the calling thread when threads are not available', async () => {
   parser = new JobParser({ spawn: undefined, clock });
-  expect(await idOf(parse('job "a" {}'))).toBe('a');
+  expect(await readId(parse('job "a" {}'))).toBe('a');
 });

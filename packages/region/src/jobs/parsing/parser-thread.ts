@@ -15,7 +15,7 @@ export class ParserThread {
 
   constructor(port: ParserThreadPort) {
     this.#port = port;
-    this.#isReady = this.#next();
+    this.#isReady = this.#waitForMessage();
     port.onMessage((message) => this.#waiting?.resolve(message));
     port.onExit((reason) => this.#fail(reason));
   }
@@ -31,7 +31,7 @@ export class ParserThread {
 
   /** @throws JOB_PARSE_FAILED if the thread ends before it answers */
   async parse(request: ParseRequest): Promise<ParseAnswer> {
-    const next = this.#next();
+    const next = this.#waitForMessage();
     this.#port.post(request);
     const message = await next;
     if (message.kind !== 'answer') throw new Error('the parser thread restarted');
@@ -43,7 +43,7 @@ export class ParserThread {
     await this.#port.end();
   }
 
-  #next(): Promise<FromParserThread> {
+  #waitForMessage(): Promise<FromParserThread> {
     return new Promise((resolve, reject) => {
       this.#waiting = { resolve, reject };
     });

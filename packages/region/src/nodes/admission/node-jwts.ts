@@ -70,7 +70,7 @@ export class NodeJwts {
 
   /** Never rejects. */
   async verify(kind: Kind, jwt: string): Promise<NodeClaims | JwtFault> {
-    const payload = await this.#payload(jwt);
+    const payload = await this.#verifyPayload(jwt);
     if (typeof payload === 'string') return payload;
     const {
       [KINDS[kind].claim]: node,
@@ -99,7 +99,7 @@ export class NodeJwts {
       .sign(await privateKeyOf(key));
   }
 
-  async #payload(jwt: string): Promise<JWTPayload | JwtFault> {
+  async #verifyPayload(jwt: string): Promise<JWTPayload | JwtFault> {
     const { state, clock } = this.#deps;
     const keyId = keyIdOf(jwt);
     if (keyId === undefined) return 'malformed';

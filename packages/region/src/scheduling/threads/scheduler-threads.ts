@@ -88,7 +88,7 @@ export class SchedulerThreads implements Startable {
     return {
       dequeue: async (types, options) => {
         if (this.#backoffMs() > 0) await this.#backOff(options.signal);
-        if (!options.signal.aborted && this.areAvailable && this.#isStateLarge()) await this.#thread().loaded();
+        if (!options.signal.aborted && this.areAvailable && this.#isStateLarge()) await this.#ensureThread().loaded();
         return options.signal.aborted ? undefined : source.dequeue(types, options);
       },
       ack: (evalId, token) => source.ack(evalId, token),
@@ -99,7 +99,7 @@ export class SchedulerThreads implements Startable {
   async #process(evaluation: Evaluation, planner: Planner, signal: AbortSignal): Promise<void> {
     if (this.#backoffMs() > 0) await this.#backOff(signal);
     signal.throwIfAborted();
-    const link = this.#thread();
+    const link = this.#ensureThread();
     this.#idle?.cancel();
     try {
       await link.process(evaluation, planner, signal);
@@ -146,7 +146,7 @@ export class SchedulerThreads implements Startable {
   }
 
   /** Starts the thread unless it is running. */
-  #thread(): ThreadLink {
+  #ensureThread(): ThreadLink {
     const { spawn, rules, state, clock, logger } = this.#deps;
     if (spawn === undefined) throw new Error('scheduler threads are not available');
     const onUnusable = (error: string): void => this.#giveUp(error);

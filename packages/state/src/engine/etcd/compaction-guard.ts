@@ -29,22 +29,22 @@ export class CompactionGuard {
   }
 
   /** Runs `work`, which needs the history from `revision` on. Places a hold only if it takes long. */
-  async during<T>(revision: number, work: () => Promise<T>): Promise<T> {
+  async holdDuring<T>(revision: number, work: () => Promise<T>): Promise<T> {
     const { clock, client, keys, random, logger } = this.#deps;
     let held: { readonly lease: bigint; readonly renewing: Timer } | undefined;
     let isOver = false;
     const release = (): void => {
       held?.renewing.cancel();
       // Otherwise the lease expires by itself.
-      if (held !== undefined) client.leaseRevoke(held.lease, { timeoutMs: 1_000 }).catch(() => undefined);
+      if (held !== undefined) client.revokeLease(held.lease, { timeoutMs: 1_000 }).catch(() => undefined);
     };
     const hold = async (): Promise<void> => {
-      const { id } = await client.leaseGrant(LEASE_SECONDS);
+      const { id } = await client.grantLease(LEASE_SECONDS);
       const put = { put: { key: `${keys.holds}${random.uuid()}`, value: `${revision}`, lease: id } };
       await client.txn({ compare: [], success: [put], failure: [] });
       held = {
         lease: id,
-        renewing: clock.setTicker(RENEW_MS, () => void client.leaseKeepAlive(id).catch(() => undefined)),
+        renewing: clock.setTicker(RENEW_MS, () => void client.keepLeaseAlive(id).catch(() => undefined)),
       };
       if (isOver) release();
     };
@@ -62,7 +62,10 @@ export class CompactionGuard {
 }
 
 /** @returns the oldest revision that a server still needs, or `Infinity` */
-export async function heldRevision({ client, keys }: Pick<CompactionGuardDeps, 'client' | 'keys'>): Promise<number> {
+export async function fetchHeldRevision({
+  client,
+  keys,
+}: Pick<CompactionGuardDeps, 'client' | 'keys'>): Promise<number> {
   const { kvs } = await client.range({ key: keys.holds, rangeEnd: rangeEnd(keys.holds) });
   return Math.min(...kvs.map(({ value }) => Number(value.toString('utf8'))));
 }

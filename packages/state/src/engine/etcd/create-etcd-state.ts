@@ -39,7 +39,7 @@ export function createEtcdState(options: EtcdStateOptions, deps: EtcdStateDeps):
     keys,
     fence: () => leadership.fence,
     hasLeader: () => leadership.leader() !== undefined,
-    onDeposed: () => leadership.deposed(),
+    onDeposed: () => leadership.handleDeposed(),
     ...(options.space === undefined ? {} : { space: options.space }),
   });
   const leadership: EtcdLeadership = new EtcdLeadership(options, {

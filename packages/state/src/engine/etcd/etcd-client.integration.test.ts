@@ -22,7 +22,7 @@ const clientOf = (options: EtcdClientOptions) => {
   clients.push(client);
   return client;
 };
-const storeOf = (options: EtcdClientOptions, logger: Logger) => {
+const createStore = (options: EtcdClientOptions, logger: Logger) => {
   const deps = { ...runtime, random: new SystemRandom(), logger };
   const server = { prefix: '/store', serverId: 'a', rpcAddress: () => '' };
   return new EngineStateStore(
@@ -62,10 +62,10 @@ describeWithEtcd('etcd with users', () => {
       client.watch({ key: 'k', startRevision: header?.revision ?? 0 }, { onResponse, onEnd: reject });
     });
     expect(await watched).toBe(1);
-    const { id } = await client.leaseGrant(5);
-    expect(await client.leaseKeepAlive(id)).toEqual({ id, ttl: 5 });
-    await client.leaseRevoke(id);
-    expect((await client.leaseKeepAlive(id)).ttl).toBe(0);
+    const { id } = await client.grantLease(5);
+    expect(await client.keepLeaseAlive(id)).toEqual({ id, ttl: 5 });
+    await client.revokeLease(id);
+    expect((await client.keepLeaseAlive(id)).ttl).toBe(0);
   });
 
   test('accepts a client with a password before and after authentication is enabled', async () => {
@@ -83,7 +83,7 @@ describeWithEtcd('etcd with users', () => {
 
   test('does not start a store with a wrong password, because that does not resolve itself', async () => {
     const wrong = { addresses, user: { name: 'root', password: new Secret('wrong') } };
-    await expect(storeOf(wrong, silentLogger).start()).rejects.toMatchObject({
+    await expect(createStore(wrong, silentLogger).start()).rejects.toMatchObject({
       code: 'STATE_STORAGE_FAILED',
       message: expect.stringContaining('authentication failed'),
     });
@@ -174,7 +174,7 @@ describeWithTls('etcd with TLS', () => {
 
   test('logs the reason repeatedly if a store does not trust the members', async () => {
     const logger = new RecordingLogger();
-    const store = storeOf({ addresses: [`${host}:2379`], tls: { ca: pem('client.pem') } }, logger);
+    const store = createStore({ addresses: [`${host}:2379`], tls: { ca: pem('client.pem') } }, logger);
     await store.start();
     await expect(store.transact(() => 1)).rejects.toMatchObject({ code: 'STATE_NOT_LEADER' });
     while (logger.messages('warn').length < 2) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -222,7 +222,7 @@ describeWithEtcd('connection to etcd', () => {
     });
     await told;
     const fresh = clientOf({ addresses: [learner, ...addresses] });
-    expect((await fresh.leaseKeepAlive((await fresh.leaseGrant(5)).id)).ttl).toBe(5);
+    expect((await fresh.keepLeaseAlive((await fresh.grantLease(5)).id)).ttl).toBe(5);
   });
 
   test('may use a proxy, which receives the host name', async () => {

@@ -116,15 +116,15 @@ export class EtcdClient {
     return { ...reply, attempts };
   }
 
-  leaseGrant(ttl: number, options?: CallOptions): Promise<LeaseReply> {
+  grantLease(ttl: number, options?: CallOptions): Promise<LeaseReply> {
     return this.#retry(GRANT, { ttl }, options).then(({ reply }) => reply);
   }
 
-  leaseKeepAlive(id: bigint, options?: CallOptions): Promise<LeaseReply> {
+  keepLeaseAlive(id: bigint, options?: CallOptions): Promise<LeaseReply> {
     return this.#retry(KEEP_ALIVE, { id }, options).then(({ reply }) => reply);
   }
 
-  async leaseRevoke(id: bigint, options?: CallOptions): Promise<void> {
+  async revokeLease(id: bigint, options?: CallOptions): Promise<void> {
     await this.#retry(REVOKE, { id }, options);
   }
 
@@ -172,7 +172,7 @@ export class EtcdClient {
       clock: this.#deps.clock,
       connect: async () => {
         const connection = await this.#connect(address, this.#attemptMs);
-        return { connection, headers: await this.#headers(connection, this.#attemptMs) };
+        return { connection, headers: await this.#buildHeaders(connection, this.#attemptMs) };
       },
       handlers: {
         onResponse: (response) => handlers.onResponse(response),
@@ -254,7 +254,7 @@ export class EtcdClient {
   ): Promise<Buffer> {
     const connectMs = Math.min(idleTimeoutMs, this.#attemptMs);
     const connection = await this.#connect(address, connectMs);
-    const headers = await this.#headers(connection, connectMs);
+    const headers = await this.#buildHeaders(connection, connectMs);
     return connection.ask({ path, headers, idleTimeoutMs }, message, onProgress);
   }
 
@@ -262,12 +262,12 @@ export class EtcdClient {
     return this.#options.attemptTimeoutMs ?? 1_000;
   }
 
-  async #headers(connection: GrpcConnection, idleTimeoutMs: number): Promise<Readonly<Record<string, string>>> {
-    const token = await this.#authenticated(connection, idleTimeoutMs);
+  async #buildHeaders(connection: GrpcConnection, idleTimeoutMs: number): Promise<Readonly<Record<string, string>>> {
+    const token = await this.#ensureAuthenticated(connection, idleTimeoutMs);
     return token === undefined ? {} : { token };
   }
 
-  #authenticated(connection: GrpcConnection, idleTimeoutMs: number): Promise<string | undefined> {
+  #ensureAuthenticated(connection: GrpcConnection, idleTimeoutMs: number): Promise<string | undefined> {
     const { user } = this.#options;
     if (user === undefined) return Promise.resolve(undefined);
     if (this.#token === undefined) {

@@ -189,7 +189,7 @@ export class EtcdEngine implements StateEngine {
 
   async catchUp(): Promise<void> {
     this.#assertOpen();
-    const target = await this.#newest();
+    const target = await this.#fetchNewestRevision();
     await this.#revisionWaiter.until(() => this.#has(target));
   }
 
@@ -216,7 +216,7 @@ export class EtcdEngine implements StateEngine {
   }
 
   /** A linearizable read, so that no acknowledged write is missed. @returns revision of the newest commit */
-  async #newest(): Promise<number> {
+  async #fetchNewestRevision(): Promise<number> {
     const { client, keys } = this.#deps;
     const [before, header, wasLoaded] = [this.#head, this.#header, this.#isLoaded];
     const { kvs, header: now } = await client.range({ key: keys.head });
@@ -238,11 +238,11 @@ export class EtcdEngine implements StateEngine {
     const { clock, hasLeader, logger } = this.#deps;
     const askedAt = clock.monotonic();
     try {
-      const target = await this.#newest();
+      const target = await this.#fetchNewestRevision();
       const { revision } = this.#header;
       const missing = this.#head.revision + 1;
       if (!this.#has(target)) {
-        await this.#compactionGuard.during(missing, () => this.#revisionWaiter.until(() => this.#has(target)));
+        await this.#compactionGuard.holdDuring(missing, () => this.#revisionWaiter.until(() => this.#has(target)));
       }
       this.#follower.didReach(revision);
       if (hasLeader()) this.#contactAt = askedAt;

@@ -143,11 +143,11 @@ suite('etcd after a restore from a backup', () => {
     await write('kept');
     await own.backUp();
     for (let i = 0; i < 20; i += 1) await write(`lost${i}`);
-    await until(() => servers.every((server) => server.textOf('lost19') !== ''));
+    await until(() => servers.every((server) => server.noteText('lost19') !== ''));
     await own.restore();
     await write('after');
-    await until(() => servers.every((server) => server.textOf('after') !== '' && server.textOf('lost19') === ''));
-    expect(servers.map((server) => server.textOf('kept'))).toEqual(['kept', 'kept']);
+    await until(() => servers.every((server) => server.noteText('after') !== '' && server.noteText('lost19') === ''));
+    expect(servers.map((server) => server.noteText('kept'))).toEqual(['kept', 'kept']);
     expect(logger.lines).toContainEqual(
       expect.objectContaining({ fields: { reason: 'etcd was restored from a backup or recreated' } }),
     );

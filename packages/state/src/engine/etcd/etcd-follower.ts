@@ -55,7 +55,7 @@ export class EtcdFollower {
         onResponse: (response) => {
           if (!response.created && !response.canceled) this.#backoff.reset();
           if (response.events.length > 0) this.#deps.onProgress();
-          const reason = this.#gapIn(response, groups);
+          const reason = this.#findGap(response, groups);
           if (reason === undefined) this.didReach(this.#deps.position().revision);
           else {
             this.stop();
@@ -84,7 +84,7 @@ export class EtcdFollower {
   }
 
   /** @returns the reason if there is a gap. Never throws, because it runs in a stream callback. */
-  #gapIn(response: WatchResponse, groups: EventGroups): string | undefined {
+  #findGap(response: WatchResponse, groups: EventGroups): string | undefined {
     if (response.compactRevision > 0) return 'the required revision was compacted';
     try {
       return this.#deliver(response, groups) ? undefined : 'the state was replaced';

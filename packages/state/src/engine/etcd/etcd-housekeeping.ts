@@ -7,7 +7,7 @@ import type { EtcdClient } from './etcd-client.js';
 import { grpcCodeOf, isPermissionDenied } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
-import { heldRevision } from './compaction-guard.js';
+import { fetchHeldRevision } from './compaction-guard.js';
 import type { AlarmMember, StatusResponse } from './wire/etcd-messages.js';
 import { ALARM_DEACTIVATE, ALARM_GET, ALARM_NO_SPACE } from './wire/etcd-messages.js';
 
@@ -96,8 +96,8 @@ export class EtcdHousekeeping {
     this.#isBusy = true;
     const { client, keys, logger, isLeader, hasLeader } = this.#deps;
     try {
-      const status = await this.#ifPermitted('Status', client.ask(STATUS, {}));
-      const { alarms = [] } = (await this.#ifPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
+      const status = await this.#callIfPermitted('Status', client.ask(STATUS, {}));
+      const { alarms = [] } = (await this.#callIfPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
       if (status !== undefined) this.#measure(status);
       this.#assess(status, alarms);
       this.#note(status ?? (await client.range({ key: keys.format })));
@@ -116,7 +116,7 @@ export class EtcdHousekeeping {
   }
 
   /** Some etcd releases require the role `root` for maintenance calls. @returns `undefined` if permission is denied */
-  async #ifPermitted<Reply>(call: string, reply: Promise<Reply>): Promise<Reply | undefined> {
+  async #callIfPermitted<Reply>(call: string, reply: Promise<Reply>): Promise<Reply | undefined> {
     try {
       return await reply;
     } catch (error) {
@@ -150,7 +150,7 @@ export class EtcdHousekeeping {
     const keptMs = this.#isLow(status) ? Math.min(this.#checkMs, this.#historyMs) : this.#historyMs;
     const old = this.#revisions.findLast(({ atMs }) => atMs <= clock.monotonic() - keptMs);
     // Watches start one revision before the first that they need.
-    const revision = Math.min(old?.revision ?? 0, await heldRevision(this.#deps)) - 1;
+    const revision = Math.min(old?.revision ?? 0, await fetchHeldRevision(this.#deps)) - 1;
     if (revision <= this.#compacted) return;
     try {
       await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, idleTimeoutMs: WORK_MS });
@@ -158,7 +158,7 @@ export class EtcdHousekeeping {
     } catch (error) {
       // Another server compacted first.
       if (grpcCodeOf(error) !== GrpcStatus.outOfRange) {
-        if (isSteppeError(error, 'STATE_STORAGE_FAILED')) this.#refused(error);
+        if (isSteppeError(error, 'STATE_STORAGE_FAILED')) this.#warnOfRefusal(error);
         throw error;
       }
     }
@@ -168,7 +168,7 @@ export class EtcdHousekeeping {
   }
 
   /** Warns once, until a compaction succeeds. */
-  #refused(error: unknown): void {
+  #warnOfRefusal(error: unknown): void {
     if (this.#refusal !== undefined) return;
     const grant = isPermissionDenied(error) ? "grant etcd's user the role root, or " : '';
     const fix = `${grant}run etcd with --auto-compaction-retention and set server.state.etcd.compact_after = "0s"`;

@@ -41,7 +41,7 @@ export async function readState(deps: ReaderDeps, options?: CallOptions): Promis
     const position = toPosition(kvs[0]);
     try {
       const index = kvs.length === 0 ? FIRST_INDEX : position.revision + position.offset;
-      const image = await hold.during(header.revision, async () => {
+      const image = await hold.holdDuring(header.revision, async () => {
         const read = { index, tables: await readTables(deps, position, header.revision, options) };
         await prepare(read);
         return read;
@@ -62,7 +62,7 @@ async function readTables(
   const tables = new Map<string, { index: number; rows: StoredRow[] }>();
   for (const [name, at] of Object.entries(settledTables(position))) tables.set(name, { index: at, rows: [] });
   const prefix = keys.rows(position.generation);
-  for await (const page of pages(client, prefix, revision, options)) {
+  for await (const page of fetchPages(client, prefix, revision, options)) {
     onProgress();
     for (const kv of page.kvs) {
       const mutation = readPut(kv, prefix);
@@ -75,7 +75,7 @@ async function readTables(
   return tables;
 }
 
-async function* pages(
+async function* fetchPages(
   client: EtcdClient,
   prefix: string,
   revision: number,

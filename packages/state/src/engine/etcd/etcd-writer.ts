@@ -63,13 +63,13 @@ export class EtcdWriter {
    * @throws as {@link commit}
    */
   async deleteOrphans({ generation: current, revision }: Position): Promise<void> {
-    for (const { generation, writtenAt } of await this.#generations()) {
+    for (const { generation, writtenAt } of await this.#fetchGenerations()) {
       if (generation !== current && writtenAt < revision) await this.#clear(generation);
     }
   }
 
   /** Generations that have rows, each with the revision of one row. */
-  async #generations(): Promise<readonly { readonly generation: number; readonly writtenAt: number }[]> {
+  async #fetchGenerations(): Promise<readonly { readonly generation: number; readonly writtenAt: number }[]> {
     const { client, keys } = this.#deps;
     const found: { generation: number; writtenAt: number }[] = [];
     for (let key = keys.generations; ; ) {
@@ -88,7 +88,7 @@ export class EtcdWriter {
     const fence = this.#requireFence();
     const rows = keys.rows(generation);
     const success = [{ deleteRange: { key: rows, rangeEnd: rangeEnd(rows) } }];
-    const { succeeded } = await this.#txn({ compare: [fenceCompare(fence)], success, failure: [] });
+    const { succeeded } = await this.#sendTxn({ compare: [fenceCompare(fence)], success, failure: [] });
     if (succeeded) return;
     onDeposed();
     throw deposed();
@@ -97,7 +97,7 @@ export class EtcdWriter {
   async #write(known: number, changes: Changes, headId: string | undefined): Promise<number> {
     const { keys, onDeposed } = this.#deps;
     const fence = this.#requireFence();
-    const { attempts, ...reply } = await this.#txn({
+    const { attempts, ...reply } = await this.#sendTxn({
       compare: [fenceCompare(fence), { target: COMPARE_MOD_REVISION, key: keys.head, modRevision: known }],
       success: changes,
       failure: [{ range: { key: keys.head } }, { range: { key: fence.key } }],
@@ -121,7 +121,7 @@ export class EtcdWriter {
     return fence;
   }
 
-  async #txn(request: TxnRequest) {
+  async #sendTxn(request: TxnRequest) {
     try {
       return await this.#deps.client.txn(request);
     } catch (error) {

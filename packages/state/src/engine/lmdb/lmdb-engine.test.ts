@@ -11,7 +11,7 @@ import { LmdbEngine } from './lmdb-engine.js';
 const root = createTempDirectory();
 let places = 0;
 const newDir = () => join(root, `${(places += 1)}`);
-const engineIn = (folder: string, logger = silentLogger) => new LmdbEngine({ folder }, { logger });
+const engineIn = (directory: string, logger = silentLogger) => new LmdbEngine({ folder: directory }, { logger });
 const put = (key: string, value = '1'): Mutation => ({ op: 'put', table: 't', key, value, createIndex: 0 });
 
 async function opened(engine: LmdbEngine) {

@@ -14,7 +14,15 @@ import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
 import type { LmdbStorage } from './lmdb-storage.js';
-import { commitFailure, compactLmdb, diskFull, isFull, isInPlace, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
+import {
+  commitFailure,
+  compactLmdb,
+  diskFull,
+  isFull,
+  isInPlace,
+  readLmdbFileBytes,
+  openLmdb,
+} from './lmdb-storage.js';
 
 export interface LmdbEngineOptions {
   /** Directory of the database, created if missing. Only one server at a time may use it. */
@@ -80,7 +88,7 @@ export class LmdbEngine implements StateEngine {
     const { folder, compactFromBytes = 64 * 1_024 * 1_024 } = this.#options;
     let storage = await openLmdb(folder);
     try {
-      const before = await lmdbFileBytes(folder);
+      const before = await readLmdbFileBytes(folder);
       if (before >= compactFromBytes && before > 4 * liveBytes(storage)) {
         const compacted = await compactLmdb(folder, storage);
         if (compacted instanceof Error) {
@@ -88,7 +96,7 @@ export class LmdbEngine implements StateEngine {
           this.#logger.warn('failed to compact state file, using it as it is', fields);
         } else {
           storage = compacted;
-          this.#logger.info('state compacted', { before_bytes: before, after_bytes: await lmdbFileBytes(folder) });
+          this.#logger.info('state compacted', { before_bytes: before, after_bytes: await readLmdbFileBytes(folder) });
         }
       }
       await this.#load({ storage, sink });
@@ -101,16 +109,16 @@ export class LmdbEngine implements StateEngine {
   }
 
   append(mutations: readonly Mutation[]): Promise<number> {
-    return this.#exclusively((opened) => this.#append(opened, mutations));
+    return this.#runExclusively((opened) => this.#append(opened, mutations));
   }
 
   replace(image: StateImage): Promise<number> {
-    return this.#exclusively((opened) => this.#replace(opened, image));
+    return this.#runExclusively((opened) => this.#replace(opened, image));
   }
 
   /** No other process writes, but after a failed write the disk may differ from memory. */
   catchUp(): Promise<void> {
-    return this.#exclusively(async (opened) => {
+    return this.#runExclusively(async (opened) => {
       if (storedIndex(opened.storage) !== this.#index) await this.#load(opened);
     });
   }
@@ -121,14 +129,14 @@ export class LmdbEngine implements StateEngine {
 
   async close(): Promise<void> {
     this.#sink = undefined;
-    await this.#access.drained();
+    await this.#access.waitUntilDrained();
     this.#remapTimer?.cancel();
     this.#remapTimer = undefined;
     await this.#closeStorage();
   }
 
   /** Serializes accesses, because disk and memory differ while one is in progress. */
-  #exclusively<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
+  #runExclusively<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
     return this.#access.run(async () => {
       const sink = this.#sink;
       if (sink === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
@@ -157,7 +165,7 @@ export class LmdbEngine implements StateEngine {
     this.#remapTimer ??= this.#clock.setTimer(REMAP.delayMs, () => {
       this.#remapTimer = undefined;
       this.#touchedRows = 0;
-      this.#exclusively(({ storage }) => this.#remap(storage)).catch((error: unknown) => {
+      this.#runExclusively(({ storage }) => this.#remap(storage)).catch((error: unknown) => {
         if (this.isWritable) this.#logger.warn('failed to reopen state file', { error: errorMessage(error) });
       });
     });

@@ -83,7 +83,7 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
  */
 async function mapOptions(directory: string): Promise<{ readonly mapSize?: number }> {
   if (process.platform === 'win32' || !process.arch.endsWith('64')) return {};
-  return { mapSize: MAP_RESERVE + (await lmdbFileBytes(directory).catch(() => 0)) };
+  return { mapSize: MAP_RESERVE + (await readLmdbFileBytes(directory).catch(() => 0)) };
 }
 
 /**
@@ -116,7 +116,7 @@ export const isInPlace = (directory: string, { inode }: LmdbStorage): Promise<bo
   );
 
 /** Size of the database file in bytes. */
-export async function lmdbFileBytes(directory: string): Promise<number> {
+export async function readLmdbFileBytes(directory: string): Promise<number> {
   return (await stat(join(directory, FILE))).size;
 }
 
@@ -142,16 +142,16 @@ export async function compactLmdb(directory: string, storage: LmdbStorage): Prom
 
 /** Finds the cause that LMDB hides behind a failed commit. */
 export async function commitFailure(directory: string, error: unknown): Promise<Error> {
-  const cause = await causeOf(error);
+  const cause = await awaitCause(error);
   // LMDB reports an I/O error when the disk is full.
   const message = isFull(directory)
     ? diskFull(directory)
-    : `${errorMessage(cause)}, with ${Math.floor(freeBytes(directory) / 2 ** 20)} MiB free for ${directory}`;
+    : `${errorMessage(cause)}, with ${Math.floor(readFreeBytes(directory) / 2 ** 20)} MiB free for ${directory}`;
   return stateError({ code: 'STATE_STORAGE_FAILED' }, `state storage: ${message}`, error);
 }
 
 /** The cause is a promise that is rejected a moment later. */
-async function causeOf(failure: unknown): Promise<unknown> {
+async function awaitCause(failure: unknown): Promise<unknown> {
   const cause =
     typeof failure === 'object' && failure !== null && 'commitError' in failure ? failure.commitError : undefined;
   try {
@@ -165,9 +165,9 @@ async function causeOf(failure: unknown): Promise<unknown> {
 export const diskFull = (directory: string): string => `the disk of ${directory} is full`;
 
 /** Whether the disk lacks space for a commit. */
-export const isFull = (directory: string): boolean => freeBytes(directory) < MIN_FREE_BYTES;
+export const isFull = (directory: string): boolean => readFreeBytes(directory) < MIN_FREE_BYTES;
 
-function freeBytes(directory: string): number {
+function readFreeBytes(directory: string): number {
   const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }

@@ -33,7 +33,7 @@ export class RenderProcess {
         windowsHide: true,
       }),
     );
-    this.ready = this.#nextMessage();
+    this.ready = this.#waitForNextMessage();
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       if (this.#stderr.length < MAX_STDERR) this.#stderr += chunk.toString();
     });
@@ -60,7 +60,7 @@ export class RenderProcess {
 
   /** Rejects if the process ends for a reason other than a limit. */
   async render(request: RenderRequest): Promise<RenderReply> {
-    const reply = this.#nextMessage();
+    const reply = this.#waitForNextMessage();
     let seconds = 0;
     // Ticks are counted, so that the time for which a machine was suspended does not fail a template.
     const ticker = this.#clock.setTicker(1_000, () => {
@@ -81,7 +81,7 @@ export class RenderProcess {
     this.#end(new Error('the template renderer was stopped'));
   }
 
-  async #nextMessage(): Promise<unknown> {
+  async #waitForNextMessage(): Promise<unknown> {
     this.#message = new Deferred();
     const message = await this.#message.promise;
     if (message instanceof Error) throw message;

@@ -17,7 +17,7 @@ export function renderTemplate(request: RenderRequest): RenderReply {
   try {
     const { agentFunctions = [], delimiters, source } = request;
     const hasFunction = (name: string): boolean => isTaskFunction(name) || agentFunctions.includes(name);
-    return renderParsed(new Template(textOf(source), { delimiters, hasFunction }), request);
+    return renderParsed(new Template(decodeSource(source), { delimiters, hasFunction }), request);
   } catch (error) {
     const message = redacted(errorMessage(error), request);
     return { error: message.length > MAX_ERROR_LENGTH ? `${message.slice(0, MAX_ERROR_LENGTH)}...` : message };
@@ -48,7 +48,7 @@ export function renderParsed(template: Template, request: RenderRequest): Render
   return { content: missing.length === 0 ? bytesFromText(text) : undefined, requests, missing };
 }
 
-function textOf(source: RenderRequest['source']): string {
+function decodeSource(source: RenderRequest['source']): string {
   if (typeof source === 'string') return source;
   // A byte order mark names the encoding. Other bytes stay as they are.
   const hasByteOrderMark = /^(efbbbf|fffe|feff)/.test(Buffer.from(source.subarray(0, 3)).toString('hex'));

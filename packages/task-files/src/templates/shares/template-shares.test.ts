@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 
 const shareOf = (id: string, allocId = id, parentId = ''): AllocationShare =>
-  shares.forAllocation(allocId, { namespace: 'default', id, parentId });
+  shares.createAllocationShare(allocId, { namespace: 'default', id, parentId });
 
 /** Renders templates one after the other, and counts them. */
 function renderAll(share: AllocationShare, count: number, ms: number): { done: number } {

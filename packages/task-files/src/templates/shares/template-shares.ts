@@ -55,7 +55,7 @@ export class TemplateShares {
     };
   }
 
-  forAllocation(
+  createAllocationShare(
     allocId: string,
     { namespace, id, parentId }: Pick<Job, 'namespace' | 'id' | 'parentId'>,
   ): AllocationShare {
@@ -128,7 +128,7 @@ export class AllocationShare {
     const job = this.#job;
     const { clock, renderer, renderings, slowRenderings } = this.#node;
     const onNode = (): Promise<RenderReply> =>
-      renderings.run(job.path, () => this.#timed(() => renderer.render(request(), signal)), signal);
+      renderings.run(job.path, () => this.#runTimed(() => renderer.render(request(), signal)), signal);
     const inJob = async (): Promise<RenderReply> => {
       await job.time.wait(signal);
       const simple = await this.#renderSimple(request, signal);
@@ -146,13 +146,13 @@ export class AllocationShare {
   query<T extends { readonly body: string }>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const { path, queries } = this.#job;
     const onNode = (): Promise<T> => this.#node.queries.run(path, send, signal);
-    return this.#paced(queries, onNode, signal).then((reply) => this.#charged(reply, reply.body.length));
+    return this.#runPaced(queries, onNode, signal).then((reply) => this.#charged(reply, reply.body.length));
   }
 
   /** Sends a request to Vault. The caller charges the bytes of the response. */
-  vaultQuery<T>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  queryVault<T>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const { path, vaultQueries } = this.#job;
-    return this.#paced(vaultQueries, () => this.#node.vaultQueries.run(path, send, signal), signal);
+    return this.#runPaced(vaultQueries, () => this.#node.vaultQueries.run(path, send, signal), signal);
   }
 
   chargeBytes(bytes: number): void {
@@ -173,7 +173,7 @@ export class AllocationShare {
     }
     for (const share of [job, node]) share.blockingQueries += 1;
     try {
-      await this.#paced(job.queries, async () => undefined, signal);
+      await this.#runPaced(job.queries, async () => undefined, signal);
       const reply = await send();
       return this.#charged(reply, reply.body.length);
     } finally {
@@ -188,17 +188,17 @@ export class AllocationShare {
       const bytes = await read();
       return this.#charged(bytes, bytes?.length ?? 0);
     };
-    return this.#paced(this.#job.fileReads, charged, signal);
+    return this.#runPaced(this.#job.fileReads, charged, signal);
   }
 
   async #renderSimple(request: () => RenderRequest, signal: AbortSignal): Promise<RenderReply | undefined> {
     const { renderSimple, turns } = this.#node;
     if (renderSimple === undefined) return undefined;
     await turns.run(this.#job.path, () => nextTurn(), signal);
-    return this.#timed(async () => renderSimple(request()));
+    return this.#runTimed(async () => renderSimple(request()));
   }
 
-  async #timed<T>(render: () => Promise<T>): Promise<T> {
+  async #runTimed<T>(render: () => Promise<T>): Promise<T> {
     const { clock } = this.#node;
     const startMs = clock.monotonic();
     const reply = await render();
@@ -209,7 +209,7 @@ export class AllocationShare {
     return reply;
   }
 
-  #paced<T>(semaphore: FairSemaphore, read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  #runPaced<T>(semaphore: FairSemaphore, read: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const { reads } = this.#job;
     const afterWait = (): Promise<T> => {
       reads.charge(1);

@@ -6,7 +6,7 @@ import type { GoValue } from '../../values/go-value.js';
 import { GoList, GoMap, GoObject, integerOf } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
 import type { TemplateContext } from '../template-context.js';
-import { member, textOf, textsByName, textsOf } from './json-members.js';
+import { member, stringOrEmpty, textsByName, textsOf } from './json-members.js';
 import { sortedTexts } from './nomad-service-functions.js';
 
 const NODE = '*dependency.Node';
@@ -53,7 +53,7 @@ function parseQuery(name: string, pattern: RegExp, parts: readonly string[]): re
 
 function sortedBy(items: readonly GoValue[], first: string, second: string): readonly GoValue[] {
   const compare = (a: GoValue, b: GoValue, name: string): number =>
-    compareBytes(textOf(member(a, name)), textOf(member(b, name)));
+    compareBytes(stringOrEmpty(member(a, name)), stringOrEmpty(member(b, name)));
   return items.toSorted((a, b) => compare(a, b, first) || compare(a, b, second));
 }
 
@@ -68,22 +68,22 @@ function structOf(type: string, source: GoValue, fields: Readonly<Record<string,
 
 const nodeOf = (node: GoValue): GoObject =>
   structOf(NODE, node, {
-    ID: textOf(member(node, 'ID')),
-    Node: textOf(member(node, 'Node')),
-    Address: textOf(member(node, 'Address')),
-    Datacenter: textOf(member(node, 'Datacenter')),
+    ID: stringOrEmpty(member(node, 'ID')),
+    Node: stringOrEmpty(member(node, 'Node')),
+    Address: stringOrEmpty(member(node, 'Address')),
+    Datacenter: stringOrEmpty(member(node, 'Datacenter')),
     TaggedAddresses: textsByName(member(node, 'TaggedAddresses')),
     Meta: textsByName(member(node, 'Meta')),
   });
 
 const serviceOf = (service: GoValue): GoObject =>
   structOf(NODE_SERVICE, service, {
-    ID: textOf(member(service, 'ID')),
-    Service: textOf(member(service, 'Service')),
+    ID: stringOrEmpty(member(service, 'ID')),
+    Service: stringOrEmpty(member(service, 'Service')),
     Tags: sortedTexts(textsOf(member(service, 'Tags'))),
     Meta: textsByName(member(service, 'Meta')),
     Port: integerOf(member(service, 'Port')) ?? 0n,
-    Address: textOf(member(service, 'Address')),
+    Address: stringOrEmpty(member(service, 'Address')),
     EnableTagOverride: member(service, 'EnableTagOverride') === true,
   });
 

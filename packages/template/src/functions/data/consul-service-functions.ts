@@ -5,7 +5,7 @@ import { goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList, GoObject, integerOf } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
-import { member, textOf, textsByName, textsOf } from './json-members.js';
+import { member, stringOrEmpty, textsByName, textsOf } from './json-members.js';
 import { knownValue } from './known-value.js';
 import { servicesList, sortedTexts } from './nomad-service-functions.js';
 
@@ -58,22 +58,22 @@ function instance(entry: unknown): {
 } {
   const value = fromJson(entry, { integers: true });
   const [node, nodeAddress, id] = [
-    textOf(member(value, 'Node', 'Node')),
-    textOf(member(value, 'Node', 'Address')),
-    textOf(member(value, 'Service', 'ID')),
+    stringOrEmpty(member(value, 'Node', 'Node')),
+    stringOrEmpty(member(value, 'Node', 'Address')),
+    stringOrEmpty(member(value, 'Service', 'ID')),
   ];
   const checks = member(value, 'Checks');
   const status = statusOf(checks instanceof GoList ? checks.items : []);
   const object = new GoObject(INSTANCE, {
     Node: node,
-    NodeID: textOf(member(value, 'Node', 'ID')),
+    NodeID: stringOrEmpty(member(value, 'Node', 'ID')),
     NodeAddress: nodeAddress,
     NodeTaggedAddresses: textsByName(member(value, 'Node', 'TaggedAddresses')),
     NodeMeta: textsByName(member(value, 'Node', 'Meta')),
     ServiceMeta: textsByName(member(value, 'Service', 'Meta')),
-    Address: textOf(member(value, 'Service', 'Address')) || nodeAddress,
+    Address: stringOrEmpty(member(value, 'Service', 'Address')) || nodeAddress,
     ID: id,
-    Name: textOf(member(value, 'Service', 'Service')),
+    Name: stringOrEmpty(member(value, 'Service', 'Service')),
     Tags: sortedTexts(textsOf(member(value, 'Service', 'Tags'))),
     Checks: checks,
     Status: status,
@@ -86,9 +86,9 @@ function instance(entry: unknown): {
 /** The worst status of the checks. */
 function statusOf(checks: readonly GoValue[]): string {
   const isPaused = checks.some((check) =>
-    /^_(?:node_maintenance$|service_maintenance:)/.test(textOf(member(check, 'CheckID'))),
+    /^_(?:node_maintenance$|service_maintenance:)/.test(stringOrEmpty(member(check, 'CheckID'))),
   );
   if (isPaused) return 'maintenance';
-  const statuses = new Set(checks.map((check) => textOf(member(check, 'Status'))));
+  const statuses = new Set(checks.map((check) => stringOrEmpty(member(check, 'Status'))));
   return ['critical', 'warning'].find((status) => statuses.has(status)) ?? 'passing';
 }

@@ -5,7 +5,10 @@ import { GoList, GoMap, textMap } from '../../values/go-value.js';
 export const member = (value: GoValue, ...names: readonly string[]): GoValue =>
   names.reduce((inner, name) => (inner instanceof GoMap ? inner.entries.get(name) : undefined), value);
 
-export const textOf = (value: GoValue): string => (typeof value === 'string' ? value : '');
-export const textsOf = (value: GoValue): readonly string[] => (value instanceof GoList ? value.items.map(textOf) : []);
+export const stringOrEmpty = (value: GoValue): string => (typeof value === 'string' ? value : '');
+export const textsOf = (value: GoValue): readonly string[] =>
+  value instanceof GoList ? value.items.map(stringOrEmpty) : [];
 export const textsByName = (value: GoValue): GoMap =>
-  textMap(value instanceof GoMap ? Array.from(value.entries, ([key, item]) => [`${key}`, textOf(item)] as const) : []);
+  textMap(
+    value instanceof GoMap ? Array.from(value.entries, ([key, item]) => [`${key}`, stringOrEmpty(item)] as const) : [],
+  );

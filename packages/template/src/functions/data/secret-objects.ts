@@ -8,13 +8,13 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Converts a response of Vault; nil until there is one, and for a write that has returned nothing. */
 export function secretFrom(response: unknown): GoValue {
-  const fields = fieldsOf(response);
+  const fields = objectOrUndefined(response);
   if (fields === undefined || Object.keys(fields).length === 0) return null;
-  const [data, auth, wrap] = [fields['data'], fields['auth'], fields['wrap_info']].map(fieldsOf);
+  const [data, auth, wrap] = [fields['data'], fields['auth'], fields['wrap_info']].map(objectOrUndefined);
   const warnings = textsOf(fields['warnings']);
   const members = {
-    RequestID: textOf(fields['request_id']),
-    LeaseID: textOf(fields['lease_id']),
+    RequestID: stringOrEmpty(fields['request_id']),
+    LeaseID: stringOrEmpty(fields['lease_id']),
     LeaseDuration: integerOf(fields['lease_duration']),
     Renewable: fields['renewable'] === true,
     Data: withJsonNumbers(data ?? {}),
@@ -27,7 +27,7 @@ export function secretFrom(response: unknown): GoValue {
 
 /** Converts the response that has issued a certificate; nil until there is one. */
 export function certificateFrom(response: unknown): GoValue {
-  const data = fieldsOf(fieldsOf(response)?.['data']);
+  const data = objectOrUndefined(objectOrUndefined(response)?.['data']);
   if (data === undefined) return null;
   const fields = {
     Cert: pemOf(data['certificate']),
@@ -43,12 +43,12 @@ export function certificateFrom(response: unknown): GoValue {
 }
 
 function authFrom(auth: Fields): GoObject {
-  const metadata = Object.entries(fieldsOf(auth['metadata']) ?? {});
+  const metadata = Object.entries(objectOrUndefined(auth['metadata']) ?? {});
   const members = {
-    ClientToken: textOf(auth['client_token']),
-    Accessor: textOf(auth['accessor']),
+    ClientToken: stringOrEmpty(auth['client_token']),
+    Accessor: stringOrEmpty(auth['accessor']),
     Policies: textList(textsOf(auth['policies'])),
-    Metadata: textMap(metadata.map(([key, value]) => [key, textOf(value)])),
+    Metadata: textMap(metadata.map(([key, value]) => [key, stringOrEmpty(value)])),
     LeaseDuration: integerOf(auth['lease_duration']),
     Renewable: auth['renewable'] === true,
   };
@@ -57,10 +57,10 @@ function authFrom(auth: Fields): GoObject {
 
 const wrapFrom = (wrap: Fields): GoObject =>
   new GoObject('*dependency.SecretWrapInfo', {
-    Token: textOf(wrap['token']),
+    Token: stringOrEmpty(wrap['token']),
     TTL: integerOf(wrap['ttl']),
-    CreationTime: textOf(wrap['creation_time']),
-    WrappedAccessor: textOf(wrap['wrapped_accessor']),
+    CreationTime: stringOrEmpty(wrap['creation_time']),
+    WrappedAccessor: stringOrEmpty(wrap['wrapped_accessor']),
   });
 
 /** @param nilIfEmpty - maps and lists that can be read when they are nil, but are encoded as `null` */
@@ -74,13 +74,13 @@ function struct(type: string, fields: Readonly<Record<string, GoValue>>, nilIfEm
 const isEmpty = (value: GoValue): boolean =>
   (value instanceof GoList && value.items.length === 0) || (value instanceof GoMap && value.entries.size === 0);
 
-const fieldsOf = (value: unknown): Fields | undefined => (isObject(value) ? { ...value } : undefined);
+const objectOrUndefined = (value: unknown): Fields | undefined => (isObject(value) ? { ...value } : undefined);
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-const textsOf = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(textOf) : []);
+const textsOf = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(stringOrEmpty) : []);
 
 const integerOf = (value: unknown): bigint => (Number.isSafeInteger(value) ? BigInt(Number(value)) : 0n);
 
 /** Ends with a line break, so that blocks can be concatenated. */
-const pemOf = (value: unknown): string => (textOf(value) === '' ? '' : `${textOf(value).trimEnd()}\n`);
+const pemOf = (value: unknown): string => (stringOrEmpty(value) === '' ? '' : `${stringOrEmpty(value).trimEnd()}\n`);

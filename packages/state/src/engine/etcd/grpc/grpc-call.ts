@@ -54,11 +54,11 @@ export class GrpcCall {
   send(message: Buffer, isLast = false): void {
     const bytes = frame(message);
     const extraMs = Math.min(bytes.length, IN_FLIGHT.bytes) / IN_FLIGHT.perMs;
-    if (this.#idleTimer === undefined) this.#moved(extraMs);
+    if (this.#idleTimer === undefined) this.#restartIdleTimer(extraMs);
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#stream.write(bytes.subarray(at, at + CHUNK_BYTES), () => {
         // Before that, the data may only have been buffered.
-        if (at >= IN_FLIGHT.bytes) this.#moved(extraMs);
+        if (at >= IN_FLIGHT.bytes) this.#restartIdleTimer(extraMs);
       });
     }
     if (isLast) this.#stream.end();
@@ -76,7 +76,7 @@ export class GrpcCall {
     });
   }
 
-  #moved(extraMs = 0): void {
+  #restartIdleTimer(extraMs = 0): void {
     if (this.#isOver) return;
     this.#idleTimer?.cancel();
     const { idleTimeoutMs } = this.#options;
@@ -87,7 +87,7 @@ export class GrpcCall {
 
   #onData(chunk: Buffer): void {
     if (this.#isOver) return;
-    this.#moved();
+    this.#restartIdleTimer();
     this.#handlers.onProgress?.();
     try {
       for (const message of this.#reader.push(chunk)) this.#handlers.onMessage(message);

@@ -39,7 +39,7 @@ export async function openSocket(options: SocketOptions, clock: Clock): Promise<
     if (proxy === undefined) {
       socket = connectTcp({ host, port: Number(port) });
       await step(socket, 'connect', stepMs, clock);
-    } else socket = await throughProxy(proxy, address, stepMs, clock);
+    } else socket = await connectThroughProxy(proxy, address, stepMs, clock);
     socket.setNoDelay(true);
     if (tls !== undefined) {
       socket = connectTls({ socket, ...contextOf(tls), ...(isIP(host) === 0 ? { servername: host } : { host }) });
@@ -84,7 +84,7 @@ function step(socket: Socket, event: 'connect' | 'secureConnect', stepMs: number
 }
 
 /** Connects to `address` through a proxy. */
-async function throughProxy(proxy: URL, address: string, stepMs: number, clock: Clock): Promise<Socket> {
+async function connectThroughProxy(proxy: URL, address: string, stepMs: number, clock: Clock): Promise<Socket> {
   const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
   const credentials = user === ':' ? {} : { 'proxy-authorization': `Basic ${Buffer.from(user).toString('base64')}` };
   const request = {

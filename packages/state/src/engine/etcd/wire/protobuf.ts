@@ -189,7 +189,7 @@ class Reader {
   varint(): bigint {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#byte();
+      const byte = this.#readByte();
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return value;
     }
@@ -199,7 +199,7 @@ class Reader {
   int(): number {
     const start = this.#at;
     for (let value = 0, scale = 1; this.#at - start < SAFE_VARINT_BYTES; scale *= 0x80) {
-      const byte = this.#byte();
+      const byte = this.#readByte();
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
@@ -226,7 +226,7 @@ class Reader {
     else throw new RangeError(`unknown wire type ${wireType}`);
   }
 
-  #byte(): number {
+  #readByte(): number {
     if (this.isDone) throw new RangeError('truncated varint');
     return this.#bytes[this.#at++] as number;
   }

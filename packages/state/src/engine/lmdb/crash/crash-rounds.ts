@@ -11,7 +11,7 @@ export interface CrashRoundsOptions {
   /** Path of the bundled `crash-writer`. */
   readonly writer: string;
   /** Directory that keeps the state between rounds. */
-  readonly folder: string;
+  readonly directory: string;
   readonly rounds: number;
 }
 
@@ -29,15 +29,15 @@ export async function crashRounds(
   let acknowledgedInAll = 0;
   for (let round = 0; round < options.rounds; round += 1) {
     const acknowledged = await runAndKill(options, newest, 5 + random.next() * 250);
-    newest = await check(options.folder, acknowledged);
+    newest = await check(options.directory, acknowledged);
     acknowledgedInAll += acknowledged.size;
   }
   return acknowledgedInAll;
 }
 
 /** @returns the indexes of the writes acknowledged before the kill, by their numbers */
-async function runAndKill({ writer, folder }: CrashRoundsOptions, first: number, afterMs: number) {
-  const child = spawn(process.execPath, [writer, folder, `${first}`], { stdio: ['ignore', 'pipe', 'inherit'] });
+async function runAndKill({ writer, directory }: CrashRoundsOptions, first: number, afterMs: number) {
+  const child = spawn(process.execPath, [writer, directory, `${first}`], { stdio: ['ignore', 'pipe', 'inherit'] });
   let output = '';
   let timer: NodeJS.Timeout | undefined;
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -51,8 +51,8 @@ async function runAndKill({ writer, folder }: CrashRoundsOptions, first: number,
   return new Map(lines.map((line) => line.split(' ').map(Number) as [number, number]));
 }
 
-async function check(folder: string, acknowledged: ReadonlyMap<number, number>): Promise<number> {
-  const engine = new LmdbEngine({ folder }, { logger: silentLogger });
+async function check(directory: string, acknowledged: ReadonlyMap<number, number>): Promise<number> {
+  const engine = new LmdbEngine({ folder: directory }, { logger: silentLogger });
   const deps = { engine, clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
   const store = new EngineStateStore({ tables: [HALVES] }, deps);
   await store.start();

@@ -5,8 +5,8 @@ import { LmdbEngine } from '../lmdb-engine.js';
 import { HALVES, PAIRS_KEPT } from './pairs.js';
 
 // Writes pairs until it is killed, and prints each acknowledged one as `<n> <index>`.
-const [folder = '', first = '0'] = process.argv.slice(2);
-const engine = new LmdbEngine({ folder }, { logger: silentLogger });
+const [directory = '', first = '0'] = process.argv.slice(2);
+const engine = new LmdbEngine({ folder: directory }, { logger: silentLogger });
 const deps = { engine, clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
 const store = new EngineStateStore({ tables: [HALVES] }, deps);
 await store.start();

@@ -5,7 +5,7 @@ import { crashRounds } from './crash-rounds.js';
 
 test('keeps every acknowledged write when the process is killed under load, and tears none', async () => {
   const writer = bundleProgram('crash-writer');
-  const folder = createTempDirectory();
-  const acknowledged = await crashRounds({ writer, folder, rounds: 6 }, { random: new SeededRandom(1) });
+  const directory = createTempDirectory();
+  const acknowledged = await crashRounds({ writer, directory, rounds: 6 }, { random: new SeededRandom(1) });
   expect(acknowledged).toBeGreaterThan(0);
 });

@@ -5,8 +5,8 @@ import type { Mutation } from '../../../change/commit.js';
 import { LmdbEngine } from '../lmdb-engine.js';
 
 // Writes until the disk is full, tries a few more times, deletes everything, and writes again. Prints each step.
-const [folder = ''] = process.argv.slice(2);
-const engine = new LmdbEngine({ folder }, { logger: silentLogger });
+const [directory = ''] = process.argv.slice(2);
+const engine = new LmdbEngine({ folder: directory }, { logger: silentLogger });
 await engine.open({ reset: () => undefined, commit: () => undefined });
 const value = 'x'.repeat(50_000);
 let written = 0;

@@ -14,15 +14,15 @@ afterAll(() => {
 
 const suite = skipUnless(describe, isMounted, 'needs root and mounts');
 suite('a full disk (needs permission to mount a small one)', () => {
-  const folder = join(disk, 'state');
+  const directory = join(disk, 'state');
 
   test('rejects writes with the reason, does not end the process, and accepts writes once there is space', () => {
-    const { status, stdout } = spawnSync(process.execPath, [bundleProgram('full-disk-writer'), folder], {
+    const { status, stdout } = spawnSync(process.execPath, [bundleProgram('full-disk-writer'), directory], {
       encoding: 'utf8',
       timeout: 30_000,
     });
-    const refused = `STATE_STORAGE_FAILED: state storage: the disk of ${folder} is full`;
-    const trouble = `trouble: the disk of ${folder} is full`;
+    const refused = `STATE_STORAGE_FAILED: state storage: the disk of ${directory} is full`;
+    const trouble = `trouble: the disk of ${directory} is full`;
     expect(stdout.trimEnd().split('\n')).toEqual([refused, refused, refused, trouble, 'goes on']);
     expect(status).toBe(0);
   });
@@ -31,7 +31,7 @@ suite('a full disk (needs permission to mount a small one)', () => {
     const { bavail, bsize } = statfsSync(disk);
     writeFileSync(join(disk, 'filling'), Buffer.alloc(Math.max(0, bavail * bsize - 8_192)));
     const logger = new RecordingLogger();
-    const engine = new LmdbEngine({ folder, compactFromBytes: 1 }, { logger });
+    const engine = new LmdbEngine({ folder: directory, compactFromBytes: 1 }, { logger });
     const keys: string[] = [];
     await engine.open({
       reset: ({ tables }) => keys.push(...(tables.get('t')?.rows ?? []).map(({ key }) => key)),
