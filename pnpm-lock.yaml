@@ -120,9 +120,6 @@ importers:
       '@steppe/dns':
         specifier: workspace:*
         version: link:../../packages/dns
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../../packages/domain
       '@steppe/extension':
         specifier: workspace:*
         version: link:../../packages/extension
@@ -211,9 +208,6 @@ importers:
       '@steppe/dns':
         specifier: workspace:*
         version: link:../../packages/dns
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../../packages/domain
       '@steppe/extension':
         specifier: workspace:*
         version: link:../../packages/extension
@@ -301,6 +295,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../packages/testing
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../packages/values
       autocannon:
         specifier: 9.0.0
         version: 9.0.0
@@ -429,6 +426,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/hcl':
+        specifier: workspace:*
+        version: link:../hcl
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -451,9 +451,6 @@ importers:
       '@steppe/config':
         specifier: workspace:*
         version: link:../config
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../domain
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -469,6 +466,9 @@ importers:
       '@steppe/server-role':
         specifier: workspace:*
         version: link:../server-role
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       inversify:
         specifier: 8.2.3
@@ -754,6 +754,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/hcl':
+        specifier: workspace:*
+        version: link:../hcl
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1224,6 +1227,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       jose:
         specifier: 6.2.18
         version: 6.2.18
@@ -1655,6 +1661,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../packages/testing
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../packages/values
       '@steppe/worker':
         specifier: workspace:*
         version: link:../apps/worker

@@ -19,12 +19,12 @@ import { consulModule, consulPoolModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { dnsModule, dnsStateModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
-import { SteppeError } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import { gossipModule } from '@steppe/gossip/di';
 import { reverseLinkModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
+import { SteppeError } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { findBuiltConsole } from './built-console.js';
 

@@ -13,10 +13,10 @@ import { consulModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { dnsModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
-import { SteppeError } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import { contractsModule } from '@steppe/region-api/contracts';
 import { reverseLinkModule } from '@steppe/rpc/di';
+import { SteppeError } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 
 export interface WorkerAgentOptions {

@@ -8,10 +8,10 @@ import {
   noRegionStore,
   RegionGuard,
 } from '@steppe/client/internal';
-import { Secret } from '@steppe/domain';
 import type { RpcSecurity } from '@steppe/rpc';
 import { Http2RpcClient, ReverseLink } from '@steppe/rpc';
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { Secret } from '@steppe/values';
 import { nodeDescription } from './node-description.js';
 import type { AllocationCounts } from './simulated-allocations.js';
 import { SimulatedAllocations } from './simulated-allocations.js';

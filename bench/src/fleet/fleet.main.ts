@@ -1,7 +1,7 @@
 // The process of a `Fleet`. Its argument is the settings as JSON.
-import { Secret } from '@steppe/domain';
 import type { LogFields, Logger } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { Secret } from '@steppe/values';
 import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
 import type { FleetNode } from './fleet-node.js';
 import { startFleetNode } from './fleet-node.js';

@@ -1,8 +1,9 @@
-import type { AllocReport, AssignedAllocation, UntimedEvent } from '@steppe/client';
+import type { UntimedEvent } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import type { AllocReporter, NodeSessionDeps } from '@steppe/client/internal';
 import type { TaskEvent } from '@steppe/domain';
 import { isTerminalAllocation } from '@steppe/domain';
+import type { AllocReport, AssignedAllocation } from '@steppe/domain';
 
 /** Progress counters of a fleet. */
 export interface AllocationCounts {

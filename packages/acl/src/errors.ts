@@ -1,5 +1,5 @@
-import type { Position } from '@steppe/domain';
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
+import type { Position } from '@steppe/hcl';
 
 /** Error codes of this package. API clients match on the message of each. */
 export type AclErrorDetail =

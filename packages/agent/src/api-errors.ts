@@ -1,11 +1,11 @@
 import { AGENT_ERRORS } from '@steppe/agent-core/internal';
-import type { SteppeError } from '@steppe/domain';
 import type { ErrorTable } from '@steppe/http';
 import { errorFactory, TableErrorMapper as PipelineErrorMapper } from '@steppe/http';
 import { HTTP_ERRORS } from '@steppe/http/internal';
 import type { RegionErrorCode } from '@steppe/region';
 import { REGION_ERRORS } from '@steppe/region';
 import { RESOURCE_CONTRACTS } from '@steppe/region-api/contracts';
+import type { SteppeError } from '@steppe/values';
 
 type Intersection<Union> = (Union extends unknown ? (each: Union) => void : never) extends (all: infer All) => void
   ? All

@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import type { UntimedEvent } from './task-events.js';
 
 /** Error codes of this package. */

@@ -1,4 +1,5 @@
-import type { HostNetwork, HostVolume, ReservedResources, Secret } from '@steppe/domain';
+import type { HostNetwork, HostVolume, ReservedResources } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 import type { TaskCgroups } from './cgroups/task-cgroups.js';
 import type { BridgeOptions } from './networks/bridge-options.js';

@@ -1,6 +1,6 @@
 import type { TaskEvent } from '@steppe/domain';
-import { msToNanoseconds } from '@steppe/domain';
 import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
+import { msToNanoseconds } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { TaskExit } from './drivers/task-driver.js';
 

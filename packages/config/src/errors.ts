@@ -1,5 +1,5 @@
-import type { HclSyntaxDetail } from '@steppe/domain';
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
+import type { Hcl1SyntaxDetail } from '@steppe/hcl';
 
 /** The location of a setting. */
 export interface SettingSource {
@@ -13,7 +13,7 @@ export interface SettingSource {
 /** Error codes of this package. */
 export type ConfigErrorDetail =
   /** The text is not HCL (version 1) or not JSON. Message: `At <line>:<column>: …`. */
-  | HclSyntaxDetail
+  | Hcl1SyntaxDetail
   /** A file or directory cannot be read. Message: `Error loading configuration from <path>: …`. */
   | { readonly code: 'CONFIG_UNREADABLE'; readonly path: string }
   /**

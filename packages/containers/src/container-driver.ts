@@ -9,9 +9,9 @@ import type {
   TaskStart,
 } from '@steppe/client';
 import type { DriverInfo } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { Container, Engine } from './engine/engine.js';
 import { startRefused } from './errors.js';

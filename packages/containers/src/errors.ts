@@ -1,4 +1,4 @@
-import { isSteppeError, SteppeError } from '@steppe/domain';
+import { isSteppeError, SteppeError } from '@steppe/values';
 
 /** Error codes of this package. The drivers also throw the `DRIVER_…` errors of `@steppe/client`. */
 export type ContainersErrorDetail =

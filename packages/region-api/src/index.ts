@@ -5,12 +5,5 @@
 export { defineResource } from './resource.js';
 export type { HandlersOf } from './resource.js';
 export type { ServerHost } from './shared/server-host.js';
-export type {
-  BlockingReadOptions,
-  ClusterView,
-  MembersView,
-  NodePage,
-  ReadOptions,
-  StateRead,
-  StateServer,
-} from './shared/cluster-view.js';
+export type { ClusterView, MembersView, NodePage, StateServer } from './shared/cluster-view.js';
+export type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';

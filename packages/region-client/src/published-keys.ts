@@ -1,8 +1,9 @@
 import { signedTokenInvalid } from '@steppe/acl';
-import type { Secret } from '@steppe/domain';
-import { API_AUDIENCE, errorMessage } from '@steppe/domain';
+import { API_AUDIENCE } from '@steppe/domain';
 import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import type { JWTVerifyGetKey } from 'jose';
 import { createLocalJWKSet, errors, jwtVerify } from 'jose';
 import * as v from 'valibot';

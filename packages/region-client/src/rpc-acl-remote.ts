@@ -1,8 +1,10 @@
 import type { AclRemote, WorkloadRights } from '@steppe/acl';
 import { permissionDenied, serversUnreachable } from '@steppe/acl';
-import type { AclPolicy, AclRole, AclToken, Secret } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken, errorMessage, isSteppeError } from '@steppe/domain';
+import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
+import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
+import type { Secret } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from './acl-methods.js';
 
 export interface RpcAclRemoteDeps {

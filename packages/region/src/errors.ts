@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import { ACL_ERROR_TEXTS } from './acl/errors.js';
 import { AUTH_METHOD_ERROR_TEXTS } from './auth-methods/errors.js';
 import { BACKUP_ERROR_TEXTS } from './backups/errors.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
 import { noMetrics, SystemClock } from '@steppe/runtime';
+import { Secret } from '@steppe/values';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { deriveClientKey, parseClientKey } from './handshake/client-key.js';

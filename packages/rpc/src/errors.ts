@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 
 /**
  * Error codes of this package. Errors thrown by a remote handler keep their own codes, see {@link RemoteErrorDetail}.

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { isSteppeError, SteppeError } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
+import { isSteppeError, SteppeError } from '@steppe/values';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';

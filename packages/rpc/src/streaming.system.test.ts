@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import type { Http2RpcClient } from './client/rpc-client.js';
 import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';

@@ -1,4 +1,4 @@
-import { goQuote, SteppeError } from '@steppe/domain';
+import { goQuote, SteppeError } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 
 /** Error codes of this package. */

@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 
 /** Error codes of this package. */
 export type StateErrorDetail =

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { secretsOf } from '@steppe/domain/internal';
 import { LoginTokens } from '@steppe/region/internal';
 import { provide, Startable } from '@steppe/runtime/di';
 import { createTempDirectory, eventually } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { withSettings } from '@steppe/config';
-import { Secret } from '@steppe/domain';
 import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';

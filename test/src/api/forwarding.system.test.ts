@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { NodeRegistration } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
 import { defineRpcMethod, Http2RpcClient, ReverseLink } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { EngineStateStore, MemoryEngine, NODES, saveState } from '@steppe/state';
 import { eventually, RecordingLogger } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { TestAgent } from '../kit/test-agent.js';
 import { startServerAgent } from '../kit/test-agent.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { createTempDirectory, eventually } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestAgent } from '../kit/test-agent.js';

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Reloadable } from '@steppe/agent/di';
-import { isSteppeError } from '@steppe/domain';
 import type { RpcEndpoint } from '@steppe/rpc';
 import { RpcContribution } from '@steppe/rpc/di';
 import { ALLOCATIONS, BUILT_IN_TABLES, NODES } from '@steppe/state';
 import { StateStore } from '@steppe/state/di';
 import { eventually } from '@steppe/testing';
+import { isSteppeError } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import type { TestAgent } from '../kit/test-agent.js';
 import { secretOf, startServerAgent } from '../kit/test-agent.js';

@@ -1,7 +1,7 @@
-import { Secret } from '@steppe/domain';
 import type { RpcEndpoint, RpcSecurity } from '@steppe/rpc';
 import { Http2RpcClient, ReverseLink } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { madeUpNode } from '../e2e/made-up-node.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { eventually, SeededRandom } from '@steppe/testing';
+import { errorMessage } from '@steppe/values';
 import { setTimeout as pause } from 'node:timers/promises';
 import { getJson } from '../kit/requests.js';
 import { ExternalEtcd } from './external-etcd.js';

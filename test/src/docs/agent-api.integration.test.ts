@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AnyHttpRoute } from '@steppe/agent';
-import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { createTempDirectory, eventually } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';

@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { parsePolicy } from '@steppe/acl';
 import { readSources } from '@steppe/config';
-import { canonicalJob, jobProblems, parseHcl, parseJobHcl } from '@steppe/domain';
+import { canonicalJob, jobProblems, parseJobHcl } from '@steppe/domain';
 import { parseBody, SourceText } from '@steppe/hcl';
+import { parseHcl1 } from '@steppe/hcl';
 import { DOCUMENTS } from './documents.js';
 
 const samplesIn = (wanted: string) =>
@@ -23,7 +24,7 @@ describe('samples in HCL', () => {
   test.each(samples)('parse: $name', ({ text }) => {
     // Configuration and policy files are HCL 1, which also allows quoted keys.
     const isHcl2 = parseBody(new SourceText('sample', text)).diagnostics.length === 0;
-    expect(() => isHcl2 || parseHcl(text)).not.toThrow();
+    expect(() => isHcl2 || parseHcl1(text)).not.toThrow();
   });
 
   test.each(samples.filter(({ text }) => isJob(text)))('are valid jobs: $name', ({ text }) => {

@@ -1,8 +1,8 @@
 import type { NodeRegistration } from '@steppe/domain';
-import { errorMessage, isSteppeError, Secret } from '@steppe/domain';
 import { defineRpcMethod, Http2RpcClient } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { RegisterHistory } from '@steppe/testing';
+import { errorMessage, isSteppeError, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CLUSTER_KEY } from '../kit/agent-config.js';

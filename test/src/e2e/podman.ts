@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { createTempDirectory, deferCleanup, killProcessesIn, programOnPath, removeDirectory } from '@steppe/testing';
+import { errorMessage } from '@steppe/values';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

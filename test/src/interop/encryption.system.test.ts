@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { LocalKeyring } from '@steppe/gossip';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTempDirectory, eventually, SerfAgent } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { allSee, alive, Started } from './pool.js';
 import { describeWithSerf } from './describe-with-serf.js';
 import { SteppeMember } from './steppe-member.js';

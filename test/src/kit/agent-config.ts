@@ -1,5 +1,5 @@
-import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
+import { Secret } from '@steppe/values';
 import { fileURLToPath } from 'node:url';
 
 /** The encryption key for gossip and RPC. */

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { createTempDirectory, detachKeyPair, eventually, OidcProvider } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

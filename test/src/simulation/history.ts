@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import { AMOUNT, JOB_FILE } from './job-file.js';
 

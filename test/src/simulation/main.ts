@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { SeedResult } from './batch.js';
 import { Coverage, explainFailure } from './batch.js';
 import { generate } from './generate.js';

@@ -1,10 +1,10 @@
 import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
-import { isSteppeError, Secret } from '@steppe/domain';
 import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
 import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
+import { isSteppeError, Secret } from '@steppe/values';
 import type { Machine } from './history.js';
 import { STATIC_PORT } from './job-file.js';
 import { ModelTask } from './model-task.js';

@@ -1,4 +1,4 @@
-import { DEFAULT_SCHEDULER_CONFIGURATION, isSteppeError } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
 import {
   AllocationStops,
   decodeVolume,
@@ -12,6 +12,7 @@ import {
   SchedulerSettings,
 } from '@steppe/region';
 import { NodeOperations } from '@steppe/region/internal';
+import { isSteppeError } from '@steppe/values';
 import type { Step } from './history.js';
 import type { JobFile } from './job-file.js';
 import { jobOf, VOLUME } from './job-file.js';

@@ -1,7 +1,7 @@
 import type { RunningTask, TaskDriver, TaskExit, TaskStart } from '@steppe/client';
-import { nanosecondsToMs, parseGoDuration, SteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
+import { nanosecondsToMs, parseGoDuration, SteppeError } from '@steppe/values';
 
 const STOPPED: TaskExit = { exitCode: 0, signal: 0, oomKilled: false, reason: '' };
 

@@ -7,7 +7,6 @@ import {
   JOB_WIRE,
   readJobDocument,
   SCHEDULER_CONFIGURATION_WIRE,
-  SteppeError,
 } from '@steppe/domain';
 import {
   AllocationStops,
@@ -23,6 +22,7 @@ import {
 } from '@steppe/region';
 import type { RegionFixture } from '@steppe/region/testing';
 import { DEPLOYMENTS, jobKey } from '@steppe/state';
+import { SteppeError } from '@steppe/values';
 import type { JobReads } from './visible-state.js';
 import { stringOrEmpty } from './write-kinds.js';
 

@@ -1,9 +1,9 @@
 import type { AllocLink } from '@steppe/client';
 import { SimulatedNode } from '@steppe/client/testing';
-import { isSteppeError } from '@steppe/domain';
 import { NodeAllocations, PeriodicJobs, PeriodicLauncher, StateEvents } from '@steppe/region';
 import { NODE_SECRET, RegionFixture } from '@steppe/region/testing';
 import { AllocHealth } from '@steppe/services';
+import { isSteppeError } from '@steppe/values';
 import { MockDriver } from './mock-driver.js';
 import { RegionApi, SETTINGS } from './region-api.js';
 import type { Stage, StageReply } from './stage.js';

@@ -2,8 +2,8 @@ import type { ConsoleEntry } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from './client.js';
 import { onSession } from './session.js';
-import type { Live } from './use-live.js';
-import { failureOf } from './use-live.js';
+import type { Live } from './live-query.js';
+import { failureOf } from './problem-of.js';
 
 /** Whether the agent has any entries. It embeds this in the HTML, which saves most users a request. */
 const hasEntries = document.documentElement.dataset['entries'] === 'on';

@@ -4,10 +4,6 @@ import { client } from './client.js';
 import type { Live, Read } from './live-query.js';
 import { LiveQuery, NOTHING_YET } from './live-query.js';
 
-export type { Live } from './live-query.js';
-export { refreshAll } from './live-query.js';
-export { failureOf, problemOf } from './problem-of.js';
-
 type Queries = Map<string, { readonly query: LiveQuery<unknown>; users: number }>;
 
 /** By path and parameters. */

@@ -1,6 +1,6 @@
 import type { AgentMember } from '@steppe/api';
 import { homeRegion, region } from './region.js';
-import type { Live } from './use-live.js';
+import type { Live } from './live-query.js';
 import { useLive } from './use-live.js';
 
 /** The servers of the region that the page shows. The pool has those of all regions. */

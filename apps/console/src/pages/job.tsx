@@ -2,7 +2,7 @@ import type { Job as JobObject, JobHealth } from '@steppe/api';
 import type { ComponentChildren } from 'preact';
 import { usePathname } from 'wouter-preact/use-browser-location';
 import { jobLink } from '../data/job-link.js';
-import type { Live } from '../data/use-live.js';
+import type { Live } from '../data/live-query.js';
 import { useLive } from '../data/use-live.js';
 import type { Fact } from '../parts/facts.js';
 import { JobLogs } from '../parts/job-logs.js';

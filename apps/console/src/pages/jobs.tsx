@@ -1,7 +1,7 @@
 import { Plus } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
-import type { Live } from '../data/use-live.js';
+import type { Live } from '../data/live-query.js';
 import { useLive } from '../data/use-live.js';
 import { useOutage } from '../data/use-outage.js';
 import { useQuery } from '../data/use-query.js';

@@ -4,7 +4,7 @@ import type { JobFile } from '../data/job-source.js';
 import { fetchJobFile } from '../data/job-source.js';
 import { capitalized } from '../data/message-text.js';
 import { counted } from '../data/units.js';
-import { problemOf } from '../data/use-live.js';
+import { problemOf } from '../data/problem-of.js';
 import { useQuery } from '../data/use-query.js';
 import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';

@@ -1,7 +1,7 @@
 import type { Allocation, Node as NodeObject } from '@steppe/api';
 import { Link, useParams } from 'wouter-preact';
 import { shortened } from '../data/message-text.js';
-import type { Live } from '../data/use-live.js';
+import type { Live } from '../data/live-query.js';
 import { useLive } from '../data/use-live.js';
 import type { Fact } from '../parts/facts.js';
 import { Page } from '../parts/page.js';

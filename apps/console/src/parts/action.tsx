@@ -3,7 +3,8 @@ import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { Need } from '../data/use-allowed.js';
 import { useAllowed } from '../data/use-allowed.js';
-import { problemOf, refreshAll } from '../data/use-live.js';
+import { problemOf } from '../data/problem-of.js';
+import { refreshAll } from '../data/live-query.js';
 import { showToast } from './toasts.js';
 
 interface ActionProps {

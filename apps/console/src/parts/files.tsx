@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { client } from '../data/client.js';
 import { readText } from '../data/read-text.js';
 import { saveFile } from '../data/save-file.js';
-import { failureOf } from '../data/use-live.js';
+import { failureOf } from '../data/problem-of.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from './action.js';
 import { Card } from './card.js';

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Live } from '../data/use-live.js';
+import type { Live } from '../data/live-query.js';
 import { useOutage } from '../data/use-outage.js';
 import { Label } from './label.js';
 import { Loading } from './loading.js';

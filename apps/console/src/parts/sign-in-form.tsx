@@ -8,7 +8,7 @@ import { logInWithJwt } from '../data/login/logins.js';
 import type { LoginFailure } from '../data/login/pending-login.js';
 import { region } from '../data/region.js';
 import { setToken } from '../data/session.js';
-import { problemOf } from '../data/use-live.js';
+import { problemOf } from '../data/problem-of.js';
 
 const TIMEOUT_MS = 15_000;
 const REFUSALS = {

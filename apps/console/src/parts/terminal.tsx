@@ -2,7 +2,7 @@ import { ConnectionFailed } from '@steppe/api';
 import type { Terminal } from '@xterm/xterm';
 import { Play, SquareTerminal } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { problemOf } from '../data/use-live.js';
+import { problemOf } from '../data/problem-of.js';
 import type { TaskAction } from '../data/task-actions.js';
 import { useQuery } from '../data/use-query.js';
 import { commandWords } from './command-words.js';

@@ -1,7 +1,7 @@
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { Extension, LoadedExtension } from '@steppe/extension';
+import { errorMessage } from '@steppe/values';
 import { lineLogger } from './line-logger.js';
 
 /** The default export of an extension, alone or with what its `extension` block would say. */

@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { checkInvalid } from '../errors.js';
 import { parsePolicy } from '../language/parse-policy.js';

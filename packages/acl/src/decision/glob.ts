@@ -1,4 +1,4 @@
-import { compareBytes } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
 
 /** A label with `*`, which matches any run of characters, including none and slashes. There is no other wildcard. */
 export class Glob {

@@ -1,4 +1,4 @@
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
 import type { ResourceCheck } from '../decision/checks.js';
 import { tableOf } from '../decision/rule-table.js';
 import type { ResourceRule } from '../language/resource-rules.js';

@@ -1,4 +1,4 @@
-import type { Position } from '@steppe/domain';
+import type { Position } from '@steppe/hcl';
 import { variableLabel } from '../decision/compiled-acl.js';
 import type { CapabilityRule, LabelledRule, LevelRule, PolicyRules } from '../language/policy-rules.js';
 

@@ -1,5 +1,5 @@
-import type { Position } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
+import type { Position } from '@steppe/hcl';
 import { policyInvalid } from '../errors.js';
 import { HOST_VOLUME, NODE_POOL } from './built-in-resources.js';
 import type { WrittenRules } from './decode-policy.js';

@@ -1,5 +1,5 @@
-import type { HclEntry, HclValue, Position } from '@steppe/domain';
-import { hclSyntaxError } from '@steppe/domain';
+import { syntaxError as hclSyntaxError } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
 import type { PolicyDocument } from './policy-document.js';
 import { isNamed } from './policy-document.js';
 import type {
@@ -36,11 +36,11 @@ export function decodePolicy({ entries }: PolicyDocument): WrittenRules {
 /** The label and the content of a block. */
 interface Block {
   readonly name: string | undefined;
-  readonly entries: readonly HclEntry[];
+  readonly entries: readonly Hcl1Entry[];
   readonly at: Position;
 }
 
-function blocksOf(entries: readonly HclEntry[], kind: string): readonly Block[] {
+function blocksOf(entries: readonly Hcl1Entry[], kind: string): readonly Block[] {
   return entries
     .filter((entry) => isNamed(entry, kind))
     .flatMap(({ labels, value, at }): readonly Block[] => {
@@ -54,7 +54,7 @@ function blocksOf(entries: readonly HclEntry[], kind: string): readonly Block[] 
 }
 
 /** The content of a block after its first label; a second label becomes a nested block. */
-function inside(labels: readonly string[], value: HclValue, place: string, at: Position): readonly HclEntry[] {
+function inside(labels: readonly string[], value: Hcl1Value, place: string, at: Position): readonly Hcl1Entry[] {
   const [key, ...rest] = labels;
   if (key !== undefined) return [{ key, labels: rest, value, at }];
   if (value.kind !== 'object')
@@ -62,7 +62,7 @@ function inside(labels: readonly string[], value: HclValue, place: string, at: P
   return value.entries;
 }
 
-function variablesOf(entries: readonly HclEntry[]): readonly VariablePathRule[] | undefined {
+function variablesOf(entries: readonly Hcl1Entry[]): readonly VariablePathRule[] | undefined {
   const blocks = entries.filter((entry) => isNamed(entry, 'variables'));
   if (blocks.length === 0) return undefined;
   return blocks.flatMap(({ labels, value, at }) =>
@@ -82,7 +82,7 @@ function pathRule({ name, entries, at }: Block, n: number): VariablePathRule {
 
 /** Merges repeated blocks into one rule: the last policy word wins and capabilities add up. */
 function single<T>(
-  entries: readonly HclEntry[],
+  entries: readonly Hcl1Entry[],
   kind: string,
   decode: (block: Block, place: string) => T,
 ): T | undefined {
@@ -117,7 +117,7 @@ const namespaceRule = ({ name = '', entries, at }: Block, place: string): Namesp
   at,
 });
 
-function policyOf(entries: readonly HclEntry[], place: string): string {
+function policyOf(entries: readonly Hcl1Entry[], place: string): string {
   let word = '';
   for (const entry of entries) {
     if (!isNamed(entry, 'policy')) continue;
@@ -128,7 +128,7 @@ function policyOf(entries: readonly HclEntry[], place: string): string {
   return word;
 }
 
-function capabilitiesOf(entries: readonly HclEntry[], place: string): readonly string[] | undefined {
+function capabilitiesOf(entries: readonly Hcl1Entry[], place: string): readonly string[] | undefined {
   let words: string[] | undefined;
   for (const entry of entries) {
     const { value } = entry;
@@ -141,7 +141,7 @@ function capabilitiesOf(entries: readonly HclEntry[], place: string): readonly s
 }
 
 /** Converts a scalar to the string that was written. */
-function scalarText(value: HclValue, place: string, field: string): string {
+function scalarText(value: Hcl1Value, place: string, field: string): string {
   switch (value.kind) {
     case 'string':
     case 'number':
@@ -155,7 +155,7 @@ function scalarText(value: HclValue, place: string, field: string): string {
   }
 }
 
-function typeName({ kind }: HclValue): string {
+function typeName({ kind }: Hcl1Value): string {
   if (kind === 'list') return '*ast.ListType';
   return kind === 'object' ? '*ast.ObjectType' : '*ast.LiteralType';
 }

@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import type { CapabilityRule, LabelledRule, LevelRule, NamespaceRule } from './policy-rules.js';
 
 // Nomad: its messages show the offending rule as Go prints a struct (`%#v`).

@@ -1,5 +1,5 @@
-import type { HclEntry } from '@steppe/domain';
-import { compareBytes } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
+import type { Hcl1Entry } from '@steppe/hcl';
 import type { WrittenRules } from './decode-policy.js';
 import { BUILT_IN_KINDS, LABELLED_KINDS } from './policy-document.js';
 
@@ -7,7 +7,7 @@ import { BUILT_IN_KINDS, LABELLED_KINDS } from './policy-document.js';
  * Top-level keys and labels that no rule accounts for, in byte order: unknown blocks with their labels, second labels, and
  * repeated blocks of kinds that may occur only once.
  */
-export function leftoverKeys(entries: readonly HclEntry[], rules: WrittenRules): readonly string[] {
+export function leftoverKeys(entries: readonly Hcl1Entry[], rules: WrittenRules): readonly string[] {
   const left = new Map<string, number>();
   const drop = (key: string): void => {
     const count = left.get(key) ?? 0;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
 import fc from 'fast-check';
 import { parsePolicy } from './parse-policy.js';
 

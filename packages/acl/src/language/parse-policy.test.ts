@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
 import { parsePolicy } from './parse-policy.js';
 import type { PolicyRules } from './policy-rules.js';
 

@@ -1,5 +1,6 @@
-import type { HclSyntaxDetail, SteppeError } from '@steppe/domain';
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
+import type { Hcl1SyntaxDetail } from '@steppe/hcl';
+import type { SteppeError } from '@steppe/values';
 import { policyInvalid } from '../errors.js';
 import { checkRules } from './check-rules.js';
 import { decodePolicy } from './decode-policy.js';
@@ -72,7 +73,7 @@ function read(text: string, isStrict: boolean): { readonly document: PolicyDocum
     return { document, rules: decodePolicy(document) };
   } catch (error) {
     if (!isSteppeError(error, 'HCL_SYNTAX')) throw error;
-    const { at, problem } = (error as SteppeError<HclSyntaxDetail>).detail;
+    const { at, problem } = (error as SteppeError<Hcl1SyntaxDetail>).detail;
     // Differs from Nomad, which prints `At -` for JSON.
     throw policyInvalid(`${prefix}At ${at.line}:${at.column}: ${problem}`, at);
   }

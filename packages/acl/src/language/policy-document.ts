@@ -1,5 +1,5 @@
-import type { HclEntry, HclObject, HclValue } from '@steppe/domain';
-import { isJsonDocument, parseHcl } from '@steppe/domain';
+import { isJsonDocument, parseHcl1 } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Object, Hcl1Value } from '@steppe/hcl';
 
 /** Kinds of rules that have a label. */
 export const LABELLED_KINDS = ['namespace', 'node_pool', 'host_volume'] as const;
@@ -9,10 +9,10 @@ export const BUILT_IN_KINDS: readonly string[] = [...LABELLED_KINDS, ...SINGLE_K
 
 /** A policy text as blocks: every rule is a separate entry, whether it was written in HCL or JSON. */
 export interface PolicyDocument {
-  readonly entries: readonly HclEntry[];
+  readonly entries: readonly Hcl1Entry[];
   readonly isJson: boolean;
   /** The top-level entries before JSON members are converted into blocks. */
-  readonly written: readonly HclEntry[];
+  readonly written: readonly Hcl1Entry[];
 }
 
 /**
@@ -21,17 +21,17 @@ export interface PolicyDocument {
  * @throws HCL_SYNTAX
  */
 export function readPolicyDocument(text: string, isStrict: boolean): PolicyDocument {
-  const { entries } = parseHcl(text, { laxJson: true, openLists: !isStrict });
+  const { entries } = parseHcl1(text, { laxJson: true, openLists: !isStrict });
   if (!isJsonDocument(text)) return { entries, isJson: false, written: entries };
   return { entries: entries.flatMap((entry) => jsonBlocks(entry, isStrict)), isJson: true, written: entries };
 }
 
 /** Whether an entry has this name; names of blocks and attributes are case-insensitive. */
-export const isNamed = ({ key }: HclEntry, name: string): boolean =>
+export const isNamed = ({ key }: Hcl1Entry, name: string): boolean =>
   key === name || (key.length === name.length && key.toLowerCase() === name);
 
 /** Converts a member of the outermost JSON object into the blocks it represents. */
-function jsonBlocks(entry: HclEntry, isStrict: boolean): readonly HclEntry[] {
+function jsonBlocks(entry: Hcl1Entry, isStrict: boolean): readonly Hcl1Entry[] {
   const objects = objectsOf(entry.value);
   if (objects === undefined) return [entry];
   if (SINGLE_KINDS.some((kind) => isNamed(entry, kind))) return objects.map((value) => ({ ...entry, value }));
@@ -43,7 +43,7 @@ function jsonBlocks(entry: HclEntry, isStrict: boolean): readonly HclEntry[] {
  * Converts `{ "a": {…}, "b": {…} }` into one block per label; anything else becomes one block without a label.
  * @param inLists - whether the blocks of `{ "a": [{…}] }` have the label, too
  */
-function labelledBlocks(entry: HclEntry, object: HclObject, inLists: boolean): readonly HclEntry[] {
+function labelledBlocks(entry: Hcl1Entry, object: Hcl1Object, inLists: boolean): readonly Hcl1Entry[] {
   const bodies = object.entries.map((member) => objectsOf(member.value));
   if (bodies.length === 0 || bodies.includes(undefined)) return [{ ...entry, value: object }];
   return object.entries.flatMap(({ key, at, value: { kind } }, n) => {
@@ -53,7 +53,7 @@ function labelledBlocks(entry: HclEntry, object: HclObject, inLists: boolean): r
 }
 
 /** Expands the `variables` of a namespace written in JSON, where the paths are members of an object. */
-function withVariableBlocks(namespace: HclEntry, isStrict: boolean): HclEntry {
+function withVariableBlocks(namespace: Hcl1Entry, isStrict: boolean): Hcl1Entry {
   const body = namespace.value;
   if (body.kind !== 'object') return namespace;
   const entries = body.entries.flatMap((member) => {
@@ -67,14 +67,14 @@ function withVariableBlocks(namespace: HclEntry, isStrict: boolean): HclEntry {
   return { ...namespace, value: { ...body, entries } };
 }
 
-function pathBlocks(entry: HclEntry, isStrict: boolean): readonly HclEntry[] {
+function pathBlocks(entry: Hcl1Entry, isStrict: boolean): readonly Hcl1Entry[] {
   const objects = isNamed(entry, 'path') ? objectsOf(entry.value) : undefined;
   const inLists = !isStrict || entry.value.kind === 'object';
   return objects?.flatMap((object) => labelledBlocks(entry, object, inLists)) ?? [entry];
 }
 
 /** The value as a list of objects; `undefined` if it is anything but an object or a non-empty list of objects. */
-function objectsOf(value: HclValue): readonly HclObject[] | undefined {
+function objectsOf(value: Hcl1Value): readonly Hcl1Object[] | undefined {
   const items = value.kind === 'list' ? value.items : [value];
   return items.length > 0 && items.every((item) => item.kind === 'object') ? items : undefined;
 }

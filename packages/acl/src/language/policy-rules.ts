@@ -1,4 +1,4 @@
-import type { Position } from '@steppe/domain';
+import type { Position } from '@steppe/hcl';
 
 /** Common to all rules: the position in the text. */
 export interface Rule {

@@ -1,4 +1,4 @@
-import { isJsonDocument } from '@steppe/domain';
+import { isJsonDocument } from '@steppe/hcl';
 import { hasBuiltInRules, parsePolicy } from './parse-policy.js';
 import type { AclResource } from './resource.js';
 

@@ -1,4 +1,4 @@
-import type { HclEntry, HclValue, Position } from '@steppe/domain';
+import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
 import type { LabelledRule } from './policy-rules.js';
 import type { AclResource } from './resource.js';
 import { capabilityWords, expandCapabilities, policyWords } from './resource.js';
@@ -18,7 +18,7 @@ const MAX_LABEL_LENGTH = 256;
 const ATTRIBUTES: readonly string[] = ['capabilities', 'policy'];
 
 /** Decodes the blocks of a resource among the top-level entries of a policy in HCL or JSON. Never throws. */
-export function resourceRules(resource: AclResource, entries: readonly HclEntry[]): readonly ResourceRule[] {
+export function resourceRules(resource: AclResource, entries: readonly Hcl1Entry[]): readonly ResourceRule[] {
   return entries
     .filter(({ key }) => key === resource.name)
     .flatMap((entry) => labelledEntries(entry).flatMap((block) => rulesOf(resource, block)));
@@ -27,7 +27,7 @@ export function resourceRules(resource: AclResource, entries: readonly HclEntry[
 /** The first problem of a policy's blocks of these resources. @param others - further names that are valid at the top */
 export function findProblem(
   resources: readonly AclResource[],
-  entries: readonly HclEntry[],
+  entries: readonly Hcl1Entry[],
   others: readonly string[] = [],
 ): Problem | undefined {
   for (const entry of entries) {
@@ -43,10 +43,10 @@ export function findProblem(
 }
 
 /** The blocks of a top-level entry, each with its label as its key; the key is empty if the label is missing. */
-function labelledEntries(entry: HclEntry): readonly HclEntry[] {
+function labelledEntries(entry: Hcl1Entry): readonly Hcl1Entry[] {
   const [label, ...labels] = entry.labels;
   if (label !== undefined) return [{ ...entry, key: label, labels }];
-  const unlabelled = (value: HclValue): HclEntry => ({ ...entry, key: '', value });
+  const unlabelled = (value: Hcl1Value): Hcl1Entry => ({ ...entry, key: '', value });
   // In JSON, the labels are the members of an object.
   return itemsOf(entry.value).flatMap((item) =>
     item.kind === 'object'
@@ -55,13 +55,13 @@ function labelledEntries(entry: HclEntry): readonly HclEntry[] {
   );
 }
 
-const itemsOf = (value: HclValue): readonly HclValue[] =>
+const itemsOf = (value: Hcl1Value): readonly Hcl1Value[] =>
   value.kind === 'list' && value.items.length > 0 ? value.items : [value];
 
-const isAttribute = ({ key, value }: HclEntry): boolean =>
+const isAttribute = ({ key, value }: Hcl1Entry): boolean =>
   ATTRIBUTES.includes(key) && itemsOf(value).some(({ kind }) => kind !== 'object');
 
-function rulesOf(resource: AclResource, block: HclEntry): readonly ResourceRule[] {
+function rulesOf(resource: AclResource, block: Hcl1Entry): readonly ResourceRule[] {
   const { key: name, at } = block;
   return itemsOf(block.value).map((body) => {
     const content = labelProblem(resource, block) ?? contentOf(resource, body);
@@ -77,13 +77,13 @@ function rulesOf(resource: AclResource, block: HclEntry): readonly ResourceRule[
   });
 }
 
-function labelProblem({ name }: AclResource, { key, labels, at }: HclEntry): Problem | undefined {
+function labelProblem({ name }: AclResource, { key, labels, at }: Hcl1Entry): Problem | undefined {
   if (key === '' || labels.length > 0) return { at, text: `expected one label, as in ${name} "*" { ... }` };
   if (key.length > MAX_LABEL_LENGTH) return { at, text: `the label is longer than ${MAX_LABEL_LENGTH} characters` };
   return undefined;
 }
 
-function contentOf(resource: AclResource, body: HclValue): Pick<LabelledRule, 'policy' | 'capabilities'> | Problem {
+function contentOf(resource: AclResource, body: Hcl1Value): Pick<LabelledRule, 'policy' | 'capabilities'> | Problem {
   if (body.kind !== 'object') return { at: body.at, text: 'expected a block with capabilities or a policy' };
   const words = new Map<string, readonly string[]>();
   for (const entry of body.entries) {
@@ -98,16 +98,16 @@ function contentOf(resource: AclResource, body: HclValue): Pick<LabelledRule, 'p
   return { policy, capabilities: expandCapabilities(resource, policy, words.get('capabilities')) };
 }
 
-function policyOf(resource: AclResource, { value }: HclEntry): readonly string[] | Problem {
+function policyOf(resource: AclResource, { value }: Hcl1Entry): readonly string[] | Problem {
   return knownWords('policy', [value], policyWords(resource));
 }
 
-function capabilitiesOf(resource: AclResource, { value }: HclEntry): readonly string[] | Problem {
+function capabilitiesOf(resource: AclResource, { value }: Hcl1Entry): readonly string[] | Problem {
   if (value.kind !== 'list') return { at: value.at, text: 'capabilities must be a list of strings' };
   return knownWords('capability', value.items, capabilityWords(resource));
 }
 
-function knownWords(what: string, values: readonly HclValue[], known: readonly string[]): readonly string[] | Problem {
+function knownWords(what: string, values: readonly Hcl1Value[], known: readonly string[]): readonly string[] | Problem {
   const words: string[] = [];
   for (const value of values) {
     if (value.kind !== 'string') return { at: value.at, text: `a ${what} must be a string` };

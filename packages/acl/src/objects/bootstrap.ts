@@ -1,5 +1,6 @@
 import type { AclToken } from '@steppe/domain';
-import { isUuid, Secret } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { requestInvalid } from '../errors.js';
 import { hashToken } from './content-hash.js';
 

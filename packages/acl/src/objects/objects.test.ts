@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken, encodeAclPolicy, Secret } from '@steppe/domain';
+import { decodeAclPolicy, decodeAclRole, decodeAclToken, encodeAclPolicy } from '@steppe/domain';
 import { parsePolicy } from '../language/parse-policy.js';
 import { encodeRules } from '../language/rules-json.js';
 import { bootstrapToken, parseResetIndex } from './bootstrap.js';
@@ -10,6 +10,7 @@ import { preparePolicy } from './policies.js';
 import { prepareRole } from './roles.js';
 import type { RoleContext } from './roles.js';
 import { isSameDigest, secretDigest } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { newAclId } from './acl-id.js';
 import { isExpired, prepareToken } from './tokens.js';
 import type { TokenContext } from './tokens.js';

@@ -1,5 +1,5 @@
 import type { AclToken, OneTimeToken } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { permissionDenied } from '../errors.js';
 import { isExpired } from './tokens.js';
 

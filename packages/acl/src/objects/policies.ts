@@ -1,5 +1,5 @@
 import type { AclPolicy } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { requestInvalid } from '../errors.js';
 import { parsePolicy } from '../language/parse-policy.js';
 import { portableRules } from '../language/portable-rules.js';

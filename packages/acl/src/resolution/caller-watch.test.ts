@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/runtime/simulation';
+import { Secret } from '@steppe/values';
 import type { Acl } from '../decision/acl.js';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
 import { CallerWatch } from './caller-watch.js';

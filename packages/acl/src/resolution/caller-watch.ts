@@ -1,5 +1,5 @@
-import type { Secret } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import type { Acl } from '../decision/acl.js';
 import { permissionDenied } from '../errors.js';
 import type { ResolvedCaller } from './caller.js';

@@ -1,5 +1,5 @@
 import type { AclToken } from '@steppe/domain';
-import { Secret, ZERO_TIME_NS } from '@steppe/domain';
+import { Secret, ZERO_TIME_NS } from '@steppe/values';
 import type { Acl } from '../decision/acl.js';
 import { DISABLED_ACL } from '../decision/special-acls.js';
 import type { WorkloadIdentity } from './workload-identity.js';

@@ -1,5 +1,5 @@
-import type { AclPolicy, AclRole, AclToken, Secret } from '@steppe/domain';
-import { isSteppeError, isUuid, msToNanoseconds } from '@steppe/domain';
+import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';
@@ -7,6 +7,8 @@ import { MANAGEMENT_ACL } from '../decision/special-acls.js';
 import type { AclErrorDetail } from '../errors.js';
 import { tokenExpired, tokenNotFound } from '../errors.js';
 import { secretDigest } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
+import { isSteppeError, msToNanoseconds } from '@steppe/values';
 import { isExpired } from '../objects/tokens.js';
 import type { ResolvedCaller } from './caller.js';
 import { ANONYMOUS_TOKEN, callerOfToken, callerOfWorkload, DISABLED_CALLER } from './caller.js';

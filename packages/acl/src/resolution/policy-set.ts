@@ -1,5 +1,5 @@
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { compareBytes } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import type { Acl } from '../decision/acl.js';
 import { compileAcl } from '../decision/compile-acl.js';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/runtime/simulation';
 import { DENY_ALL_ACL, DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { secretDigest } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
 import type { ResolvedCaller } from './caller.js';
 import { callerLabel } from './caller.js';

@@ -1,11 +1,12 @@
-import type { AclPolicy, AclToken, Secret } from '@steppe/domain';
+import type { AclPolicy, AclToken } from '@steppe/domain';
 import { isUuid } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { msToNanoseconds } from '@steppe/domain';
 import type { Acl } from '../decision/acl.js';
 import { clientAcl, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, tokenExpired } from '../errors.js';
 import { isSameDigest, secretDigest } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
+import { msToNanoseconds } from '@steppe/values';
 import { isExpired } from '../objects/tokens.js';
 import type { ResolvedCaller } from './caller.js';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { DENY_ALL_ACL, DISABLED_ACL } from '../decision/special-acls.js';
 import { StorelessTokenResolver } from './storeless-token-resolver.js';
 

@@ -1,5 +1,5 @@
-import type { Secret } from '@steppe/domain';
 import { isUuid } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import { DENY_ALL_ACL } from '../decision/special-acls.js';
 import { tokenNotFound } from '../errors.js';
 import type { ResolvedCaller } from './caller.js';

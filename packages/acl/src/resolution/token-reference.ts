@@ -1,4 +1,5 @@
-import { Secret, secretDigest } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 
 const PREFIX = 'steppe-token-reference-';
 

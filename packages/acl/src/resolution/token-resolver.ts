@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { ResolvedCaller } from './caller.js';
 
 export interface ResolveOptions {

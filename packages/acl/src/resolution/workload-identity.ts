@@ -1,5 +1,6 @@
-import type { AclPolicy, JobAcl, Secret } from '@steppe/domain';
-import { compareBytes } from '@steppe/domain';
+import type { AclPolicy, JobAcl } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 
 /** The allocation and task that a signed token identifies. */
 export interface WorkloadIdentity extends JobAcl {

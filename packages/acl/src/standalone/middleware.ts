@@ -1,5 +1,5 @@
 import { checkOptions } from '@steppe/values/internal';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Permissions } from './permissions.js';
 import type { Policy, ResourceDefinitions } from './policy.js';
 

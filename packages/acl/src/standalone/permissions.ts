@@ -1,4 +1,4 @@
-import type { HclEntry } from '@steppe/domain';
+import type { Hcl1Entry } from '@steppe/hcl';
 import { resourceCheck } from '../decision/checks.js';
 import type { RuleTable } from '../decision/rule-table.js';
 import { tableOf } from '../decision/rule-table.js';
@@ -32,7 +32,7 @@ export interface Permissions<Resources extends ResourceDefinitions = ResourceDef
 
 interface ParsedPolicy {
   readonly name: string;
-  readonly entries: readonly HclEntry[];
+  readonly entries: readonly Hcl1Entry[];
 }
 
 interface Compiled {

@@ -1,5 +1,7 @@
-import type { HclEntry, HclSyntaxDetail, Position, SteppeError } from '@steppe/domain';
-import { errorMessage, isSteppeError, parseHcl } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
+import { parseHcl1 } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1SyntaxDetail, Position } from '@steppe/hcl';
+import type { SteppeError } from '@steppe/values';
 import { policyInvalid } from '../errors.js';
 import { MAX_POLICY_BYTES } from '../language/parse-policy.js';
 import type { AclResource, ResourceDefinition } from '../language/resource.js';
@@ -47,7 +49,7 @@ export function readPolicy(
   name: string,
   text: string,
   resources: readonly AclResource[] | undefined,
-): readonly HclEntry[] {
+): readonly Hcl1Entry[] {
   if (Buffer.byteLength(text) > MAX_POLICY_BYTES)
     throw invalid(name, `the text is longer than ${MAX_POLICY_BYTES} bytes`);
   const entries = entriesOf(name, text);
@@ -56,12 +58,12 @@ export function readPolicy(
   return entries;
 }
 
-function entriesOf(name: string, text: string): readonly HclEntry[] {
+function entriesOf(name: string, text: string): readonly Hcl1Entry[] {
   try {
-    return parseHcl(text).entries;
+    return parseHcl1(text).entries;
   } catch (error) {
     if (!isSteppeError(error, 'HCL_SYNTAX')) throw error;
-    const { at, problem } = (error as SteppeError<HclSyntaxDetail>).detail;
+    const { at, problem } = (error as SteppeError<Hcl1SyntaxDetail>).detail;
     throw invalid(name, problem, at);
   }
 }

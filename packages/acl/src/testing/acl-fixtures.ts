@@ -2,7 +2,7 @@ import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
 import type { AclSource, NodeIdentity } from '../resolution/server-token-resolver.js';
 import { secretDigest } from '@steppe/domain';
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 
 /** A well-formed secret or id that repeats one digit. */
 export const idOf = (digit: string): string => '8-4-4-4-12'.replace(/\d+/g, (length) => digit.repeat(Number(length)));

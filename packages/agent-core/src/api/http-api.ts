@@ -1,5 +1,4 @@
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type {
   ErrorTable,
   ExpressContribution,
@@ -25,6 +24,7 @@ import {
 } from '@steppe/http/internal';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Express } from 'express';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { AuditLog } from '../audit/audit-log.js';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
-import { Secret } from '@steppe/domain';
 import type { ApiCall } from '@steppe/http/internal';
 import { createTempDirectory, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

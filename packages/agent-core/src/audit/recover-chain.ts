@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import { appendFileSync, closeSync, existsSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import type { ChainEnd } from './audit-record.js';
 import { CHAIN_START, verifyRecord } from './audit-record.js';

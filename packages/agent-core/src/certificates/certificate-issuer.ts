@@ -2,8 +2,8 @@ import type { CertificateAuthority, CertificateOrder } from '@steppe/certificate
 import { issueCertificate } from '@steppe/certificates';
 import { agentNames, caPin, certificatesIn, issuerIn, namesIn, openCa } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage, SteppeError } from '@steppe/domain';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
+import { errorMessage, SteppeError } from '@steppe/values';
 import type { Reloadable } from '../reload/reloader.js';
 import { agentError } from '../routes/errors.js';
 import type { IssuedCertificate, JoinEndpoint } from '../rpc/certificate-methods.js';

@@ -1,8 +1,9 @@
 import { createCertificateRequest } from '@steppe/certificates';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp, errorMessage } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
 import { SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable, Reloader } from '../reload/reloader.js';
 import type { IssuedCertificate } from '../rpc/certificate-methods.js';

@@ -1,5 +1,5 @@
-import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
 import { replaceFile } from '@steppe/runtime/internal';
+import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { constants, fchownSync } from 'node:fs';
 import { access, readFile, realpath, stat } from 'node:fs/promises';

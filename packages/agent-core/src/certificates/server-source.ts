@@ -1,9 +1,9 @@
 import { isHost } from '@steppe/certificates/internal';
 import type { ClientRuntime } from '@steppe/client';
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { IssuedCertificate, RenewalRequest } from '../rpc/certificate-methods.js';
 import { NodeRenewCertificate } from '../rpc/certificate-methods.js';
 import { hostOf } from './certificate-issuer.js';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { AllocReport } from '@steppe/domain';
-import { Secret, SteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import { RecordingLogger } from '@steppe/testing';
+import { Secret, SteppeError } from '@steppe/values';
 import { RpcAllocLink } from './rpc-alloc-link.js';
 
 const NODE = { id: 'n', secret: new Secret('s') };

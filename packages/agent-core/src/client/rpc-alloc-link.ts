@@ -8,9 +8,9 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
-import { isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
+import { isSteppeError } from '@steppe/values';
 import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
 import type { AllocationsRequest } from './allocation-stream.js';
 import { AllocationStream } from './allocation-stream.js';

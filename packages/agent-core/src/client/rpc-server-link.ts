@@ -1,7 +1,8 @@
 import type { ServerLink } from '@steppe/client';
-import type { HeartbeatReply, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
+import type { HeartbeatReply, NodeRegistration, NodeStatus } from '@steppe/domain';
 import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
+import type { Secret } from '@steppe/values';
 import { NodeRegister, NodeUpdateStatus, StatusPing } from '../rpc/cluster-methods.js';
 
 interface CallOptions {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { Secret, SteppeError } from '@steppe/domain';
 import { RecordingLogger, SimClock } from '@steppe/testing';
+import { Secret, SteppeError } from '@steppe/values';
 import type { ShutdownDrainOptions } from './shutdown-drain.js';
 import { ShutdownDrain } from './shutdown-drain.js';
 

@@ -1,11 +1,11 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { DrainSettings } from '@steppe/config/internal';
 import type { DrainStatus } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
 import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { NodeProof } from '../rpc/node-request.js';
 import { MAX_DRAIN_DEADLINE_MS, NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';

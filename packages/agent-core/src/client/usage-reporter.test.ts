@@ -1,8 +1,8 @@
 import { expect, jest, test } from '@jest/globals';
-import { Secret, SteppeError } from '@steppe/domain';
 import type { UsageReport } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { silentLogger } from '@steppe/runtime';
+import { Secret, SteppeError } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { UsageReporter } from './usage-reporter.js';
 

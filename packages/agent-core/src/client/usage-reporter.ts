@@ -1,11 +1,11 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { UsageSampler } from '@steppe/client/internal';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { UsageReport } from '@steppe/domain/internal';
 import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
 import { MAX_REPORTED_ALLOCATIONS } from '@steppe/domain/schema/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { NodeReportUsage } from '../rpc/usage-methods.js';
 
 export interface UsageReporterDeps {

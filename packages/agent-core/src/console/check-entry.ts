@@ -1,5 +1,5 @@
 import { parseCheck } from '@steppe/acl';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { inspect } from 'node:util';
 

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { ConsoleEntry } from '@steppe/extension';
 import { collectByKey } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';

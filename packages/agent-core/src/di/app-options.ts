@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
-import { SteppeError } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import { similarWord } from '@steppe/values';
+import { SteppeError } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { nodeHost } from '../process/node-process.js';

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { collectByKey } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { HealthCheck, HealthCheckOptions, HealthResult } from './health-check.js';
 import { HEALTHY } from './health-check.js';
 

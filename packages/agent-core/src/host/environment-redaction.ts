@@ -1,4 +1,5 @@
-import { isSecretName, REDACTED, redactUrlCredentials } from '@steppe/domain';
+import { isSecretName, redactUrlCredentials } from '@steppe/domain';
+import { REDACTED } from '@steppe/values/internal';
 
 /** Variables that Nomad hides although their names do not indicate a secret. */
 const NAMED = new Set([

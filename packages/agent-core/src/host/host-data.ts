@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { machine, networkInterfaces, release, type, version, hostname } from 'node:os';
 import type { DiskUsage } from './disk-usage.js';

@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
-import { decodeAsciiText, SteppeError } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { decodeAsciiText, SteppeError } from '@steppe/values';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentIdentity } from './agent-identity.js';

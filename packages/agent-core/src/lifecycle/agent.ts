@@ -1,10 +1,10 @@
 import type { ClientRuntime } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { RequestHandler, UpgradeHandler } from '@steppe/http';
 import type { RouteTable } from '@steppe/http/internal';
 import type { LogHub } from '@steppe/log-stream';
 import type { Lifecycle, Logger } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Express } from 'express';
 import type { HttpApi } from '../api/http-api.js';
 import type { ShutdownDrain } from '../client/shutdown-drain.js';

@@ -1,4 +1,5 @@
-import type { Member, Secret } from '@steppe/domain';
+import type { Member } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 
 /** This server in the gossip pool. Client agents have none. */
 export interface LocalMember {

@@ -1,5 +1,5 @@
-import { encodeJson } from '@steppe/domain';
 import type { GaugeReading, MetricLabels, MetricsRegistryOptions } from '@steppe/runtime';
+import { encodeJson } from '@steppe/values';
 
 /** Labels that several gauges share. */
 export interface LabelSet {

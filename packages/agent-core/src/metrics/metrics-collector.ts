@@ -1,4 +1,3 @@
-import { errorMessage } from '@steppe/domain';
 import type {
   Clock,
   CumulativeMetrics,
@@ -10,6 +9,7 @@ import type {
 } from '@steppe/runtime';
 import { MetricsRegistry } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { GaugeFamily } from './gauge-set.js';
 import { GaugeSet } from './gauge-set.js';
 

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { encodeJson } from '@steppe/domain';
 import type { Metrics } from '@steppe/runtime';
 import { MetricsRegistry, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
+import { encodeJson } from '@steppe/values';
 import fc from 'fast-check';
 import { MetricsCollector } from './metrics-collector.js';
 import { encodeMetrics } from './metrics-json.js';

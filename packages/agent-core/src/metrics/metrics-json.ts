@@ -1,5 +1,5 @@
-import { encodeJson } from '@steppe/domain';
 import type { AggregateReading } from '@steppe/runtime';
+import { encodeJson } from '@steppe/values';
 import type { MetricsCollection } from './metrics-collector.js';
 
 /** Encodes one interval of metrics for `GET /v1/metrics`, in small pieces of the text that `encodeJson` would return. */

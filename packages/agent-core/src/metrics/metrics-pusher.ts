@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, MetricPoint, MetricSink, MetricsRegistry, Phase, Startable } from '@steppe/runtime';
 import { sleep, TimeSlicer } from '@steppe/runtime';
 import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { MetricsCollection, MetricsCollector } from './metrics-collector.js';
 
 export interface MetricsPusherDeps {

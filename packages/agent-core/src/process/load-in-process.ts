@@ -1,8 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import { extensionError } from '@steppe/extension/internal';
 import { trustSystemByDefault } from '@steppe/runtime/tls/internal';
+import { errorMessage } from '@steppe/values';
 import { loadForAgent } from './configured-extensions.js';
 import { Watchdog } from './watchdog.js';
 

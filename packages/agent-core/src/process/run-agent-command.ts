@@ -1,7 +1,7 @@
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces, parseAgentFlags } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
+import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { stateDirs } from '../identity/create-identity.js';
 import type { Agent } from '../lifecycle/agent.js';

@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Agent } from '../lifecycle/agent.js';
 import { startBanner } from './banner.js';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
+import { SteppeError } from '@steppe/values';
 import { ApiRelay } from './api-relay.js';
 import { encodeRelayHead } from './relay-method.js';
 

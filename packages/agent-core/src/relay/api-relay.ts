@@ -1,10 +1,10 @@
-import type { Secret } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Destination, Reply } from '@steppe/http';
 import { apiError, chunks as chunkedReply, empty } from '@steppe/http';
 import type { ApiCall } from '@steppe/http/internal';
 import { carriedHeaders } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
+import type { Secret } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { restrictNodeHead } from './node-reply.js';
 import type { RelayHead, RelayRequest } from './relay-method.js';
 import { AgentApi, FORWARDED_FOR, readRelayReply } from './relay-method.js';

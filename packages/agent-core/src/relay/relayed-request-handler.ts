@@ -1,5 +1,4 @@
 import { TokenReference } from '@steppe/acl/internal';
-import { Secret } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
 import { apiError, Query } from '@steppe/http';
 import type { EncodedReply, ReceivedCall, RequestPipeline, RouteTable } from '@steppe/http/internal';
@@ -7,6 +6,7 @@ import { encodeReply, namesAgent, PASS_ON_PREFIX, routeFor } from '@steppe/http/
 import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
 import { rpcStreamEndpoint } from '@steppe/rpc';
 import { AbortScope } from '@steppe/runtime/internal';
+import { Secret } from '@steppe/values';
 import type { RelayRequest } from './relay-method.js';
 import { AgentApi, encodeRelayHead, FORWARDED_FOR } from './relay-method.js';
 

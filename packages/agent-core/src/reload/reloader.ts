@@ -1,8 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { diffConfig, reloadedConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 
 /**
  * Contribution point: a service that can apply new settings while it runs. Called in bind order after the configuration

@@ -1,7 +1,8 @@
-import { encodeTimestamp, errorMessage } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain';
 import type { HttpRouteContribution } from '@steppe/http';
 import { AGENT_WRITE, defineRoute, json } from '@steppe/http';
 import { named, objectOf, TIME } from '@steppe/http/schema';
+import { errorMessage } from '@steppe/values';
 import type { CertificateRenewal } from '../certificates/certificate-renewal.js';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';

@@ -1,8 +1,8 @@
 import { ANONYMOUS_TOKEN } from '@steppe/acl';
-import { errorMessage } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution } from '@steppe/http';
 import { defineRoute, json, shapes } from '@steppe/http';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ConsoleEntries, ServedEntry } from '../console/console-entries.js';
 
 const { TEXT, listOf, named, objectOf } = shapes;

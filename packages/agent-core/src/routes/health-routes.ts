@@ -1,7 +1,7 @@
-import { JsonSnapshot } from '@steppe/domain';
 import type { HttpRouteContribution, Reply } from '@steppe/http';
 import { apiError, defineRoute, json, plainText } from '@steppe/http';
 import { listOf, oneOf } from '@steppe/http/schema';
+import { JsonSnapshot } from '@steppe/values';
 import { HEALTHY } from '../health/health-check.js';
 import type { HealthMonitor, HealthReport } from '../health/health-monitor.js';
 import { agentError } from './errors.js';

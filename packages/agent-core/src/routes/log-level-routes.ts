@@ -1,4 +1,3 @@
-import { formatRfc3339, isSteppeError, msToNanoseconds, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { HttpRouteContribution, Reply } from '@steppe/http';
 import { AGENT_READ, AGENT_WRITE, defineRoute, json } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
@@ -6,6 +5,7 @@ import { AGENT } from '@steppe/http/schema';
 import type { LogHub } from '@steppe/log-stream';
 import type { Logger, LogLevel } from '@steppe/runtime';
 import { parseLogLevel } from '@steppe/runtime';
+import { formatRfc3339, isSteppeError, msToNanoseconds, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { agentError } from './errors.js';
 import { parseTarget } from './monitor/log-options.js';
 import { LOGGING_AGENT } from './monitor/logging-agent.js';

@@ -1,9 +1,9 @@
-import { encodeJson } from '@steppe/domain';
 import type { HttpRouteContribution } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { defineRoute } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import { ANYTHING, mapOf } from '@steppe/http/schema';
+import { encodeJson } from '@steppe/values';
 import { apiDocument } from '../api/api-document.js';
 
 /** `/v1/openapi.json`: describes all routes of the agent, including those of extensions. */

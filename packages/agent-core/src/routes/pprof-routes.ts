@@ -1,9 +1,9 @@
-import { errorMessage, parseGoDuration } from '@steppe/domain';
 import type { HttpRouteContribution, Query } from '@steppe/http';
 import { apiError, defineRoute } from '@steppe/http';
 import { AGENT, oneOf, TEXT } from '@steppe/http/schema';
 import type { ProfileFormat, Profiler } from '@steppe/profiling';
 import { parseProfileFormat, parseProfileInteger, PROFILE_FORMATS } from '@steppe/profiling';
+import { errorMessage, parseGoDuration } from '@steppe/values';
 import { agentError } from './errors.js';
 import { PROFILE_QUERY } from './profile-query.js';
 import { profileReply } from './profile-reply.js';

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { HttpRouteContribution } from '@steppe/http';
 import { defineRoute, empty } from '@steppe/http';
+import { errorMessage } from '@steppe/values';
 import type { Reloader } from '../reload/reloader.js';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';

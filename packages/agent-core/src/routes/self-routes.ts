@@ -1,11 +1,12 @@
 import type { AgentConfig } from '@steppe/config';
 import { encodeAgentConfig } from '@steppe/config';
 import type { Member } from '@steppe/domain';
-import { encodeMember, JsonSnapshot, ZERO_MEMBER } from '@steppe/domain';
+import { encodeMember, ZERO_MEMBER } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import type { HttpRouteContribution } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';
+import { JsonSnapshot } from '@steppe/values';
 import { BUILD } from '../identity/build.js';
 import type { StatsSection } from '../stats/stats-section.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';

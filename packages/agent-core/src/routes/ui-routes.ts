@@ -1,6 +1,6 @@
-import { escapeHtml } from '@steppe/domain';
 import type { HttpRouteContribution, Reply, ReplyHeaders } from '@steppe/http';
 import { apiError, bytes, defineRoute } from '@steppe/http';
+import { escapeHtml } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';

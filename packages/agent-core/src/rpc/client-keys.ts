@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { Reloadable } from '../reload/reloader.js';
 
 /** The keys in `client.key`, which a reload can replace during a rotation. */

@@ -1,8 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { opensslCiphers } from '@steppe/config';
-import { decodeAsciiText, SteppeError } from '@steppe/domain';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
+import { decodeAsciiText, SteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import type { Reloadable } from '../reload/reloader.js';
 

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Layer } from '@steppe/config';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
-import { Secret } from '@steppe/domain';
 import { RecordingLogger } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { fileURLToPath } from 'node:url';
 import { SecurityWarnings } from './security-warnings.js';
 

@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { opensslCiphers } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import { checkCertificateNames } from '@steppe/rpc';
+import { errorMessage } from '@steppe/values';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { createSecureContext } from 'node:tls';

@@ -1,4 +1,4 @@
-import { decodeAsciiText, errorMessage } from '@steppe/domain';
+import { decodeAsciiText, errorMessage } from '@steppe/values';
 import type { KeyObject } from 'node:crypto';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

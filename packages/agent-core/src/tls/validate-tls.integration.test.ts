@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { AgentConfig, Layer } from '@steppe/config';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
+import { errorMessage } from '@steppe/values';
 import { execFileSync } from 'node:child_process';
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { TlsFinding } from './check-block.js';

@@ -3,7 +3,7 @@ import { AbortScope } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { promisify } from 'node:util';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { createSshCommand } from './ssh-command.js';
 

@@ -1,6 +1,6 @@
 import type { AllocationHook, AttachedHook, AllocHookContext, TaskStartContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, hookFailure } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-import { isSecretName, REDACTED, redactUrlCredentials } from '@steppe/domain';
+import { isSecretName, redactUrlCredentials } from '@steppe/domain';
+import { REDACTED } from '@steppe/values/internal';
 
 /** Further query parameters that carry credentials, as in signed URLs. */
 const ACCESS = /^(?:sshkey|sig|.*signature)$/i;

@@ -1,6 +1,6 @@
 import type { ACLAuthMethodRequest } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

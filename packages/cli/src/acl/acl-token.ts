@@ -1,6 +1,6 @@
 import type { ACLTokenRequest, ApiClient } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
 import { isUuid } from '@steppe/domain';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';

@@ -5,7 +5,7 @@ import type {
   ACLBindingRule,
   ACLBindingRuleListStub,
 } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { oneLine } from '../format/control-characters.js';

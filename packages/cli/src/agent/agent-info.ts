@@ -1,5 +1,5 @@
 import type { AgentSelf } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

@@ -1,6 +1,6 @@
 import type { AgentSelf } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 

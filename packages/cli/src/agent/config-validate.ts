@@ -2,8 +2,8 @@ import { validateTls } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { diskFiles, machineInterfaces } from '@steppe/config';
 import { loadForValidation } from '@steppe/config/internal';
-import { errorMessage } from '@steppe/domain';
 import { resolveModule } from '@steppe/extension/internal';
+import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { defineCommand, UsageError } from '../shared/command.js';
 

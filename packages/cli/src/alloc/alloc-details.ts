@@ -1,5 +1,5 @@
 import type { Allocation, AllocationMetric, AllocResourceUsage } from '@steppe/api';
-import { formatGoDuration } from '@steppe/domain';
+import { formatGoDuration } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { orNone, displayId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

@@ -1,5 +1,5 @@
 import type { AllocFileInfo } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';

@@ -1,7 +1,7 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
 import { AbortScope } from '@steppe/runtime/internal';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findAllocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';

@@ -1,5 +1,5 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';

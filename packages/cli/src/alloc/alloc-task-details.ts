@@ -1,5 +1,5 @@
 import type { Allocation, AllocResourceUsage, CpuStats, MemoryStats, TaskState } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { formatBytes, MIB } from '../format/bytes.js';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

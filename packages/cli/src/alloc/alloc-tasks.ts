@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { constants } from 'node:os';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

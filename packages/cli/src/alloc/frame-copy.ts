@@ -1,9 +1,9 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
-import type { FlagTable, FlagValues } from '@steppe/config';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { buffer } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';

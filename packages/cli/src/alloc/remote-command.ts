@@ -1,5 +1,5 @@
 import type { ExecStreamingInput, ExecStreamingOutput, MessageSocket } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { EscapeFilter } from './escape-filter.js';

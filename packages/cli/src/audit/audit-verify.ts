@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 
 /** Not in Nomad: verifies the integrity of an audit log. */

@@ -1,6 +1,6 @@
 import type { ApiClient, Deployment, DeploymentUpdateResponse } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

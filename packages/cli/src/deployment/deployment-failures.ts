@@ -1,5 +1,5 @@
 import type { ApiClient, Deployment } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Failure, ListedAlloc } from '../alloc/causes/failure.js';
 import { failuresOf } from '../alloc/causes/failure.js';
 import { buildFailureSection } from '../alloc/causes/failure-text.js';

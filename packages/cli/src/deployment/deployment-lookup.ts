@@ -1,5 +1,5 @@
 import type { ApiClient, Deployment } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';

@@ -1,6 +1,6 @@
 import type { ApiClient, Deployment } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
 import { backoffMs } from '@steppe/runtime/internal';
+import { goQuote } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';

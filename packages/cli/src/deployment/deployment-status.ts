@@ -1,5 +1,5 @@
-import { goQuote } from '@steppe/domain';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import { buildUnplacedSection } from '../eval/current-failures.js';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';

@@ -1,5 +1,5 @@
-import type { FlagTable } from '@steppe/config';
 import type { ApiClient } from '@steppe/api';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

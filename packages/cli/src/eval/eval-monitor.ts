@@ -1,5 +1,5 @@
 import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,5 +1,5 @@
 import type { Evaluation, FailedPlacement } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 
 /** Placement metrics by the name of the task group that could not be placed. */

@@ -1,5 +1,5 @@
 import type { ApiClient, JobRegisterResponse } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { EvalMonitor } from './eval-monitor.js';
 

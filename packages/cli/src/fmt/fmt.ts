@@ -1,6 +1,6 @@
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { decodeText } from '@steppe/domain';
 import { formatDiagnostic, formatHcl } from '@steppe/hcl';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { decodeText } from '@steppe/values';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,6 +1,6 @@
-import { formatGoDuration } from '@steppe/domain';
 import type { StackProfile, TopFunction } from '@steppe/profiling';
 import { profileDifference, topFunctions } from '@steppe/profiling';
+import { formatGoDuration } from '@steppe/values';
 import { formatBytes } from './bytes.js';
 import { formatColumns } from './columns.js';
 

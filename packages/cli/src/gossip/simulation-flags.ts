@@ -1,8 +1,8 @@
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { errorMessage, parseGoDuration } from '@steppe/domain';
 import type { MemberlistTiming } from '@steppe/gossip';
 import { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING } from '@steppe/gossip';
 import type { SimulatedPartition, SimulationOptions } from '@steppe/gossip/simulation';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { errorMessage, parseGoDuration } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 
 const PROFILES: Readonly<Record<string, MemberlistTiming>> = {

@@ -1,6 +1,7 @@
 import type { ApiClient, HeldJob } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { DEFAULT_NAMESPACE, goQuote } from '@steppe/domain';
+import { DEFAULT_NAMESPACE } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { formatColumns } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../shared/command.js';

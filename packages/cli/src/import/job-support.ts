@@ -1,5 +1,5 @@
 import type { Job, Task, TaskGroup } from '@steppe/domain';
-import { canonicalReadJob, goQuote, jobProblems } from '@steppe/domain';
+import { canonicalReadJob, jobProblems } from '@steppe/domain';
 import {
   decodeNomadJob,
   deliveryProblems,
@@ -9,6 +9,7 @@ import {
 } from '@steppe/domain/internal';
 import { isTaskFunction, Template } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 
 /** How a job of Nomad would fare on Steppe. */
 export interface JobSupport {

@@ -1,5 +1,5 @@
 import type { JobAction } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { findAllocOfJob, findAlloc } from '../alloc/alloc-lookup.js';

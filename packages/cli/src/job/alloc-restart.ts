@@ -1,5 +1,5 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { displayId } from '../format/cells.js';
 import { inNamespace } from '../shared/in-namespace.js';

@@ -1,4 +1,4 @@
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

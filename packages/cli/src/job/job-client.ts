@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
-import type { FlagValues } from '@steppe/config';
+import type { FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CLIENT_FLAGS } from '../shared/command.js';
 import { createCommandClient } from '../shared/command.js';

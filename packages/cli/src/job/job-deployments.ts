@@ -1,5 +1,5 @@
 import type { ApiClient, Deployment } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

@@ -1,5 +1,5 @@
 import type { FieldDiff, JobDiff, ObjectDiff, TaskDiff, TaskGroupDiff } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 
 const MARKS: Readonly<Record<string, string>> = { Added: '+ ', Deleted: '- ', Edited: '+/- ' };

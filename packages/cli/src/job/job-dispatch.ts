@@ -1,8 +1,8 @@
 import type { ApiClient } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
-import type { FlagTable } from '@steppe/config';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
+import { goQuote } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';

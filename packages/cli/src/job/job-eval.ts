@@ -1,5 +1,5 @@
-import type { FlagTable } from '@steppe/config';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

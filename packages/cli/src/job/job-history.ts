@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/api';
-import { diffJobs, encodeJson, errorMessage, goQuote, JOB_WIRE } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import { diffJobs, JOB_WIRE } from '@steppe/domain';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { encodeJson, errorMessage, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { formatTime } from '../format/time.js';

@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { writeFileSync } from 'node:fs';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { exampleJob } from './job-examples.js';

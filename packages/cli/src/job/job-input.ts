@@ -1,17 +1,9 @@
 import type { JobDocument } from '@steppe/domain';
-import {
-  decodeText,
-  errorMessage,
-  isSteppeError,
-  isUrl,
-  parseJobFile,
-  readJobDocument,
-  shorten,
-  splitFlag,
-} from '@steppe/domain';
+import { parseJobFile, readJobDocument, splitFlag } from '@steppe/domain';
 import { unknownFieldWarnings } from '@steppe/domain/internal';
-import type { FlagTable, FlagValues } from '@steppe/config';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
+import { decodeText, errorMessage, isSteppeError, isUrl, shorten } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { homedir } from 'node:os';
 import { basename } from 'node:path';

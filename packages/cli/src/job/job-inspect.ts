@@ -1,8 +1,8 @@
 import type { ApiClient, Job, JobSubmission } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { encodeJson, goQuote } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { encodeJson, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

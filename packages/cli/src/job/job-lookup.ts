@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { errorMessage, goQuote } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 import type { JobRow } from './job-table.js';
 import { jobTable } from './job-table.js';

@@ -1,5 +1,5 @@
 import type { DesiredUpdates, JobPlanResponse } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';

@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { createCommandClient, defineCommand } from '../shared/command.js';
 import { promote, PROMOTION_FLAGS } from '../deployment/deployment-change.js';
 import { latestDeployment } from './job-deployments.js';

@@ -1,6 +1,6 @@
 import type { AllocationListStub } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';

@@ -1,8 +1,8 @@
 import type { ApiClient, JobRegisterResponse } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
-import { encodeJson, errorMessage } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { encodeJson, errorMessage } from '@steppe/values';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { clientForJob, scopeOfJob } from './job-client.js';
 import type { JobSource } from './job-input.js';

@@ -1,5 +1,5 @@
 import type { ScalingEvent } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';

@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { withNextLaunch } from './child-jobs.js';

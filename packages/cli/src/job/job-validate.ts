@@ -3,7 +3,6 @@ import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import {
   canonicalReadJob,
-  errorMessage,
   fillJob,
   JOB_WIRE,
   jobProblems,
@@ -12,7 +11,8 @@ import {
   warningText,
 } from '@steppe/domain';
 import { supportWarnings } from '@steppe/domain/internal';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { clientForRegion } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';

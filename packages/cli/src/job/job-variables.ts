@@ -1,5 +1,6 @@
 import type { VariableDeclaration, VariableSources } from '@steppe/domain';
-import { decodeText, isUrl, splitFlag, URL_NOT_READ } from '@steppe/domain';
+import { splitFlag } from '@steppe/domain';
+import { decodeText, isUrl, URL_NOT_READ } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 
 const PREFIX = 'NOMAD_VAR_';

@@ -1,5 +1,5 @@
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { errorMessage, goQuote, parseGoDuration } from '@steppe/domain';
+import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 

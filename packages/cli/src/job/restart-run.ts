@@ -1,6 +1,6 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
-import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { abortable } from '@steppe/runtime/internal';
+import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';

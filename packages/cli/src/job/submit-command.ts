@@ -1,5 +1,5 @@
 import { shellWord } from '@steppe/command-line';
-import type { FlagValues } from '@steppe/config';
+import type { FlagValues } from '@steppe/values';
 import type { CLIENT_FLAGS } from '../shared/command.js';
 import type { JOB_FILE_FLAGS } from './job-input.js';
 

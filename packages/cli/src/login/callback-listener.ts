@@ -1,5 +1,5 @@
-import { escapeHtml } from '@steppe/domain';
 import { abortable } from '@steppe/runtime/internal';
+import { escapeHtml } from '@steppe/values/internal';
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';

@@ -1,6 +1,6 @@
 import type { ApiResponse } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
 import { FrameReader } from '@steppe/log-stream';
+import { errorMessage } from '@steppe/values';
 
 /** @returns the number of bytes in the frames. @throws an `Error` for the user if the body contains anything else */
 export async function copyPayloads(

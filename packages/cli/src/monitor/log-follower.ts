@@ -1,8 +1,8 @@
 import type { ApiClient, ApiResponse, RequestParameters } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
 import { FrameReader } from '@steppe/log-stream';
 import { backoffMs } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { jsonField } from '../shared/json-field.js';
 import { EventReader } from './event-reader.js';

@@ -1,5 +1,5 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { printable, printableChunks } from '../format/control-characters.js';

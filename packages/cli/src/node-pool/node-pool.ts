@@ -1,5 +1,6 @@
 import type { NodePool } from '@steppe/api';
-import { goQuote, NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
+import { NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { nodeTable } from '../node/node-table.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

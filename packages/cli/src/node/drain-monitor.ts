@@ -1,5 +1,5 @@
 import type { Allocation, ApiClient } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';

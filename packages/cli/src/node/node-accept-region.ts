@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
-import { errorMessage, goQuote } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
+import { errorMessage, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { resolveChosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
 

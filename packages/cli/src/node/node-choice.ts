@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
 import { TOO_SHORT } from '../shared/id-lookup.js';
 import { resolveNodeId, fetchOwnNodeId } from './node-lookup.js';

@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';

@@ -1,4 +1,4 @@
-import { errorMessage, goQuote } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/values';
 import { createCommandClient, defineCommand } from '../shared/command.js';
 import { resolveChosenNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
 

@@ -1,5 +1,5 @@
 import type { AgentSelf, ApiClient, NodeListStub, Page, RequestOptions, RequestParameters } from '@steppe/api';
-import { errorMessage, goQuote } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/values';
 import { evenPrefix, TOO_SHORT } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
 

@@ -1,4 +1,4 @@
-import { encodeJson } from '@steppe/domain';
+import { encodeJson } from '@steppe/values';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand, UsageError } from '../shared/command.js';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
+import { Secret } from '@steppe/values';
 import { runInMemory } from '../testing/scripted-agent.js';
 
 const KEY = Buffer.alloc(32, 1).toString('base64');

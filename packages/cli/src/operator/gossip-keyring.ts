@@ -1,5 +1,5 @@
-import { errorMessage, Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
+import { errorMessage, Secret } from '@steppe/values';
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import type { Command } from '../shared/command.js';

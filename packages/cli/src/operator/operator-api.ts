@@ -1,6 +1,6 @@
 import { NodeTransport } from '@steppe/api/node';
 import type { ConnectionOptions } from '@steppe/api/node';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';

@@ -1,7 +1,7 @@
 import type { ApiClient, OperatorHealthReply } from '@steppe/api';
 import { reportIn } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
-import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
+import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

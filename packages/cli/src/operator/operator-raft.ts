@@ -1,5 +1,5 @@
-import { goQuote } from '@steppe/domain';
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

@@ -1,6 +1,6 @@
 import type { ApiClient, SchedulerConfiguration } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

@@ -1,6 +1,6 @@
 import type { ApiClient, RootKeyMeta } from '@steppe/api';
-import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
+import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

@@ -1,6 +1,6 @@
-import { encodeJson, errorMessage } from '@steppe/domain';
 import type { SnapshotSummary } from '@steppe/state';
 import { inspectState } from '@steppe/state';
+import { encodeJson, errorMessage } from '@steppe/values';
 import { defineCommand } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

@@ -1,6 +1,6 @@
 import type { ApiResponse } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
 import { replaceFile } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { StackProfile } from '@steppe/profiling';
 import { decodePprof, flameGraphPage, formatProfile, profileDifference } from '@steppe/profiling';
+import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { growthTable } from '../format/profile-table.js';

@@ -1,5 +1,5 @@
 import type { JobScalingPolicy, ScalingPolicyListStub } from '@steppe/api';
-import { encodeJson, goQuote } from '@steppe/domain';
+import { encodeJson, goQuote } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { errorMessage, goQuote } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 
 export const serverForceLeave = defineCommand({

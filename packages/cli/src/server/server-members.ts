@@ -1,5 +1,5 @@
 import type { AgentMember, ApiClient } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';

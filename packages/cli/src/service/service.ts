@@ -1,5 +1,5 @@
 import { shellWord } from '@steppe/command-line';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';

@@ -1,4 +1,4 @@
-import { isSteppeError, parseGoDuration } from '@steppe/domain';
+import { isSteppeError, parseGoDuration } from '@steppe/values';
 import { UsageError } from './command.js';
 
 /** Parses a flag's value, such as `30m`, to nanoseconds. @throws UsageError unless it is a positive duration */

@@ -1,5 +1,5 @@
-import type { FlagTable } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { writeFileSync } from 'node:fs';
 import type { Command } from './command.js';
 import { defineCommand, UsageError } from './command.js';

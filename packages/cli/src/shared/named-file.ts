@@ -1,4 +1,4 @@
-import { errorMessage, isUrl, URL_NOT_READ } from '@steppe/domain';
+import { errorMessage, isUrl, URL_NOT_READ } from '@steppe/values';
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -1,5 +1,5 @@
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { encodeJson } from '@steppe/domain';
+import { encodeJson } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { UsageError } from './command.js';
 import { renderGoTemplate } from '../format/go-template.js';
 

@@ -1,6 +1,6 @@
 import type { Page } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import type { FlagTable, FlagValues } from '@steppe/config';
+import type { FlagTable, FlagValues } from '@steppe/values';
 
 /** Flags of commands that list objects page by page. */
 export const PAGE_FLAGS = {

@@ -1,4 +1,4 @@
-import { decodeText } from '@steppe/domain';
+import { decodeText } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import type { CliIo } from './cli-io.js';
 import { fileProblem } from './named-file.js';

@@ -1,4 +1,5 @@
-import { errorMessage, isJsonDocument } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import { isJsonDocument } from '@steppe/hcl';
 import type { CliIo } from './cli-io.js';
 import { jsonField } from './json-field.js';
 import { readText } from './read-input.js';

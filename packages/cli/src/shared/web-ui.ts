@@ -1,5 +1,5 @@
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
 import type { CLIENT_FLAGS } from './command.js';
 import { connectionOf } from './command.js';

@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';

@@ -1,4 +1,4 @@
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

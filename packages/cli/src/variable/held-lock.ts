@@ -1,8 +1,8 @@
 import type { ApiClient, VariableInput, VariableLock } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import { onAbort, withDeadline, withSignals } from '@steppe/runtime/internal';
+import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import type { LockDeadlines } from './lock-guard-program.js';
 
 const VARIABLE = '/v1/var/{path}';

@@ -1,6 +1,6 @@
 import type { VariableInput } from '@steppe/api';
-import { errorMessage, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
+import { errorMessage, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,6 +1,7 @@
 import type { Variable } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/config';
-import { encodeTimestamp, goQuote, nanosecondsToMs } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain';
+import { goQuote, nanosecondsToMs } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

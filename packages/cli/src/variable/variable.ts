@@ -1,7 +1,7 @@
 import type { ApiClient, Variable } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
-import type { FlagTable } from '@steppe/config';
-import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/domain';
+import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/values';
+import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';

@@ -1,4 +1,4 @@
-import type { FlagTable } from '@steppe/config';
+import type { FlagTable } from '@steppe/values';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { writeExample } from '../shared/example-file.js';
 

@@ -1,5 +1,6 @@
 import type { ApiClient, HostVolume } from '@steppe/api';
-import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, parseVolumeHcl } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import type { Command } from '../shared/command.js';

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 import type { JobNetwork, NetworkStatus, TaskGroup } from '@steppe/domain';
-import { errorMessage, goQuote } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage, goQuote } from '@steppe/values';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { DnsSettings, DriverAbilities, GroupNetwork } from '../drivers/alloc-context.js';

@@ -1,6 +1,7 @@
 import type { Allocation, AssignedAllocation, NodeRegistration } from '@steppe/domain';
-import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { LeftoverAction, Leftovers } from '../gc/leftovers.js';

@@ -1,6 +1,6 @@
 import type { AllocReport } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { levelOfFailure } from '../servers/server-failure.js';
 

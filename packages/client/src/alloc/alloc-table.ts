@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';

@@ -1,7 +1,7 @@
 import type { AssignedAllocation } from '@steppe/domain';
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import type { AllocLink } from '../servers/alloc-link.js';
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';

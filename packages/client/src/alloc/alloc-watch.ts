@@ -1,8 +1,8 @@
 import type { AllocationIndexes, AssignedAllocation } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';

@@ -1,6 +1,7 @@
-import { encodeJson, errorMessage, isUuid, JsonSnapshot } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
 import type { Logger, Metrics } from '@steppe/runtime';
 import { replaceFile } from '@steppe/runtime/internal';
+import { encodeJson, errorMessage, JsonSnapshot } from '@steppe/values';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';

@@ -1,6 +1,6 @@
 import type { AllocReport } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { AllocNetwork, NodeNetworks } from './alloc-network.js';
 import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
 import type {

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { CoalescingRunner } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
 
 export interface RecordWriterDeps {

@@ -1,5 +1,6 @@
-import { errorMessage, parseCores } from '@steppe/domain';
+import { parseCores } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isWritten, wordsOf } from './cgroup-files.js';

@@ -1,5 +1,6 @@
-import { coresText, errorMessage } from '@steppe/domain';
+import { coresText } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { TaskStart } from '../drivers/task-driver.js';
 import { prepareCgroups } from './cgroup-hierarchy.js';
 import type { CgroupHierarchy, CgroupPlan, TaskLimits } from './cgroup-plan.js';

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Secret, TASK_GROUP_WIRE } from '@steppe/domain';
+import { TASK_GROUP_WIRE } from '@steppe/domain';
 import { provide } from '@steppe/runtime/di';
 import { createTempDirectory, eventually } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import type { Container } from 'inversify';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

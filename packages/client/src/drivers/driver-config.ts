@@ -1,4 +1,4 @@
-import { encodeJson } from '@steppe/domain';
+import { encodeJson } from '@steppe/values';
 import { clientError } from '../errors.js';
 import { settingText } from './setting-text.js';
 

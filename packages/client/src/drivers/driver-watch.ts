@@ -1,7 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { sleep } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import type { FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
 import { fingerprintDeadline } from '../fingerprint/fingerprint-node.js';

@@ -1,8 +1,8 @@
 import type { DriverInfo } from '@steppe/domain';
-import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { taskProcessTitle } from '@steppe/runtime/internal';
+import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { isAbsolute, join } from 'node:path';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';

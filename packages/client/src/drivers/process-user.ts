@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';

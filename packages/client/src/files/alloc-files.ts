@@ -1,5 +1,5 @@
-import { isSteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { isSteppeError } from '@steppe/values';
 import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import { decodeStored, fields, NODE_RESOURCES, record } from '@steppe/domain/schema/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import { readRecordFile } from '../host/record-file.js';
 import type { Fingerprint } from './fingerprinter.js';

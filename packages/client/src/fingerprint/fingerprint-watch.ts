@@ -1,7 +1,7 @@
 import type { ReservedResources } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { Backoff, sleep } from '@steppe/runtime';
 import { CoalescingRunner, onAbort, raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { FingerprintNodeDeps, NodeFingerprint } from './fingerprint-node.js';
 import { combined, fingerprintDeadline } from './fingerprint-node.js';

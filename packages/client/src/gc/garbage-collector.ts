@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { FileSystemUsage } from '../host/file-systems.js';
 
 export interface GarbageCollectorOptions {

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 

@@ -1,8 +1,8 @@
 import type { Predecessor } from '@steppe/domain/internal';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
 import type { DiskServers } from '../servers/disk-link.js';

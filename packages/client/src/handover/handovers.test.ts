@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { Secret, SteppeError } from '@steppe/domain';
 import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, SimClock } from '@steppe/testing';
+import { Secret, SteppeError } from '@steppe/values';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import type { ModelAllocation } from '../testing/handover-cluster.js';

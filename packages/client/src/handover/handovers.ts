@@ -1,9 +1,9 @@
 import type { DiskExport, Predecessor } from '@steppe/domain/internal';
-import { errorMessage } from '@steppe/domain';
 import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { hasCode } from '../alloc-fs/directory.js';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { UntimedEvent } from '../task-events.js';

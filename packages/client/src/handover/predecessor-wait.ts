@@ -1,10 +1,10 @@
 import type { Allocation } from '@steppe/domain';
 import type { Predecessor } from '@steppe/domain/internal';
-import { errorMessage } from '@steppe/domain';
 import { wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { UntimedEvent } from '../task-events.js';
 import type { DiskServers } from '../servers/disk-link.js';
 import { isUnsupported } from '../servers/disk-link.js';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { Secret, SteppeError } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { Secret, SteppeError } from '@steppe/values';
 import { IntroductionToken } from '../identity/introduction-token.js';
 import { SignedIdentity } from '../identity/signed-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';

@@ -1,7 +1,7 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { IntroductionToken } from '../identity/introduction-token.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { SignedIdentity } from '../identity/signed-identity.js';

@@ -1,7 +1,7 @@
 import type { AllocReport, CheckResult } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Redaction } from '../task/redaction.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type {

@@ -1,6 +1,6 @@
 import type { Task } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { wasSetUp } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
 import { findUser } from '../drivers/process-user.js';

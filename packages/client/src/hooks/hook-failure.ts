@@ -1,5 +1,5 @@
-import type { SteppeError } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
+import type { SteppeError } from '@steppe/values';
 import type { UntimedEvent } from '../task-events.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { ClientErrorDetail } from '../errors.js';

@@ -1,7 +1,8 @@
 import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { errorMessage, identitiesOf, isServerTerminal } from '@steppe/domain';
+import { identitiesOf, isServerTerminal } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { IdentityName, TaskTokensOptions } from '../identity/task-tokens.js';

@@ -1,5 +1,6 @@
-import { errorMessage, identitiesOf } from '@steppe/domain';
+import { identitiesOf } from '@steppe/domain';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { tokenVariable } from '../identity/token-destinations.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';

@@ -1,6 +1,6 @@
-import { decodeAsciiText, Secret } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { decodeAsciiText, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,8 +1,8 @@
-import { errorMessage } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { HeldIdentity } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { CoalescingRunner, replaceFile } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 

@@ -1,7 +1,8 @@
 import type { SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { errorMessage, identitiesOf } from '@steppe/domain';
+import { identitiesOf } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 
 /** Identifies a token of an allocation. */
 export type IdentityName = Omit<SignedIdentity, 'token'>;

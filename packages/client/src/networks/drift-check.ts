@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { RunProgram } from '../host/run-program.js';
 import type { RepairLog } from './repair-log.js';
 

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { isIPv6 } from 'node:net';
 import type { BridgeSettings, GroupNetworkRequest } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';

@@ -1,7 +1,8 @@
 import type { AllocatedPort } from '@steppe/domain';
-import { errorMessage, isUuid } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { isIPv6 } from 'node:net';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
 import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';

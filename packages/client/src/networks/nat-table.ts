@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { decodeValue } from '@steppe/domain/decoding/internal';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';

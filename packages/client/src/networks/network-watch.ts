@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 
 const INTERVAL_MS = 10_000;
 

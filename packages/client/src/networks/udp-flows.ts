@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { RunProgram } from '../host/run-program.js';
 import type { EntryChanges, PortEntry } from './port-entries.js';
 import type { RepairLog } from './repair-log.js';

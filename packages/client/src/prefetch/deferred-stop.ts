@@ -1,6 +1,7 @@
 import type { AssignedAllocation } from '@steppe/domain';
-import { errorMessage, withTransition } from '@steppe/domain';
+import { withTransition } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { UntimedEvent } from '../task-events.js';
 import type { AllocPrefetch } from './alloc-prefetch.js';

@@ -1,8 +1,8 @@
 import type { Allocation, AllocationIndexes, HeartbeatReply } from '@steppe/domain';
 import type { RegionStamp } from '@steppe/domain/internal';
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { CoalescingRunner, withSignals } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';

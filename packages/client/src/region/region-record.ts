@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { copyFile, readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 

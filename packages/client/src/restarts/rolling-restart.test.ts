@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import type { TaskGroup } from '@steppe/domain';
-import { SteppeError, TASK_GROUP_WIRE } from '@steppe/domain';
+import { TASK_GROUP_WIRE } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import { SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import { once } from 'node:events';
 import type { AllocRecord } from '../alloc/alloc-record.js';
 import type {

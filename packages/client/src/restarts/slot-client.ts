@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { isUnsupported } from '../servers/disk-link.js';
 import type { SlotServers } from '../servers/slot-link.js';
 

@@ -1,6 +1,7 @@
-import type { CheckResult, Secret } from '@steppe/domain';
+import type { CheckResult } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { setMaxListeners } from 'node:events';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';

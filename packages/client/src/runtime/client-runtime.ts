@@ -1,5 +1,6 @@
-import type { CheckResult, NodeRegistration, NodeStatus, SchedulingEligibility, Secret } from '@steppe/domain';
+import type { CheckResult, NodeRegistration, NodeStatus, SchedulingEligibility } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
+import type { Secret } from '@steppe/values';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationState } from '../alloc/allocations.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';

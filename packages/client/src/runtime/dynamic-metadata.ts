@@ -1,7 +1,7 @@
-import { errorMessage, goQuote } from '@steppe/domain';
 import { decodeValue, jsonMap } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage, goQuote } from '@steppe/values';
 import * as v from 'valibot';
 import { clientError } from '../errors.js';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';

@@ -1,6 +1,6 @@
 import type { NodeCredentials } from '@steppe/domain';
 import type { DiskDemand, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
 import { clientError } from '../errors.js';
 import { isUnsent } from './server-failure.js';
 import type { ServerCallOptions } from './server-link.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { clientError } from '../errors.js';
 import { formatServerAddress, parseServerAddress, resolveServerAddress } from './server-address.js';
 import type { HostResolver } from './server-address.js';

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import { readRecordFile } from '../host/record-file.js';
 import { isServerAddress } from './server-address.js';

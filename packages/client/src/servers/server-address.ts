@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 import { clientError } from '../errors.js';

@@ -1,6 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
 import { SeededRandom, SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import { FixedRandom } from '../testing/fixed-random.js';
 import { ServerCaller } from './server-caller.js';
 import { ServerList } from './server-list.js';

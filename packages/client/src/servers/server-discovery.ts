@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { CLIENT_METRICS } from '../metrics.js';
 import { findReachableServers } from './reachable-servers.js';

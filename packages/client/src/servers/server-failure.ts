@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 
 /** Whether the server replied that it does not know this node. */
 export const isNodeNotFound = (error: unknown): boolean => errorMessage(error).includes('node not found');

@@ -1,5 +1,6 @@
-import type { HeartbeatReply, NodeCredentials, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
+import type { HeartbeatReply, NodeCredentials, NodeRegistration, NodeStatus } from '@steppe/domain';
 import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
+import type { Secret } from '@steppe/values';
 
 export interface ServerCallOptions {
   /** Aborts when the runtime stops. */

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ServerLink } from './server-link.js';
 import type { ServerList } from './server-list.js';
 

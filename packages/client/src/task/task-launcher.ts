@@ -1,5 +1,5 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { TaskRecord } from './task-record.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';

@@ -1,7 +1,7 @@
 import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { UntimedEvent } from '../task-events.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';

@@ -1,6 +1,7 @@
-import type { HeartbeatReply, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
+import type { HeartbeatReply, NodeRegistration, NodeStatus } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import type { ServerCallOptions, ServerLink } from '../servers/server-link.js';
 
 export interface RecordedCall {

@@ -1,5 +1,6 @@
-import type { NodeRegistration, Secret } from '@steppe/domain';
+import type { NodeRegistration } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import { AllocWatch } from '../alloc/alloc-watch.js';
 import { Allocations } from '../alloc/allocations.js';
 import type { TaskDriver } from '../drivers/task-driver.js';

@@ -1,9 +1,10 @@
 import type { NodeRegistration } from '@steppe/domain';
-import { errorMessage, isClientTerminal } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain';
 import type { UsageHistory, UsageReport } from '@steppe/domain/internal';
 import { capacityOf, NO_USAGE_HISTORY, USAGE_INTERVAL_MS, UsageRing, usageSlot } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { CpuMeterDeps } from '../host/cpu-load.js';
 import { busyShare, CpuMeter } from '../host/cpu-load.js';
 import type { MemoryUsage } from '../host/memory-usage.js';

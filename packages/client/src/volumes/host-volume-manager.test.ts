@@ -1,7 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import type { StoredVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, Secret } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerCaller } from '../servers/server-caller.js';

@@ -1,8 +1,8 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import { rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

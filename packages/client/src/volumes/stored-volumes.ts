@@ -1,6 +1,6 @@
 import type { StoredVolume } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
+import { errorMessage } from '@steppe/values';
 
 const REQUIRED = ['id', 'name', 'pluginId', 'hostPath'] as const;
 

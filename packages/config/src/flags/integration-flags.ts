@@ -1,5 +1,5 @@
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 
 /** Flags for Consul, which set the keys of the same names in the block `consul`. */
 const CONSUL_FLAGS = {

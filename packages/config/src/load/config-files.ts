@@ -1,4 +1,4 @@
-import { decodeText, isUrl, URL_NOT_READ } from '@steppe/domain';
+import { decodeText, isUrl, URL_NOT_READ } from '@steppe/values';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 
 /** The disk access that loading a configuration needs. */

@@ -1,4 +1,4 @@
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import type { Block, BlockField, Field } from '../schema/field.js';

@@ -1,4 +1,5 @@
-import { compareBytes, errorMessage, parseHcl } from '@steppe/domain';
+import { compareBytes, errorMessage } from '@steppe/values';
+import { parseHcl1 } from '@steppe/hcl';
 import { join } from 'node:path';
 import { configError } from '../errors.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
@@ -56,7 +57,7 @@ const isLeftover = (name: string): boolean => name.endsWith('~') || name.startsW
 function readFile(path: string, file: string, files: ConfigFiles, warnings: string[]): Layer {
   const warn = (problem: string): void => void warnings.push(`WARNING: Ignoring a setting of ${file}: ${problem}`);
   try {
-    return withExtensionDirectories(decodeDocument(parseHcl(files.readFile(file)), AGENT_SCHEMA, file, warn), file);
+    return withExtensionDirectories(decodeDocument(parseHcl1(files.readFile(file)), AGENT_SCHEMA, file, warn), file);
   } catch (error) {
     const message = `Error loading configuration from ${path}: Error loading ${file}: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_FILE_INVALID', path, file }, message, error);

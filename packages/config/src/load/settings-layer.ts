@@ -1,5 +1,5 @@
-import { Secret } from '@steppe/domain';
 import { similarWord } from '@steppe/values';
+import { Secret } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { Block, Field, NamedBlocksField } from '../schema/field.js';

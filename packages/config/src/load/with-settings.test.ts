@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { AgentSettings } from '../schema/agent-settings.js';
 import type { Layer } from '../schema/layer.js';
 import { checkSettings } from '../validate/check-settings.js';

@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { AGENT_SCHEMA } from './agent-schema.js';
 import type { BlockField, FieldName, FieldValue, FreeField, NamedBlocksField, SecretField } from './field.js';
 

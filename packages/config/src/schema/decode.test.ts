@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { isSteppeError, parseHcl } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
+import { parseHcl1 } from '@steppe/hcl';
 import { AGENT_SCHEMA } from './agent-schema.js';
 import { decodeDocument } from './decode.js';
 
-const decode = (text: string) => decodeDocument(parseHcl(text), AGENT_SCHEMA, '/x.hcl');
+const decode = (text: string) => decodeDocument(parseHcl1(text), AGENT_SCHEMA, '/x.hcl');
 
 function failure(text: string): unknown {
   try {

@@ -1,15 +1,7 @@
-import type { HclEntry, HclObject, HclValue, Position } from '@steppe/domain';
-import {
-  errorMessage,
-  goQuote,
-  isSteppeError,
-  parseByteSize,
-  parseGoDuration,
-  Secret,
-  shorten,
-  shortenQuoted,
-} from '@steppe/domain';
+import { parseByteSize } from '@steppe/domain';
+import type { Hcl1Entry, Hcl1Object, Hcl1Value, Position } from '@steppe/hcl';
 import { parseLogLevel } from '@steppe/runtime';
+import { errorMessage, goQuote, isSteppeError, parseGoDuration, Secret, shorten, shortenQuoted } from '@steppe/values';
 import { configError } from '../errors.js';
 import type { Block, Field, NamedBlocksField, StringField } from './field.js';
 import { block, fieldName } from './field.js';
@@ -36,11 +28,11 @@ const silent = (): void => undefined;
  * @param warn - called for what is skipped
  * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID naming file, line and key
  */
-export function decodeDocument(document: HclObject, schema: Block, file: string, warn: Place['warn'] = silent): Layer {
+export function decodeDocument(document: Hcl1Object, schema: Block, file: string, warn: Place['warn'] = silent): Layer {
   return decodeBlock(document, schema, { file, path: [], warn });
 }
 
-function decodeBlock(object: HclObject, schema: Block, place: Place): Layer {
+function decodeBlock(object: Hcl1Object, schema: Block, place: Place): Layer {
   const entries = object.entries.map((entry) => {
     const key = entry.key.toLowerCase();
     return place.isExact !== true && Object.hasOwn(schema, key) ? { ...entry, key } : entry;
@@ -68,7 +60,7 @@ const enter = (place: Place, key: string, { hasNoEffect, isOpen }: Field): Place
   ...(hasNoEffect === true && { warn: silent }),
 });
 
-function unknownKeys(entries: readonly HclEntry[], at: Position, { file, path }: Place): Error {
+function unknownKeys(entries: readonly Hcl1Entry[], at: Position, { file, path }: Place): Error {
   const keys = [...new Set(entries.map(({ key }) => key))];
   // Nomad: the innermost block is named first.
   const text = [...path.toReversed(), 'unexpected keys', shorten(keys.join(', '))].join(' ');
@@ -76,7 +68,7 @@ function unknownKeys(entries: readonly HclEntry[], at: Position, { file, path }:
   return configError({ code: 'CONFIG_KEY_UNKNOWN', file, line: at.line, key }, `${text} (line ${at.line})`);
 }
 
-function decodeEntry(entry: HclEntry, field: Field, place: Place): unknown {
+function decodeEntry(entry: Hcl1Entry, field: Field, place: Place): unknown {
   const { value, labels } = entry;
   // In JSON, null is the same as omitting the key.
   if (value.kind === 'null') return undefined;
@@ -94,14 +86,14 @@ function decodeEntry(entry: HclEntry, field: Field, place: Place): unknown {
     .reduce((merged, layer) => mergeLayers(merged, layer, field.block), field.implied ?? {});
 }
 
-function decodePlain(value: HclValue, place: Place): unknown {
+function decodePlain(value: Hcl1Value, place: Place): unknown {
   // The value may be a secret, so the message does not show it.
   if (!isBlock(value)) throw invalid(value.at, place, 'must be a block');
   return objectsOf(value, place).map(plainForm).reduce(mergePlain, {});
 }
 
 /** Returns the objects of a block, or of a list of blocks. */
-function objectsOf(value: HclValue, place: Place): readonly HclObject[] {
+function objectsOf(value: Hcl1Value, place: Place): readonly Hcl1Object[] {
   const items = value.kind === 'list' ? value.items : [value];
   return items.map((item) => {
     if (item.kind !== 'object') throw invalid(item.at, place, `must be a block, got ${describe(item)}`);
@@ -111,7 +103,7 @@ function objectsOf(value: HclValue, place: Place): readonly HclObject[] {
 
 function decodeNamedBlocks(
   labels: readonly string[],
-  value: HclValue,
+  value: Hcl1Value,
   field: NamedBlocksField,
   place: Place,
 ): readonly NamedLayer[] {
@@ -130,10 +122,10 @@ function decodeNamedBlocks(
   });
 }
 
-const isBlock = (value: HclValue): boolean =>
+const isBlock = (value: Hcl1Value): boolean =>
   value.kind === 'object' || (value.kind === 'list' && value.items.every((item) => item.kind === 'object'));
 
-function named(label: string, object: HclObject, field: NamedBlocksField, place: Place): NamedLayer {
+function named(label: string, object: Hcl1Object, field: NamedBlocksField, place: Place): NamedLayer {
   const nameEntry = object.entries.find(({ key }) => key === 'name');
   const own = nameEntry?.value.kind === 'string' ? nameEntry.value.text : '';
   const rest = Object.hasOwn(field.block, 'name')
@@ -153,12 +145,12 @@ const warnAbout = (name: string, { path, warn }: Place): Place['warn'] => {
 };
 
 /** Drops the settings of `config` that {@link checkContents} would reject, with a warning. */
-function withoutMistakes(name: string, object: HclObject, field: NamedBlocksField, place: Place): HclObject {
+function withoutMistakes(name: string, object: Hcl1Object, field: NamedBlocksField, place: Place): Hcl1Object {
   const entries = object.entries.flatMap((config) => {
     if (config.key !== 'config') return [config];
     const parts = config.value.kind === 'list' ? config.value.items : [config.value];
     const settings = parts.flatMap((part) => (part.kind === 'object' ? part.entries : []));
-    const configOf = (some: readonly HclEntry[]): HclEntry => ({
+    const configOf = (some: readonly Hcl1Entry[]): Hcl1Entry => ({
       ...config,
       labels: [],
       value: { kind: 'object', at: config.at, entries: some },
@@ -180,7 +172,7 @@ function withoutMistakes(name: string, object: HclObject, field: NamedBlocksFiel
 /** @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for errors in `config` */
 function checkContents(
   name: string,
-  { entries }: HclObject,
+  { entries }: Hcl1Object,
   { contents = {} }: NamedBlocksField,
   { file, path, warn }: Place,
 ): void {
@@ -193,7 +185,7 @@ function checkContents(
 }
 
 function decodeScalar(
-  value: HclValue,
+  value: Hcl1Value,
   field: Exclude<Field, { kind: 'block' | 'namedBlocks' | 'free' }>,
   place: Place,
 ): unknown {
@@ -227,12 +219,12 @@ function decodeScalar(
 }
 
 /** Reads a string; a number is converted. */
-function decodeString(value: HclValue, place: Place, isSecret = false): string {
+function decodeString(value: Hcl1Value, place: Place, isSecret = false): string {
   if (value.kind === 'string' || value.kind === 'number') return value.text;
   throw invalid(value.at, place, isSecret ? 'must be a string' : `must be a string, got ${describe(value)}`);
 }
 
-function oneOf(text: string, allowed: readonly string[] | undefined, value: HclValue, place: Place): string {
+function oneOf(text: string, allowed: readonly string[] | undefined, value: Hcl1Value, place: Place): string {
   if (allowed === undefined || text === '' || allowed.includes(text.toLowerCase())) return text;
   if (parseLogLevel(text) !== undefined && allowed.includes('warn')) return text;
   // Nomad: an invalid log level has its own message.
@@ -250,14 +242,14 @@ function oneOf(text: string, allowed: readonly string[] | undefined, value: HclV
 function matching(
   text: string,
   { pattern = /(?:)/, problem = '' }: Pick<StringField, 'pattern' | 'problem'>,
-  value: HclValue,
+  value: Hcl1Value,
   place: Place,
 ): string {
   if (pattern.test(text)) return text;
   throw invalid(value.at, place, `${problem}, got ${goQuote(text)}`);
 }
 
-function boolOf(value: HclValue, place: Place, isStrict = false): boolean {
+function boolOf(value: Hcl1Value, place: Place, isStrict = false): boolean {
   if (value.kind === 'bool') return value.value;
   const text = value.kind === 'string' || (value.kind === 'number' && !isStrict) ? value.text : '';
   if ((isStrict ? /^(true|1)$/ : /^(true|True|TRUE|t|T|1)$/).test(text)) return true;
@@ -265,7 +257,7 @@ function boolOf(value: HclValue, place: Place, isStrict = false): boolean {
   throw invalid(value.at, place, `must be true or false, got ${describe(value)}`);
 }
 
-function integerOf(value: HclValue, place: Place): number {
+function integerOf(value: Hcl1Value, place: Place): number {
   const number =
     value.kind === 'number'
       ? value.value
@@ -279,7 +271,7 @@ function integerOf(value: HclValue, place: Place): number {
 function inRange(
   number: number,
   { min, max }: { readonly min: number; readonly max: number },
-  value: HclValue,
+  value: Hcl1Value,
   place: Place,
 ): number {
   if (number >= min && number <= max) return number;
@@ -295,7 +287,7 @@ function inRange(
 }
 
 function durationOf(
-  value: HclValue,
+  value: Hcl1Value,
   field: { readonly min: number; readonly parseError?: string },
   place: Place,
 ): number {
@@ -316,7 +308,7 @@ function durationOf(
   return ms;
 }
 
-function sizeOf(value: HclValue, place: Place): number {
+function sizeOf(value: Hcl1Value, place: Place): number {
   const text = decodeString(value, place);
   try {
     return text === '' ? 0 : parseByteSize(text);
@@ -326,12 +318,12 @@ function sizeOf(value: HclValue, place: Place): number {
   }
 }
 
-function stringsOf(value: HclValue, place: Place): readonly string[] {
+function stringsOf(value: Hcl1Value, place: Place): readonly string[] {
   if (value.kind !== 'list') throw invalid(value.at, place, `must be a list of strings, got ${describe(value)}`);
   return value.items.map((item) => decodeString(item, place));
 }
 
-function stringMapOf(value: HclValue, place: Place): Readonly<Record<string, string>> {
+function stringMapOf(value: Hcl1Value, place: Place): Readonly<Record<string, string>> {
   const entries = objectsOf(value, place).flatMap((object) => object.entries);
   return Object.fromEntries(
     entries.map(({ key, value: item }) => [
@@ -341,7 +333,7 @@ function stringMapOf(value: HclValue, place: Place): Readonly<Record<string, str
   );
 }
 
-function describe(value: HclValue): string {
+function describe(value: Hcl1Value): string {
   switch (value.kind) {
     case 'string':
       return goQuote(value.text);

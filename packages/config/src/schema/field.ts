@@ -1,5 +1,6 @@
-import type { Secret } from '@steppe/domain';
-import { Secret as SecretValue, parseByteSize, parseGoDuration } from '@steppe/domain';
+import { parseByteSize } from '@steppe/domain';
+import { parseGoDuration, Secret as SecretValue } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 
 /** A free-form setting in its JSON form. */
 export type FreeForm = null | boolean | number | string | readonly FreeForm[] | { readonly [key: string]: FreeForm };

@@ -1,4 +1,4 @@
-import { parseHcl } from '@steppe/domain';
+import { parseHcl1 } from '@steppe/hcl';
 import { decodeDocument } from './decode.js';
 import type { Block, ConfigOf, FreeForm } from './field.js';
 import { defaultsOf } from './field.js';
@@ -18,5 +18,5 @@ export function formSettings<B extends Block>(form: FreeForm, settings: B, key: 
 export const formLayer = (form: FreeForm, settings: Block, key: string): Layer =>
   [form]
     .flat()
-    .map((part) => decodeDocument(parseHcl(JSON.stringify(part ?? {})), settings, key))
+    .map((part) => decodeDocument(parseHcl1(JSON.stringify(part ?? {})), settings, key))
     .reduce((merged, layer) => mergeLayers(merged, layer, settings), {});

@@ -1,15 +1,15 @@
-import type { HclValue } from '@steppe/domain';
+import type { Hcl1Value } from '@steppe/hcl';
 import type { Block, FreeForm } from './field.js';
 
 /** Turns labels into nested keys. */
-export const labelled = (labels: readonly string[], value: HclValue): HclValue =>
-  labels.reduceRight<HclValue>(
+export const labelled = (labels: readonly string[], value: Hcl1Value): Hcl1Value =>
+  labels.reduceRight<Hcl1Value>(
     (inner, key) => ({ kind: 'object', at: value.at, entries: [{ key, labels: [], value: inner, at: value.at }] }),
     value,
   );
 
 /** Converts the value to its JSON form; a repeated key becomes a list. */
-export function freeForm(value: HclValue): FreeForm {
+export function freeForm(value: Hcl1Value): FreeForm {
   switch (value.kind) {
     case 'string':
       return value.text;
@@ -33,7 +33,7 @@ export function freeForm(value: HclValue): FreeForm {
 }
 
 /** Drops the keys that are not in the schema, and lowercases the others. */
-export function withKnownKeys(value: HclValue, schema: Block): HclValue {
+export function withKnownKeys(value: Hcl1Value, schema: Block): Hcl1Value {
   if (value.kind === 'list') return { ...value, items: value.items.map((item) => withKnownKeys(item, schema)) };
   if (value.kind !== 'object') return value;
   const entries = value.entries.flatMap((entry) => {

@@ -1,4 +1,4 @@
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { Block, Field, FreeForm, NamedBlocksField, StringsField } from './field.js';
 import { defaultsOf, fieldName } from './field.js';

@@ -1,4 +1,4 @@
-import type { HclValue } from '@steppe/domain';
+import type { Hcl1Value } from '@steppe/hcl';
 import { isObject } from '@steppe/values/internal';
 import type { FreeForm } from './field.js';
 import { freeForm, labelled } from './free-form.js';
@@ -8,7 +8,7 @@ type FormMap = { readonly [key: string]: FreeForm };
 const isMap = (form: FreeForm | undefined): form is FormMap => isObject(form);
 
 /** Converts the value to its JSON form. Blocks with labels become one map by label; other repeated keys become a list. */
-export function plainForm(value: HclValue): FreeForm {
+export function plainForm(value: Hcl1Value): FreeForm {
   if (value.kind === 'list') return value.items.map(plainForm);
   if (value.kind !== 'object') return freeForm(value);
   const keys = new Set(value.entries.map(({ key }) => key));

@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 import { isIP } from 'node:net';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { dnsServerSettings } from '../schema/discovery-settings.js';

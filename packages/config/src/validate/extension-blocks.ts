@@ -1,4 +1,4 @@
-import { goQuote, shorten } from '@steppe/domain';
+import { goQuote, shorten } from '@steppe/values';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { DRIVER_SETTINGS } from '../schema/driver-settings.js';
 

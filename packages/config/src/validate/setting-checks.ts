@@ -1,6 +1,6 @@
-import { goQuote } from '@steppe/domain';
 import { parseLogLevel } from '@steppe/runtime';
 import { similarWord } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { ConfigError } from '../errors.js';
 import { configError } from '../errors.js';

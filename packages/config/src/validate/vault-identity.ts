@@ -1,5 +1,5 @@
-import { goQuote } from '@steppe/domain';
 import { unknownClaimVariables } from '@steppe/domain/internal';
+import { goQuote } from '@steppe/values';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 import { vaultSettings } from '../schema/vault-settings.js';

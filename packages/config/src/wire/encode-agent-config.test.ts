@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeJson, Secret } from '@steppe/domain';
+import { encodeJson, Secret } from '@steppe/values';
 import { defaultAgentConfig } from '../load/load-agent-config.js';
 import { withSettings } from '../load/with-settings.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';

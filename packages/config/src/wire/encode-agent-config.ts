@@ -1,5 +1,7 @@
-import { formatGoDuration, isSecretName, msToNanoseconds, REDACTED, redactUrlCredentials } from '@steppe/domain';
+import { isSecretName, redactUrlCredentials } from '@steppe/domain';
+import { formatGoDuration, msToNanoseconds } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
+import { REDACTED } from '@steppe/values/internal';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import type { Block, Field, FreeField, FreeForm } from '../schema/field.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { ConsulSettings } from '@steppe/config';
-import { Secret } from '@steppe/domain';
 import { eventually, FakeConsul, RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { ConsulClient } from '../client/consul-client.js';
 import { exampleSettings } from '../testing/example-settings.js';
 import { Advertiser } from './advertiser.js';

@@ -1,8 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { ConsulClient } from '../client/consul-client.js';
 import { statusIn } from '../client/read-consul.js';
 import type { AdvertisedAgent, AgentService } from './agent-services.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import type { ConsulClient } from '../client/consul-client.js';

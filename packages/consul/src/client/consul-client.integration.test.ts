@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { ConsulSettings } from '@steppe/config';
-import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, FakeConsul, MockServer, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import * as v from 'valibot';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 /** Why there is no engine at the path of a socket. */
 export const NO_SOCKET = 'the socket does not exist';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { containersError } from '../errors.js';

@@ -1,10 +1,10 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import type { HttpRequest } from '@steppe/runtime/http/internal';
 import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
 import type { Deadline } from '@steppe/runtime/internal';
 import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { Duplex } from 'node:stream';

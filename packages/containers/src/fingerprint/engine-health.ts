@@ -1,6 +1,6 @@
 import type { DriverInfo } from '@steppe/domain';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { NO_SOCKET } from '../engine/connection-problem.js';
 import type { EngineInfo, EngineNetworks, EngineVersion, PodmanInfo } from '../engine/engine-replies.js';
 import type { Engine } from '../engine/engine.js';

@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { connectionProblem } from '../engine/connection-problem.js';
 import { engineStatus } from '../errors.js';
 

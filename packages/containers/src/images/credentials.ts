@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { jsonObject, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { errorMessage } from '@steppe/values';
 import type * as v from 'valibot';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';

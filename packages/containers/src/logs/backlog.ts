@@ -1,5 +1,5 @@
-import { nanosecondsToMs, parseRfc3339 } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import type { LogEntry } from './log-decoder.js';
 
 /** What Docker's `json-file` driver adds to each entry. */

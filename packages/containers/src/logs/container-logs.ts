@@ -1,8 +1,8 @@
 import type { TaskStart } from '@steppe/client';
 import { RotatingFile } from '@steppe/client';
-import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 import { Backlog, MIN_FOLLOWED_BYTES } from './backlog.js';
 import type { LogEntry } from './log-decoder.js';

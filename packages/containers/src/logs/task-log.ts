@@ -1,6 +1,6 @@
 import type { FilePosition, RotatingFile } from '@steppe/client';
-import { nanosecondsToMs, parseRfc3339 } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import { crc32 } from 'node:zlib';
 import type { LogEntry } from './log-decoder.js';
 import type { StampedOutput } from './stamped-output.js';

@@ -1,4 +1,4 @@
-import { parseRfc3339 } from '@steppe/domain';
+import { parseRfc3339 } from '@steppe/values';
 import type { LogEntry } from './log-decoder.js';
 
 const TIMESTAMP = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)(?= )/;

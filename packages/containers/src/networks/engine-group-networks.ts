@@ -1,6 +1,6 @@
 import type { GroupNetwork, GroupNetworkRequest, GroupNetworks } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';
 import type { ImageCollector } from '../images/image-collector.js';
 import type { Images } from '../images/images.js';

@@ -1,4 +1,5 @@
-import { errorMessage, parseByteSize } from '@steppe/domain';
+import { parseByteSize } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { isIPv4, isIPv6 } from 'node:net';
 import { containersError } from '../errors.js';
 import { SettingsReader } from '../settings/settings-reader.js';

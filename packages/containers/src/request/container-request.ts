@@ -1,7 +1,7 @@
 import type { TaskStart, AllocContext } from '@steppe/client';
 import { resolverText } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
-import { compareBytes } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
 import { join } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';

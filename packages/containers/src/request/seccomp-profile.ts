@@ -1,5 +1,5 @@
 import { Directory, namesBelow, readRegularSync, resolvePath, using } from '@steppe/client/files';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { startRefused } from '../errors.js';

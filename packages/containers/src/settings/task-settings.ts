@@ -1,4 +1,4 @@
-import { parseGoDuration, nanosecondsToMs } from '@steppe/domain';
+import { nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { containersError } from '../errors.js';
 import { SettingsReader } from './settings-reader.js';
 import type { Fields } from './settings-reader.js';

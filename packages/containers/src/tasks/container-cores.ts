@@ -1,6 +1,7 @@
-import { coresText, errorMessage } from '@steppe/domain';
+import { coresText } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 import type { EngineHealth } from '../fingerprint/engine-health.js';
 

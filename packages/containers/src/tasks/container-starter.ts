@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
-import { errorMessage } from '@steppe/domain';
 import { backoffMs } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';
 import { containersError, engineStatus, isUnanswered, startRefused } from '../errors.js';
 

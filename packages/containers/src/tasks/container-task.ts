@@ -1,8 +1,8 @@
 import type { DriverNetwork, RunningCommand, RunningTask, TaskCommand, TaskExit, TaskUsage } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, Deferred, sleep } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';
 import { engineStatus } from '../errors.js';
 import type { ContainerLogs } from '../logs/container-logs.js';

@@ -1,5 +1,6 @@
-import { errorMessage, isUuid } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { Engine, ListedContainer } from '../engine/engine.js';
 import { ALLOC_LABEL, NODE_LABEL } from '../request/labels.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';

@@ -1,7 +1,7 @@
 import type { TaskStart } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 
 const PING_TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import type { TaskApi } from '@steppe/client';
-import type { Secret } from '@steppe/domain';
 import { isHealthyService } from '@steppe/domain/internal';
+import type { Secret } from '@steppe/values';
 import * as v from 'valibot';
 import type { BlockingRead, Instance, ServiceSource, Versioned } from './service-source.js';
 import { AccessDenied, WAIT_MS } from './service-source.js';

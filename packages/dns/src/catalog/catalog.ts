@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { DNS_METRICS } from '../metrics.js';
 import type { Instance, ServiceSource } from './service-source.js';

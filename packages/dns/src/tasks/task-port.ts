@@ -1,7 +1,7 @@
 import type { DnsGateway } from '@steppe/client/internal';
 import { parseRecursor } from '@steppe/config/internal';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { Responder } from '../responder.js';
 import { Listener } from '../transport/listener.js';
 import type { Zone } from '../zone/zone.js';

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { FairQuota } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

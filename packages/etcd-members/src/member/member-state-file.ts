@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Infer } from '@steppe/domain/schema/internal';
 import { decodeStored, fields, list, record } from '@steppe/domain/schema/internal';
 import { renameDurablySync, replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, skipUnless } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

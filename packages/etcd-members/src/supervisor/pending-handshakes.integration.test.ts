@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { jsonLine } from '@steppe/runtime';
 import { ownLoopbackHost, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { Deferred, SystemClock } from '@steppe/runtime';
 import { ownLoopbackHost } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createConnection } from 'node:net';
 import { connect } from 'node:tls';
 import { clusterTls } from '../certificates/cluster-certificate.js';

@@ -1,8 +1,8 @@
-import { Secret } from '@steppe/domain';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import type { ServerState } from '@steppe/state';
 import { defineTable, EngineStateStore } from '@steppe/state';
 import { createTempDirectory, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

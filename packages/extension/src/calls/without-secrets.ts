@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 const MAX_LENGTH = 500;
 /** A run of this many characters of a secret counts as a quotation. Errors often quote only a part of their input. */

@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 
 /** The error for an extension that cannot be loaded. Its message is one line. */
 export function extensionError(

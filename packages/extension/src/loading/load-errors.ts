@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { execFile } from 'node:child_process';
 import { inspect } from 'node:util';
 

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { SystemClock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 import { inspect } from 'node:util';
 import type { ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
+import { errorMessage } from '@steppe/values';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';

@@ -1,8 +1,8 @@
 import type { AclCheck, CallerWatch, ResolvedCaller, TokenResolver } from '@steppe/acl';
 import { allows, callerLabel } from '@steppe/acl';
 import type { Acl } from '@steppe/acl';
-import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import type { AclRule, RequestTarget, Requirement, RuleRequirement, TokenErrorStyle } from './acl-rule.js';
 import { requirementOf } from './acl-rule.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { IncomingHttpHeaders } from 'node:http';
 import { AGENT_READ } from './acl-rule.js';
 import type { BrowserRequest } from './origin-guard.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import { failureLevel, rowsByCode, TableErrorMapper } from './error-mapper.js';
 
 test.each([

@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { apiError, HTTP_ERRORS } from './api-error.js';
 import type { ErrorRow, ErrorTable } from './error-table.js';
 

@@ -1,4 +1,4 @@
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 
 export interface ErrorRow {
   readonly status: number;

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Contribution, Logger } from '@steppe/runtime';
 import { inOrder } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ErrorRequestHandler, Express } from 'express';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { STATUS_CODES } from 'node:http';

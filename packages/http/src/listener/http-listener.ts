@@ -1,6 +1,6 @@
-import { errorMessage, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
 import { FairQuota } from '@steppe/runtime/internal';
+import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { createServer as createHttpServer } from 'node:http';
 import type { IncomingMessage, Server as HttpServer, ServerOptions, ServerResponse } from 'node:http';

@@ -1,5 +1,5 @@
 import { opensslCiphers } from '@steppe/config';
-import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
+import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { createSecureContext } from 'node:tls';

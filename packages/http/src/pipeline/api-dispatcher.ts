@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HTTP_METRICS } from '../metrics.js';
 import type { RequestPipeline } from './request-pipeline.js';

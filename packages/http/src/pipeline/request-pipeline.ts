@@ -1,7 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { failureLevel, rowsByCode } from '../errors/error-mapper.js';
 import { BodyBudget } from '../request/body-budget.js';
 import type { BoundedCallDeps } from '../request/bounded-call.js';

@@ -1,4 +1,4 @@
-import { encodeJson } from '@steppe/domain';
+import { encodeJson } from '@steppe/values';
 import type { Reply, ReplyHeaders } from './reply.js';
 import { JSON_TYPE } from './reply.js';
 import { SinkQueue } from './sink-queue.js';

@@ -1,4 +1,4 @@
-import { encodeJson, errorMessage, isSteppeError } from '@steppe/domain';
+import { encodeJson, errorMessage, isSteppeError } from '@steppe/values';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { ContentEncoding } from './content-encoding.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { AbortScope } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { ByteSink, StreamWriter } from './reply.js';
 
 /** Number of unread bytes at which backpressure starts. */

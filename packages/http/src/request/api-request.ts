@@ -1,5 +1,5 @@
 import type { Acl, ResolvedCaller } from '@steppe/acl';
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { AclRule, Requirement } from '../access/acl-rule.js';
 import type { ApiCall, CallerConnection, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';

@@ -1,7 +1,7 @@
 import { isObject } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
-import { decodeText, errorMessage } from '@steppe/domain';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
+import { decodeText, errorMessage } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import { preParsedBody } from './pre-parsed-body.js';
 

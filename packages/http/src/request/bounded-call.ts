@@ -1,7 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import type { Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { readBody } from '@steppe/runtime/http/internal';
+import type { Secret } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import type { ApiCall, CallerConnection, ForwardedHeader, ReceivedCall } from './api-call.js';
 import type { BodyBudget } from './body-budget.js';

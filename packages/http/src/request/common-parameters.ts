@@ -1,4 +1,4 @@
-import { isSteppeError, nanosecondsToMs, parseGoBool, parseGoDuration, parseGoInt } from '@steppe/domain';
+import { isSteppeError, nanosecondsToMs, parseGoBool, parseGoDuration, parseGoInt } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import { decodePageToken } from './page-token.js';
 import type { Query } from './query.js';

@@ -1,4 +1,4 @@
-import { goQuote, parseGoBool } from '@steppe/domain';
+import { goQuote, parseGoBool } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import type { Query } from './query.js';
 

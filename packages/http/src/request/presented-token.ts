@@ -1,4 +1,4 @@
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { IncomingHttpHeaders } from 'node:http';
 
 /**

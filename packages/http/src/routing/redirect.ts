@@ -1,4 +1,4 @@
-import { escapeHtml } from '@steppe/domain';
+import { escapeHtml } from '@steppe/values/internal';
 import { bytes } from '../reply/reply.js';
 import type { Reply } from '../reply/reply.js';
 

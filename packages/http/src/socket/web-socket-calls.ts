@@ -1,6 +1,6 @@
-import { errorMessage, Secret } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
+import { errorMessage, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import type { WebSocket, WebSocketServer } from 'ws';

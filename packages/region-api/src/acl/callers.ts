@@ -1,7 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import { isSteppeError } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
+import { isSteppeError } from '@steppe/values';
 import { aclError } from './errors.js';
 
 /** Resolves the caller; every invalid credential is `Permission denied`, whatever the reason. */

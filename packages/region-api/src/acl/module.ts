@@ -1,13 +1,13 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { msToNanoseconds } from '@steppe/domain';
 import { AclResource } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http/internal';
 import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { EVENT_SOURCES } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
+import { msToNanoseconds } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
 import { EventSource } from '../shared/tokens.js';

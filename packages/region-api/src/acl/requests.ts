@@ -1,7 +1,8 @@
-import { decodeAclPolicy, decodeAclRole, decodeAclToken, Secret } from '@steppe/domain';
+import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, decodeJsonObject, RequestBody, SMALL_BODY } from '@steppe/http/internal';
 import { objectOf, TEXT } from '@steppe/http/schema';
+import { Secret } from '@steppe/values';
 import { aclError } from './errors.js';
 import { ACL_POLICY_REQUEST, ACL_ROLE_REQUEST, ACL_TOKEN_REQUEST, EXPLAIN_REQUEST } from './schemas.js';
 

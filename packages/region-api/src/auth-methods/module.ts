@@ -2,7 +2,6 @@ import type { TokenLimits } from '@steppe/acl';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { msToNanoseconds } from '@steppe/domain';
 import { StateReads } from '@steppe/region';
 import {
   AUTH_METHOD_EVENTS,
@@ -13,6 +12,7 @@ import {
 } from '@steppe/region/internal';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
+import { msToNanoseconds } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { EventSource } from '../shared/tokens.js';
 import { AUTH_METHODS_API } from './contract.js';

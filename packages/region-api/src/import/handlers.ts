@@ -1,4 +1,3 @@
-import { isSteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
@@ -8,6 +7,7 @@ import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { mapLimit } from '@steppe/runtime/internal';
 import { JOBS } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import { writeAsAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,12 +1,12 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { msToNanoseconds } from '@steppe/domain';
 import { AclResource } from '@steppe/extension';
 import { StateReads } from '@steppe/region';
 import { JobAdmissions, loadRegionImports } from '@steppe/region/internal';
 import { Clock, many, provide, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
+import { msToNanoseconds } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { JobSettings } from '../shared/tokens.js';
 import { IMPORT_API } from './contract.js';

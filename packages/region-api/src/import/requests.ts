@@ -1,7 +1,8 @@
 import type { JobKey } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, flag, goQuote, list, text, wireSchema } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, flag, list, text, wireSchema } from '@steppe/domain';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
+import { goQuote } from '@steppe/values';
 import { importError } from './errors.js';
 import { IMPORT_KINDS, IMPORT_REQUEST, RELEASE_REQUEST } from './schemas.js';
 

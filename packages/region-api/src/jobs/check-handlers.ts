@@ -1,5 +1,5 @@
 import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
-import { EVALUATION_WIRE, isSteppeError, JsonSnapshot, problemText, warningText } from '@steppe/domain';
+import { EVALUATION_WIRE, problemText, warningText } from '@steppe/domain';
 import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { bytes, json, namespaceOf } from '@steppe/http';
@@ -11,6 +11,7 @@ import { examineWithRules } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
+import { isSteppeError, JsonSnapshot } from '@steppe/values';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { causeReader, withCausesFor } from '../evaluations/shown-causes.js';
 import type { CHECK_ROUTES } from './check-contract.js';

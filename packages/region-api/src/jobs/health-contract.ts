@@ -1,7 +1,7 @@
-import { goQuote } from '@steppe/domain';
 import { apiError, defineContract, inNamespace } from '@steppe/http';
 import { inRequestedNamespace, withFilters } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import { goQuote } from '@steppe/values';
 import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 

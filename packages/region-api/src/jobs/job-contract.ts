@@ -1,7 +1,8 @@
-import { JOB_WIRE, parseGoBool } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
 import type { AclRule } from '@steppe/http';
 import { anyOf, defineContract, inNamespace, namespaceOf } from '@steppe/http';
 import { ALL, FLAG, INTEGER, listOf, NAMESPACE, written } from '@steppe/http/schema';
+import { parseGoBool } from '@steppe/values';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
 import { EVALUATION } from '../evaluations/schemas.js';
 import { SERVICE } from '../services/schemas.js';

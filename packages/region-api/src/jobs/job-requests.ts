@@ -2,13 +2,10 @@ import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import {
   fillJob,
   flag,
-  goQuote,
   integer,
-  isSteppeError,
   JOB_SUBMISSION_WIRE,
   JOB_WIRE,
   object,
-  parseGoInt,
   readJobDocument,
   text,
   wireSchema,
@@ -18,6 +15,7 @@ import type { ApiRequest, Query } from '@steppe/http';
 import { apiError, jsonBody, namespaceOf } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
+import { goQuote, isSteppeError, parseGoInt } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
 import { boundedJsonBody, throttleLargeBody } from './large-job-body.js';

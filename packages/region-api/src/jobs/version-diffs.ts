@@ -1,8 +1,9 @@
 import type { Job, JobDiff } from '@steppe/domain';
-import { goQuote, jobDiffSteps } from '@steppe/domain';
+import { jobDiffSteps } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import { normalizeStoredJob } from '@steppe/region/internal';
+import { goQuote } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
 import { versionParameter } from './job-requests.js';

@@ -2,7 +2,7 @@ import type { CertificateIssuer, IssuedCertificate, RenewalRequest } from '@step
 import { readPem } from '@steppe/agent-core/internal';
 import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp, isSteppeError, Secret, secretDigest } from '@steppe/domain';
+import { encodeTimestamp, secretDigest } from '@steppe/domain';
 import type { Membership, ServerMember } from '@steppe/gossip';
 import { parseServerMember } from '@steppe/gossip';
 import type { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
@@ -11,6 +11,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state';
 import type { JoinToken } from '@steppe/state/internal';
+import { isSteppeError, Secret } from '@steppe/values';
 import { clientAddresses, includesAddress } from './client-addresses.js';
 import { joinError } from './errors.js';
 import type { EnrollmentRequest } from './requests.js';

@@ -1,8 +1,8 @@
 import type { JoinEndpoint } from '@steppe/agent-core/internal';
 import { AGENT_ERRORS } from '@steppe/agent-core/internal';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { ServerMember } from '@steppe/gossip';
 import { errorFactory } from '@steppe/http';
+import { errorMessage, isSteppeError } from '@steppe/values';
 
 interface JoinEndpointsDeps {
   /** Whether the state is stored on this server only, so that no other server can join. */

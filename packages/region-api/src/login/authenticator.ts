@@ -1,5 +1,3 @@
-import type { Secret } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import { requireKey } from '@steppe/region/internal';
@@ -8,6 +6,8 @@ import { sleep } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { SIGNING_KEYS } from '@steppe/state';
 import { AUTH_METHODS } from '@steppe/state/internal';
+import type { Secret } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { loginError, quoted } from './errors.js';
 import type { LoginTerms } from './oidc/begun-logins.js';
 import { BegunLogins } from './oidc/begun-logins.js';

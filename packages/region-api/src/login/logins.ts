@@ -1,10 +1,11 @@
-import { encodeAclToken, errorMessage, isSteppeError } from '@steppe/domain';
+import { encodeAclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { Claims, LoginTokens } from '@steppe/region/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeHeaders } from '../acl/write-headers.js';
 import { Authenticator } from './authenticator.js';
 import { loginError, quoted } from './errors.js';

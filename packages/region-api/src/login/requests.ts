@@ -1,9 +1,9 @@
 import { problemList } from '@steppe/acl/internal';
-import { Secret } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
+import { Secret } from '@steppe/values';
 import { loginError } from './errors.js';
 import { AUTH_URL_REQUEST, COMPLETE_AUTH_REQUEST, LOGIN_REQUEST } from './schemas.js';
 

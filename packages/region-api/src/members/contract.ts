@@ -1,9 +1,9 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import { parseGoBool, Secret } from '@steppe/domain';
 import type { AgentName, Query, RoleRule } from '@steppe/http';
 import { AGENT_WRITE, apiError, defineContract } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
+import { parseGoBool, Secret } from '@steppe/values';
 import { defineResource } from '../resource.js';
 import { MEMBER_ERRORS, memberError } from './errors.js';
 import { GOSSIP, JOINED, KEYRING, KEYRING_REQUEST, MEMBERS } from './schemas.js';

@@ -1,9 +1,9 @@
-import { JsonSnapshot } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json } from '@steppe/http';
 import { whenReady } from '@steppe/http/internal';
 import type { Logger } from '@steppe/runtime';
+import { JsonSnapshot } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView, MembersView } from '../shared/cluster-view.js';
 import { readOptions } from '../shared/read-options.js';

@@ -1,5 +1,4 @@
 import type { Member } from '@steppe/domain';
-import { msToNanoseconds } from '@steppe/domain';
 import {
   computed,
   described,
@@ -12,6 +11,7 @@ import {
 } from '@steppe/domain/internal';
 import type { KeyringReply, SuspicionRecord } from '@steppe/gossip';
 import { INTEGER, listOf, mapOf, named, NANOSECONDS, objectOf, oneOf, orNull, TEXT, TIME } from '@steppe/http/schema';
+import { msToNanoseconds } from '@steppe/values';
 import type { MembersView } from '../shared/cluster-view.js';
 
 export const MEMBERS = computed<MembersView>('ServerMembers')({

@@ -1,6 +1,7 @@
 import type { Node } from '@steppe/domain';
-import { encodeNodeResources, encodeNodeStub, parseGoBool } from '@steppe/domain';
+import { encodeNodeResources, encodeNodeStub } from '@steppe/domain';
 import type { Query } from '@steppe/http';
+import { parseGoBool } from '@steppe/values';
 
 export interface NodeStubOptions {
   /** Includes the name of the operating system. */

@@ -1,6 +1,6 @@
 import type { SchedulingEligibility } from '@steppe/domain';
-import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { decodedBody, decodeJsonObject, fieldsByLowerCaseName } from '@steppe/http/internal';
+import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { nodeError } from './errors.js';
 import { DRAIN_REQUEST, ELIGIBILITY_REQUEST, INTRODUCTION_REQUEST } from './schemas.js';
 

@@ -1,8 +1,8 @@
-import { nanosecondsToMs, parseGoInt } from '@steppe/domain';
 import type { AclRule, Query } from '@steppe/http';
 import { ANY_SERVER, defineContract, LEADER_OF_REGION } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, UNIX_TIME } from '@steppe/http/schema';
+import { nanosecondsToMs, parseGoInt } from '@steppe/values';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';
 import { ROOT_KEY_ERRORS, rootKeyError } from './errors.js';

@@ -1,6 +1,6 @@
-import { goQuote } from '@steppe/domain';
 import type { ErrorTable } from '@steppe/http';
 import { errorFactory } from '@steppe/http';
+import { goQuote } from '@steppe/values';
 
 export const ROOT_KEY_ERRORS = {
   OIDC_DISABLED: { status: 404, text: 'OIDC Discovery endpoint not enabled' },

@@ -1,10 +1,11 @@
-import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE, SteppeError } from '@steppe/domain';
+import { encodeTimestamp, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json } from '@steppe/http';
 import type { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
 import { schedulerConfiguration } from '@steppe/region';
 import type { WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import { isSteppeError, SteppeError } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';

@@ -1,6 +1,7 @@
-import { isSteppeError, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import { decodedBody, decodeJsonObject, wireBody } from '@steppe/http/internal';
 import { accepted } from '@steppe/http/schema';
+import { isSteppeError } from '@steppe/values';
 import { schedulerError } from './errors.js';
 import { WORKER_CONFIGURATION_REQUEST } from './schemas.js';
 

@@ -1,6 +1,6 @@
-import { goQuote } from '@steppe/domain';
 import type { ErrorTable } from '@steppe/http';
 import { errorFactory } from '@steppe/http';
+import { goQuote } from '@steppe/values';
 
 export const SEARCH_ERRORS = {
   SEARCH_CONTEXT_UNKNOWN: { status: 400 },

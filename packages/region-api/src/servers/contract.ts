@@ -1,5 +1,5 @@
 import type { AutopilotConfiguration } from '@steppe/domain';
-import { AUTOPILOT_CONFIGURATION_WIRE, errorMessage } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import {
   ANY_SERVER,
@@ -14,6 +14,7 @@ import {
 } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
 import { accepted, FLAG, listOf, TEXT, written } from '@steppe/http/schema';
+import { errorMessage } from '@steppe/values';
 import { isIP } from 'node:net';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';

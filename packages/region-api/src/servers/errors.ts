@@ -1,6 +1,6 @@
-import { goQuote } from '@steppe/domain';
 import type { ErrorTable } from '@steppe/http';
 import { errorFactory } from '@steppe/http';
+import { goQuote } from '@steppe/values';
 
 export const SERVER_ERRORS = {
   AUTOPILOT_CONFIG_INVALID: { status: 400, text: (reason: string) => `Error parsing autopilot config: ${reason}` },

@@ -1,5 +1,5 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
-import { AUTOPILOT_CONFIGURATION_WIRE, encodeJson } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { bytes, empty, json } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
@@ -7,6 +7,7 @@ import type { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region'
 import { autopilotSettings } from '@steppe/region';
 import type { ServerClocks } from '@steppe/region/internal';
 import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
+import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import { apiError } from '@steppe/http';
 import type { RegionServer } from '@steppe/region';
 import type { Leadership, StoragePeers } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import type { ServerChoice } from './contract.js';
 import { serverError } from './errors.js';
 

@@ -5,9 +5,7 @@ import {
   ALLOCATION_WIRE,
   DEPLOYMENT_WIRE,
   DYNAMIC_VOLUME_WIRE,
-  encodeJson,
   EVALUATION_WIRE,
-  isSteppeError,
   JOB_WIRE,
   SCALING_EVENT_WIRE,
   SERVICE_REGISTRATION_WIRE,
@@ -37,6 +35,7 @@ import {
   VARIABLES,
 } from '@steppe/state';
 import { SeededRandom, SimClock } from '@steppe/testing';
+import { encodeJson, isSteppeError } from '@steppe/values';
 import { AllocationHandlers } from '../allocations/handlers.js';
 import { DeploymentHandlers } from '../deployments/handlers.js';
 import { EvaluationHandlers } from '../evaluations/handlers.js';

@@ -1,6 +1,6 @@
-import { goQuote, parseGoInt } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { apiError } from '@steppe/http';
+import { goQuote, parseGoInt } from '@steppe/values';
 
 export const CAS = {
   cas: { type: 'integer', minimum: 0, description: 'Writes only if the object still has this index.' },

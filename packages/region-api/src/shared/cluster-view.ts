@@ -2,8 +2,6 @@ import type { Member, Node } from '@steppe/domain';
 import type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';
 import type { Indexed, ListPage, ListQuery } from '@steppe/state';
 
-export type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';
-
 /** The members that one server sees, and the name of that server. */
 export interface MembersView {
   readonly serverName: string;

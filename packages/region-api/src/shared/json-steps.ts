@@ -1,5 +1,5 @@
-import { encodeJson } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
+import { encodeJson } from '@steppe/values';
 
 /** An array whose items are built and encoded one by one. It can be read once. */
 class LongArray {

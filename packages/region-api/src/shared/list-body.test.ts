@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeJson } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
 import { runSync } from '@steppe/runtime/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
+import { encodeJson } from '@steppe/values';
 import { EncodedLists } from './encoded-lists.js';
 import { arrayField } from './json-steps.js';
 import type { EncodedList } from './list-body.js';

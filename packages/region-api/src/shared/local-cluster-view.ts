@@ -4,19 +4,12 @@ import type { Membership } from '@steppe/gossip';
 import { parseServerMember } from '@steppe/gossip';
 import type { RegionServer, StateReads } from '@steppe/region';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, Leadership, ListQuery, StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state';
 import { NodePages } from '../nodes/node-pages.js';
-import type {
-  BlockingReadOptions,
-  ClusterView,
-  MembersView,
-  NodePage,
-  ReadOptions,
-  StateRead,
-  StateServer,
-} from './cluster-view.js';
+import type { ClusterView, MembersView, NodePage, StateServer } from './cluster-view.js';
 
 export interface LocalClusterViewDeps {
   readonly identity: AgentIdentity;

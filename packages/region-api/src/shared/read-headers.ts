@@ -1,6 +1,6 @@
 import type { ReplyHeaders } from '@steppe/http';
 import { encodePageToken } from '@steppe/http/internal';
-import type { StateRead } from './cluster-view.js';
+import type { StateRead } from '@steppe/region';
 
 /** Headers that every read of the state returns. */
 export function readHeaders(

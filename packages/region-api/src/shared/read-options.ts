@@ -1,7 +1,7 @@
-import type { Secret } from '@steppe/domain';
 import type { ApiRequest, CommonParameters } from '@steppe/http';
+import type { BlockingReadOptions } from '@steppe/region';
 import type { ListQuery } from '@steppe/state';
-import type { BlockingReadOptions } from './cluster-view.js';
+import type { Secret } from '@steppe/values';
 
 /** The options of a request. Their values are computed on first use, because most reads need none of them. */
 class RequestReadOptions implements BlockingReadOptions {

@@ -2,8 +2,8 @@ import type { ApiRequest } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
 import type { Permission } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
+import type { StateRead } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
-import type { StateRead } from './cluster-view.js';
 import { blockingReadOptions } from './read-options.js';
 import type { Targets } from './watch-targets.js';
 

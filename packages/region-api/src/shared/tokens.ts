@@ -1,5 +1,6 @@
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
+// oxlint-disable-next-line no-restricted-imports -- The rule cannot see which names of a namespace are used.
 import type * as region from '@steppe/region';
 
 /** Replaceable: information about the cluster. */

@@ -1,10 +1,10 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { chunks, empty, json } from '@steppe/http';
 import { discardUnreadableRow, restoreRegion, unreadableRows } from '@steppe/region/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { Readable, Writable } from 'node:stream';
 import type { HandlersOf } from '../resource.js';

@@ -1,6 +1,6 @@
 import type { Acl } from '@steppe/acl';
 import type { Variable, VariableKey, VariableMetadata } from '@steppe/domain';
-import { encodeJson, encodeVariable, VARIABLE_WIRE } from '@steppe/domain';
+import { encodeVariable, VARIABLE_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { bytes, empty, json, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
@@ -9,6 +9,7 @@ import { readVariable, variableMetadata } from '@steppe/region';
 import type { VariableRow, WatchTarget } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
+import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';

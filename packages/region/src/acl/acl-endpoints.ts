@@ -1,12 +1,13 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
 import { policiesOfWorkload } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
-import { encodeAclPolicy, encodeAclRole, encodeAclToken, Secret } from '@steppe/domain';
+import { encodeAclPolicy, encodeAclRole, encodeAclToken } from '@steppe/domain';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client/internal';
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
+import { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';
 import { attachablePolicies, policyNamed } from './stored-policies.js';

@@ -1,8 +1,8 @@
 import { isExpired } from '@steppe/acl';
-import { errorMessage, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state';
+import { errorMessage, msToNanoseconds } from '@steppe/values';
 import { nowNs } from './acl-clock.js';
 
 export interface AclTokenGcOptions {

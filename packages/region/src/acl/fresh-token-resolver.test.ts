@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, permissionDenied, tokenExpired } from '@steppe/acl';
 import type { TokenResolver } from '@steppe/acl';
-import { Secret } from '@steppe/domain';
 import type { Leadership, StateStore } from '@steppe/state';
+import { Secret } from '@steppe/values';
 import { FreshTokenResolver } from './fresh-token-resolver.js';
 
 const CALLER = callerOfToken(ANONYMOUS_TOKEN, MANAGEMENT_ACL);

@@ -1,4 +1,3 @@
-import { encodeJson } from '@steppe/domain';
 import type { AuthMethod, BindingRule } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_WIRE,
@@ -9,6 +8,7 @@ import {
 } from '@steppe/domain/internal';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { encodeJson } from '@steppe/values';
 import type { Replica, ReplicaDeps } from '../replication/replica.js';
 import { openSecrets, sealMethod } from './method-secrets.js';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { isSteppeError } from '@steppe/domain';
 import { decodeAuthMethod, decodeBindingRule } from '@steppe/domain/internal';
 import { compileFilter } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import fc from 'fast-check';
 import { bindClaims, tokenName } from './bind-claims.js';
 import type { Claims } from './mapped-claims.js';

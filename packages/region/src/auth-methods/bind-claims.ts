@@ -1,6 +1,6 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
-import { goQuote } from '@steppe/domain';
 import type { AuthMethod, BindingRule } from '@steppe/domain/internal';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import type { Claims, MappedClaims } from './mapped-claims.js';
 import { mapClaims } from './mapped-claims.js';

@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export const AUTH_METHOD_ERROR_TEXTS = {
   ACL_AUTH_METHOD_CHANGED: (name: string) => `auth method ${goQuote(name)} changed during the login: try again`,

@@ -1,6 +1,5 @@
 import type { TokenLimits } from '@steppe/acl';
 import { hashOf, OBJECT_NAME, problemList, requestInvalid } from '@steppe/acl/internal';
-import { encodeJson, formatGoDuration, goQuote } from '@steppe/domain';
 import type { AuthMethod, AuthMethodChange, AuthMethodConfig, AuthMethodSecrets } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_CONFIG_WIRE,
@@ -13,6 +12,7 @@ import {
 import type { StateReader } from '@steppe/state';
 import type { AuthMethodRow } from '@steppe/state/internal';
 import { AUTH_METHODS } from '@steppe/state/internal';
+import { encodeJson, formatGoDuration, goQuote } from '@steppe/values';
 import { assertionProblems, withAssertionDefaults } from './client-assertion.js';
 import { openSecrets } from './method-secrets.js';
 

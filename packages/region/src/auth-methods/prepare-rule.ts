@@ -1,9 +1,9 @@
 import { newAclId } from '@steppe/acl';
 import { hashOf, isTooLong, problemList, requestInvalid } from '@steppe/acl/internal';
-import { goQuote } from '@steppe/domain';
 import type { BindingRule, BindingRuleChange } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { goQuote } from '@steppe/values';
 import { selectorProblem } from './selector.js';
 
 const MAX_RULES = 10_000;

@@ -1,9 +1,9 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
-import { goQuote } from '@steppe/domain';
 import type { AuthMethod, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
 import { isSigningAlgorithm } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { ACL_POLICIES } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { createPublicKey } from 'node:crypto';
 import { roleByName } from '../acl/acl-roles.js';
 import type { MappedClaims } from './mapped-claims.js';

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { NODES, saveState } from '@steppe/state';
 import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
+import { Secret } from '@steppe/values';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { RegionFixture } from '../testing/region-fixture.js';

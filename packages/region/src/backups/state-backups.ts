@@ -1,8 +1,8 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { replaceFile, syncDirectory, WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

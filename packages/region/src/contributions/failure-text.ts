@@ -1,4 +1,5 @@
-import { errorMessage, redactUrlCredentials } from '@steppe/domain';
+import { redactUrlCredentials } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 /** Describes what an extension threw. Includes the cause, because `fetch` gives its reason only there. */
 export function failureText(error: unknown): string {

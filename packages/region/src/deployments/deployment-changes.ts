@@ -1,7 +1,8 @@
 import type { Allocation, Job } from '@steppe/domain';
-import { isClientTerminal, isSteppeError, newEvaluation } from '@steppe/domain';
+import { isClientTerminal, newEvaluation } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import { revertToVersion } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';

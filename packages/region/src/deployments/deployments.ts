@@ -1,10 +1,11 @@
 import type { Allocation, Deployment } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS, goQuote, isActiveDeployment, problemText } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, problemText } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import { failedDeployment, pausedOrResumed, promotion, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { withReview } from '../jobs/admission/job-admissions.js';

@@ -1,8 +1,8 @@
-import { isSteppeError } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore, DeploymentView } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { DEPLOYMENTS } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { withReview } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';

@@ -1,6 +1,6 @@
-import { encodeJson } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
 import { SharedSteps } from '@steppe/runtime/internal';
+import { encodeJson } from '@steppe/values';
 import type { StateEvent } from './state-event.js';
 
 /** A line of an event stream, in chunks that its readers share. */

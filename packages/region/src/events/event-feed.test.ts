@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeJson } from '@steppe/domain';
 import { EventFilter } from '@steppe/region-client';
 import { SharedSlicer } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { eventually, SeededRandom, SimClock } from '@steppe/testing';
+import { encodeJson } from '@steppe/values';
 import { EventFeed } from './event-feed.js';
 import { FeedStream } from './event-stream.js';
 import { lazyEvent } from './lazy-event.js';

@@ -1,7 +1,7 @@
 import type { Job, JobKey, JobStatus } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
 import type { JobRow, StateReader } from '@steppe/state';
 import { jobKey, JOBS } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 
 type Imported = NonNullable<JobRow['imported']>;

@@ -1,10 +1,11 @@
 import type { Job, JobKey } from '@steppe/domain';
-import { goQuote, isLaunchedOnly, newEvaluation, problemText } from '@steppe/domain';
+import { isLaunchedOnly, newEvaluation, problemText } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, JOBS } from '@steppe/state';
 import type { ImportRecord } from '@steppe/state/internal';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { withReview } from '../jobs/admission/job-admissions.js';

@@ -1,8 +1,8 @@
 import type { AclResource, TokenLimits } from '@steppe/acl';
-import { isSteppeError } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { JOBS } from '@steppe/state';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+import { isSteppeError } from '@steppe/values';
 import { nowNs } from '../acl/acl-clock.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';

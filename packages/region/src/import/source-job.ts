@@ -1,7 +1,8 @@
 import type { Job, JobSubmission } from '@steppe/domain';
-import { goQuote, integer, JOB_SUBMISSION_WIRE, wireSchema } from '@steppe/domain';
+import { integer, JOB_SUBMISSION_WIRE, wireSchema } from '@steppe/domain';
 import { decodeNomadJob } from '@steppe/domain/internal';
 import { jobKey } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { hash } from 'node:crypto';
 import { regionError } from '../errors.js';
 

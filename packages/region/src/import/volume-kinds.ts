@@ -1,7 +1,8 @@
 import type { DynamicVolume, VolumeClaim } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, goQuote, isUuid, VOLUME_CLAIM_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, isUuid, VOLUME_CLAIM_WIRE } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { HOST_VOLUMES, jobKey, JOBS, VOLUME_CLAIMS } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { readNamespace } from '../jobs/store-job.js';
 import { requireUpdate } from '../volumes/host-volumes.js';

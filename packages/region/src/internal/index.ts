@@ -34,7 +34,6 @@ export { requireKey } from '../workload/active-key.js';
 export { restoreRegion } from '../backups/restore-region.js';
 export { ServerClocks } from '../servers/server-clocks.js';
 export { SEARCH_CONTEXTS } from '../search/built-in-contexts.js';
-export { PublishedKeys } from '@steppe/region-client/internal';
 export type { JobAuthor } from '../jobs/store-job.js';
 export { discardUnreadableRow, unreadableRows } from '../unreadable/unreadable-rows.js';
 export { EventFeed } from '../events/event-feed.js';

@@ -5,19 +5,19 @@ import {
   changeProblem,
   DEFAULT_NAMESPACE,
   DEFAULT_NODE_POOL,
-  goQuote,
   jobProblems,
   jobWarnings,
   problemText,
   sameSpecification,
 } from '@steppe/domain';
 import { scalingProblem, supportWarnings, withVaultIdentity } from '@steppe/domain/internal';
+import { deliveryProblems } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import { consulWarnings } from './consul-warnings.js';
-import { deliveryProblems } from './job-delivery.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';
@@ -103,8 +103,6 @@ function changeProblemOf(reader: StateReader, job: Job): string | undefined {
   if (existing !== undefined) return changeProblem(job, existing);
   return job.dispatched ? "job can't be submitted with 'Dispatched' set" : undefined;
 }
-
-export { scalingProblem };
 
 /** Whether a job is the same as the existing one. */
 export const isUnchanged = (existing: Job, job: Job): boolean =>

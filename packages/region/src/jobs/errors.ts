@@ -1,5 +1,5 @@
 import type { JobKey } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export const JOB_ERROR_TEXTS = {
   ALLOC_TO_STOP_NOT_FOUND: 'allocation not found',

@@ -1,8 +1,6 @@
 import type { Job } from '@steppe/domain';
-import { SteppeError } from '@steppe/domain';
 import { MAX_MESSAGE_BYTES, sentSize } from '@steppe/domain/internal';
-
-export { deliveryProblems } from '@steppe/domain/internal';
+import { SteppeError } from '@steppe/values';
 
 /** By the groups of a job version, which all copies of it share. The rest hardly differs between them. */
 const sizes = new WeakMap<object, number>();

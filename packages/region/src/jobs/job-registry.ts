@@ -9,18 +9,12 @@ import type {
   ScalingEvent,
   VersionTag,
 } from '@steppe/domain';
-import {
-  goQuote,
-  isLaunchedOnly,
-  isSteppeError,
-  isTerminalAllocation,
-  newEvaluation,
-  warningText,
-  withTransition,
-} from '@steppe/domain';
+import { isLaunchedOnly, isTerminalAllocation, newEvaluation, warningText, withTransition } from '@steppe/domain';
+import { scalingProblem } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import { goQuote, isSteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
 import { writeInBatches } from '../scheduling/in-batches.js';
@@ -32,7 +26,7 @@ import { withReview } from './admission/job-admissions.js';
 import { reviewSubmission } from './admission/review-submission.js';
 import type { Review } from './admission/verdict.js';
 import { admitAll, requireAdmitted } from './admission/verdict.js';
-import { admitJob, admitSubmittedJob, scalingProblem } from './admit-job.js';
+import { admitJob, admitSubmittedJob } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
 import type { PreservedParts } from './preserved-parts.js';
 import { withPreserved } from './preserved-parts.js';

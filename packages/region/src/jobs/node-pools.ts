@@ -3,12 +3,12 @@ import {
   ALL_NODE_POOL,
   BUILT_IN_NODE_POOLS,
   DEFAULT_NODE_POOL,
-  goQuote,
   NODE_POOL_WIRE,
   SCHEDULER_ALGORITHMS,
 } from '@steppe/domain';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { MAX_DESCRIPTION, withBuiltIn } from './named-rows.js';

@@ -1,6 +1,6 @@
 import type { Job } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
 import { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity } from '@steppe/domain/internal';
+import { goQuote } from '@steppe/values';
 
 /** Nomad accepts a task that has no identity for Vault, which then fails on its node. */
 export const vaultWarnings = ({ taskGroups }: Job): readonly string[] =>

@@ -1,5 +1,5 @@
 import type { Job } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 /** The arguments of a dispatch. */
 export interface DispatchRequest {

@@ -1,8 +1,9 @@
 import type { Job, JobKey, NewEvaluation } from '@steppe/domain';
-import { goQuote, nextLaunch } from '@steppe/domain';
+import { nextLaunch } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireReleased } from '../import/job-holds.js';
 import type { WithAdmissions } from '../jobs/admission/job-admissions.js';

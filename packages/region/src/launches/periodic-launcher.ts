@@ -1,10 +1,10 @@
 import type { JobKey } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { PERIODIC_LAUNCHES } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { backfillJobs } from './backfill-jobs.js';
 import { dueTime } from './launch-times.js';
 import type { PeriodicJobs } from './periodic-jobs.js';

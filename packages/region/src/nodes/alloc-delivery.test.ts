@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { RegionFixture } from '../testing/region-fixture.js';
 
 const NODE = { id: 'n1', secret: new Secret('node-secret') };

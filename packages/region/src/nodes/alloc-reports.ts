@@ -1,18 +1,12 @@
 import type { Allocation, AllocReport, ClientStatus, Evaluation, NodeCredentials } from '@steppe/domain';
-import {
-  errorMessage,
-  isClientTerminal,
-  isServerTerminal,
-  isSteppeError,
-  newEvaluation,
-  SteppeError,
-} from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, newEvaluation } from '@steppe/domain';
 import { hasDisconnectStop } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';

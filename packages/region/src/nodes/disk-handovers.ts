@@ -1,10 +1,11 @@
 import type { Allocation, NodeCredentials } from '@steppe/domain';
 import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
-import { isTerminalAllocation, SteppeError } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
+import { SteppeError } from '@steppe/values';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { diskDemandOf } from './disk-needs.js';
 import { requireNodeSecret } from './node-secrets.js';

@@ -1,8 +1,8 @@
 import type { Allocation } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Commit, Leadership, StateStore } from '@steppe/state';
 import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { writeInBatches } from '../scheduling/in-batches.js';
 import { planDrains } from './drain-plan.js';
 import { groupBy } from './group-by.js';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Allocation, AllocationsQuery } from '@steppe/domain';
-import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE, Secret, secretDigest } from '@steppe/domain';
+import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE, secretDigest } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import {
   ALLOCATIONS,
@@ -11,6 +11,7 @@ import {
   NODE_SECRETS,
 } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { NodeVolumes } from '../volumes/node-volumes.js';
 import { NodeAllocations } from './node-allocations.js';

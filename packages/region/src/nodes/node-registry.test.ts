@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import type { NodeRegistration } from '@steppe/domain';
-import { NODE_POOL_WIRE, Secret } from '@steppe/domain';
+import { NODE_POOL_WIRE } from '@steppe/domain';
 import type { Leadership } from '@steppe/state';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, StallingClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { NodeRegistry } from './node-registry.js';
 
 const ID = '0b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a71';

@@ -1,11 +1,13 @@
-import type { Evaluation, HeartbeatReply, Node, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
-import { errorMessage, isTerminalAllocation, NODE_POOL_WIRE, SteppeError } from '@steppe/domain';
+import type { Evaluation, HeartbeatReply, Node, NodeRegistration, NodeStatus } from '@steppe/domain';
+import { isTerminalAllocation, NODE_POOL_WIRE } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import { ListeningTimers } from '@steppe/runtime/internal';
 import { hasOpenWindow } from '@steppe/scheduler';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, NODE_POOLS, NODES } from '@steppe/state';
+import type { Secret } from '@steppe/values';
+import { errorMessage, SteppeError } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';

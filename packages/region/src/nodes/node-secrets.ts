@@ -1,7 +1,9 @@
-import type { Node, NodeCredentials, Secret } from '@steppe/domain';
-import { isSameDigest, secretDigest, SteppeError } from '@steppe/domain';
+import type { Node, NodeCredentials } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NODE_SECRETS, NODES } from '@steppe/state';
+import type { Secret } from '@steppe/values';
+import { SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 
 const mismatch = (message: string): SteppeError => new SteppeError({ code: 'NODE_SECRET_MISMATCH' }, message);

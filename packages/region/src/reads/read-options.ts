@@ -1,5 +1,5 @@
-import type { Secret } from '@steppe/domain';
 import type { Indexed } from '@steppe/state';
+import type { Secret } from '@steppe/values';
 
 /** Data read from the region's state, with its age. */
 export interface StateRead<T> extends Indexed<T> {

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import type { Replica, ReplicaDeps } from './replica.js';
 
 export interface RegionReplicationDeps extends ReplicaDeps {

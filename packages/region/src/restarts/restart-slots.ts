@@ -1,5 +1,5 @@
 import type { Allocation, NodeCredentials } from '@steppe/domain';
-import { errorMessage, isTerminalAllocation, SteppeError } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
@@ -8,6 +8,7 @@ import type { Leadership, StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import type { RestartSlot } from '@steppe/state/internal';
 import { RESTART_SLOTS } from '@steppe/state/internal';
+import { errorMessage, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';

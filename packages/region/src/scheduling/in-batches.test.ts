@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
+import { SteppeError } from '@steppe/values';
 import { writeInBatches } from './in-batches.js';
 
 const tooLarge = (size: number, limit: number): SteppeError =>

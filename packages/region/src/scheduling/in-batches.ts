@@ -1,5 +1,5 @@
-import { isSteppeError } from '@steppe/domain';
 import type { StateStore } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 
 /** A transaction blocks the event loop, for some ten milliseconds with this many rows. */
 const MAX_ITEMS = 500;

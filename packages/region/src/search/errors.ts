@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export const SEARCH_ERROR_TEXTS = {
   SEARCH_CONTEXT_UNKNOWN: (known: readonly string[], name: string) =>

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { REGION_METRICS } from '../metrics.js';
 import { autopilotSettings } from './autopilot-settings.js';

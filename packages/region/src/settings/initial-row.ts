@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { Leadership, RowIndexes, StateReader, StateStore, Table } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 
 export interface InitialRowOptions<Row extends RowIndexes> {
   readonly table: Table<Row>;

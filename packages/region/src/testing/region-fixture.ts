@@ -1,5 +1,5 @@
 import type { Allocation, AllocReport, ClientStatus, Evaluation, Job, NodeRegistration } from '@steppe/domain';
-import { canonicalJob, EVALUATION_WIRE, JOB_WIRE, Secret } from '@steppe/domain';
+import { canonicalJob, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
 import type { WorkerPool } from '@steppe/scheduler';
 import {
@@ -14,6 +14,7 @@ import {
 import type { Leader, Leadership, StateEngine } from '@steppe/state';
 import { ALLOCATIONS, BUILT_IN_TABLES, EngineStateStore, EVALUATIONS, MemoryEngine, NODES } from '@steppe/state';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
+import { Secret } from '@steppe/values';
 import { DeploymentService } from '../deployments/deployment-service.js';
 import { Deployments } from '../deployments/deployments.js';
 import { StateBackedDeploymentStore } from '../deployments/state-backed-deployment-store.js';

@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export const UNREADABLE_ROW_ERROR_TEXTS = {
   PLAN_PREDATES_REPAIR: 'plan was made before an unreadable row was repaired',

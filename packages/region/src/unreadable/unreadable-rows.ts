@@ -1,7 +1,7 @@
 import type { JobKey } from '@steppe/domain';
-import { goQuote } from '@steppe/domain';
 import type { Indexed, StateReader, StateSnapshot, StateStore, Table, UnreadableRow } from '@steppe/state';
 import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import type { RegionError } from '../errors.js';
 import { regionError } from '../errors.js';
 

@@ -1,5 +1,4 @@
 import type { NodeCredentials } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { UsageHistory, UsagePoint, UsageReport } from '@steppe/domain/internal';
 import { USAGE_INTERVAL_MS, UsageRing, usageSlot } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
@@ -7,6 +6,7 @@ import { sleep, TimeSlicer } from '@steppe/runtime';
 import type { Steps } from '@steppe/runtime/internal';
 import type { JobRow, Leader, Leadership, StateStore } from '@steppe/state';
 import { jobKey } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { ownNode } from '../nodes/node-secrets.js';
 import { JobHistories } from './job-histories.js';
 import { UsageLedger } from './usage-ledger.js';

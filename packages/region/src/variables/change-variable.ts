@@ -1,8 +1,9 @@
 import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, goQuote, itemsProblem, pathProblem } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, itemsProblem, pathProblem } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, VariableRow } from '@steppe/state';
 import { NAMESPACES, variableKey, VARIABLES } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { waitForFirstKey, requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';

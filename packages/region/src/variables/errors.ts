@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export const VARIABLE_ERROR_TEXTS = {
   VARIABLE_LOCKED: 'attempting to modify locked variable',

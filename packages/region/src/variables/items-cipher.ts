@@ -1,6 +1,7 @@
-import type { Secret, VariableItems } from '@steppe/domain';
+import type { VariableItems } from '@steppe/domain';
 import type { SigningKey, StateReader, VariableRow } from '@steppe/state';
 import { SIGNING_KEYS } from '@steppe/state';
+import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { regionError } from '../errors.js';
 

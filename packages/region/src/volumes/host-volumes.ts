@@ -1,8 +1,9 @@
 import type { Allocation, DynamicVolume, Node, StoredVolume, VolumeClaim } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, goQuote, isClientTerminal, isUuid, volumeName } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, isClientTerminal, isUuid, volumeName } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS, HOST_VOLUMES, NAMESPACES, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { nodeForVolume } from './place-volume.js';

@@ -1,8 +1,9 @@
 import type { DynamicVolume, Node } from '@steppe/domain';
-import { ALL_NODE_POOL, goQuote } from '@steppe/domain';
+import { ALL_NODE_POOL } from '@steppe/domain';
 import { ConditionCache, isReady, meets } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import { HOST_VOLUMES, NODES } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 
 /** The node attribute that announces a volume plugin; its value is the plugin's version. */

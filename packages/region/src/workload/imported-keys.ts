@@ -1,5 +1,5 @@
-import type { Secret } from '@steppe/domain';
 import type { SigningKey } from '@steppe/state';
+import type { Secret } from '@steppe/values';
 import { importJWK, importPKCS8 } from 'jose';
 
 // The keys of a row never change, so each is imported once.

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SIGNING_KEYS } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, jwtVerify, SignJWT } from 'jose';
 import { readJob } from '../scheduling/job-rows.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';

@@ -1,12 +1,14 @@
 import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
 import { signedTokenInvalid, tokenMalformed } from '@steppe/acl';
-import type { Allocation, Job, Secret, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { API_AUDIENCE, errorMessage, identitiesOf, isClientTerminal } from '@steppe/domain';
+import type { Allocation, Job, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
+import { API_AUDIENCE, identitiesOf, isClientTerminal } from '@steppe/domain';
 import { DEFAULT_VAULT_IDENTITY } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';
+import type { Secret } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import type { JWTPayload } from 'jose';
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose';
 import { requireKey } from './active-key.js';

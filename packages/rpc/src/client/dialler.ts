@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
-import type { Secret } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 import type { Socket } from 'node:net';
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls } from 'node:tls';

@@ -1,7 +1,7 @@
 import type { BackoffOptions, Clock, Logger, Metrics, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import type { Secret } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
 import type { RpcSecurity } from '../handshake/security.js';
 import type { EndpointTable } from '../method/endpoint-table.js';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime/di';
 import { SeededRandom } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { Container } from 'inversify';
 import { nodeKeyOf } from '../handshake/node-proof.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';

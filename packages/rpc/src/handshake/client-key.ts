@@ -1,4 +1,4 @@
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import type { KeyObject } from 'node:crypto';
 import { createPrivateKey, createPublicKey, hkdfSync, sign, verify } from 'node:crypto';

@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { checkCertificate, checkTrusted } from './peer-certificate.js';

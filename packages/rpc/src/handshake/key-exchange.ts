@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import { MAX_KEYS, prove, provenKey } from './challenge.js';
 import { clientSecretOf, isSignedByServer, parseClientKey, signAsServer } from './client-key.js';
 import type { HandshakeChannel } from './handshake-channel.js';

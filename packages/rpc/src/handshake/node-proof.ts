@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { quote, Refusal } from './refusal.js';
 

@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { RpcAuthentication } from './peer-identity.js';
 
 /** This agent's certificates, in PEM format. */

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
 import type { QuotaLimits, QuotaShare } from '@steppe/runtime/internal';
 import { FairQuota, rateLimitedLogger, TokenBucket } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
 import { createServer as createTcpServer } from 'node:net';

@@ -1,7 +1,7 @@
-import { Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { MetricsRegistry, noMetrics, SystemClock } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import type { ClientHttp2Session } from 'node:http2';
 import type { AddressInfo, Server, Socket } from 'node:net';

@@ -1,7 +1,7 @@
-import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Infer } from '@steppe/domain/schema/internal';
 import { fields, integer } from '@steppe/domain/schema/internal';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import * as v from 'valibot';
 import type { RemoteErrorDetail, RpcErrorCode } from '../errors.js';
 import { rpcError } from '../errors.js';

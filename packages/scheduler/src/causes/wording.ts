@@ -1,6 +1,6 @@
-import { goQuote } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { editDistance } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 
 const MAX_NAME = 64;
 const MAX_LISTED = 6;

@@ -1,5 +1,6 @@
-import { errorMessage, isActiveDeployment } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { DecideDeployment, DeploymentStore } from './deployment-store.js';
 import { nextReconcileMs, nextStep, urgentStep } from './deployment-steps.js';
 

@@ -1,5 +1,7 @@
-import type { Node, TextPattern, VersionRange } from '@steppe/domain';
-import { compilePattern, parseVersion, parseVersionRange } from '@steppe/domain';
+import type { Node, VersionRange } from '@steppe/domain';
+import { parseVersion, parseVersionRange } from '@steppe/domain';
+import { compilePattern } from '@steppe/values';
+import type { TextPattern } from '@steppe/values';
 import { resolveTarget } from './target.js';
 
 /** The operands and the operator of a constraint or affinity. */

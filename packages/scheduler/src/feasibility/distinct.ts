@@ -1,5 +1,5 @@
 import type { Constraint, Node } from '@steppe/domain';
-import { parseGoBool } from '@steppe/domain';
+import { parseGoBool } from '@steppe/values';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { resolveTarget } from './target.js';
 

@@ -1,6 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
-import { errorMessage, isTerminalEvaluation } from '@steppe/domain';
+import { isTerminalEvaluation } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import type { EvalWriter } from './scheduling-store.js';

@@ -1,6 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { FAILED_QUEUE } from '../broker/eval-broker.js';
 import type { Delivery } from '../broker/eval-source.js';

@@ -1,7 +1,8 @@
 import type { Plan, PlanResult } from '@steppe/domain';
-import { errorMessage, isNoOp, isSteppeError, SteppeError } from '@steppe/domain';
+import { isNoOp } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { measure, TimeSlicer } from '@steppe/runtime';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

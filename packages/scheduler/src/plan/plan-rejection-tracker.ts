@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger, TokenBucket } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { SCHEDULER_METRICS } from '../metrics.js';
 

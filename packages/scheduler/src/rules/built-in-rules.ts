@@ -1,5 +1,5 @@
 import type { Node } from '@steppe/domain';
-import { goQuote, parseGoBool } from '@steppe/domain';
+import { goQuote, parseGoBool } from '@steppe/values';
 import { resolveTarget } from '../feasibility/target.js';
 import { DEFAULT_HOST_NETWORK, hostAddresses } from '../resources/host-addresses.js';
 import type { PlacementCandidate, PlacementRule } from './placement-rule.js';

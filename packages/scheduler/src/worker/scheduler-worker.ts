@@ -1,6 +1,6 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { Backoff, measure } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { Delivery, EvalSource } from '../broker/eval-source.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { WorkerStatus } from '../pool/worker-loop.js';

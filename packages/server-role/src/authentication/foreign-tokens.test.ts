@@ -2,10 +2,11 @@ import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { AclSource, ResolvedCaller } from '@steppe/acl';
 import { callerLabel, ServerTokenResolver } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
-import { decodeAclPolicy, Secret } from '@steppe/domain';
+import { decodeAclPolicy } from '@steppe/domain';
 import type { Authenticator } from '@steppe/extension';
 import { RecordingLogger, SimClock } from '@steppe/runtime/simulation';
 import type { StateStore } from '@steppe/state';
+import { Secret } from '@steppe/values';
 import { ForeignTokens } from './foreign-tokens.js';
 
 const TOKEN = 'acme_0123456789_abcdefghij';

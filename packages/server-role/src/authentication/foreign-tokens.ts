@@ -1,10 +1,12 @@
 import { ANONYMOUS_TOKEN } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
-import type { AclToken, Secret } from '@steppe/domain';
-import { isUuid, msToNanoseconds } from '@steppe/domain';
+import type { AclToken } from '@steppe/domain';
+import { isUuid } from '@steppe/domain';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
+import type { Secret } from '@steppe/values';
+import { msToNanoseconds } from '@steppe/values';
 import { AuthenticationCache } from './authentication-cache.js';
 import type { Authenticated, AuthenticatorChainDeps } from './authenticator-chain.js';
 import { AuthenticatorChain } from './authenticator-chain.js';

@@ -1,8 +1,8 @@
 import { permissionDenied } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
-import type { Secret } from '@steppe/domain';
 import type { SigningKey, StateReader } from '@steppe/state';
 import { SIGNING_KEYS } from '@steppe/state';
+import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
 
 const PREFIX = 'steppe-token-reference-sealed:';

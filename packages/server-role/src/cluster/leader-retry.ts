@@ -1,9 +1,9 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import { apiError } from '@steppe/http';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { Leader, Leadership } from '@steppe/state';
+import { errorMessage, isSteppeError } from '@steppe/values';
 
 /** Delay before an unreachable leader is tried again, unless leadership changes earlier. */
 const RETRY_DELAY_MS = 500;

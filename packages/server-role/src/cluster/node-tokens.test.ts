@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { TokenReference } from '@steppe/acl/internal';
-import { Secret, secretDigest } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { NodeTokens } from './node-tokens.js';
 
 const SECRET = new Secret('5e884898-da28-4047-9519-7b5b0c7d6a11');

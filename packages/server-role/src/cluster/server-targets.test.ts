@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { Member, Node } from '@steppe/domain';
-import { SteppeError } from '@steppe/domain';
 import { TableErrorMapper } from '@steppe/http';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import type { ReverseSessions, RpcCallContext, RpcClient, RpcUnaryEndpoint } from '@steppe/rpc';
 import type { Leadership } from '@steppe/state';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 import { ServerPeers } from './server-peers.js';

@@ -1,5 +1,4 @@
 import type { TokenResolver } from '@steppe/acl';
-import { isSteppeError, Secret } from '@steppe/domain';
 import type { TargetResolver } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
@@ -11,6 +10,7 @@ import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { isSteppeError, Secret } from '@steppe/values';
 import type { RegionReadsOptions } from './region-reads.js';
 
 /** The methods with their secrets, which the HTTP API never shows, and the rules. Earlier releases lack it. */

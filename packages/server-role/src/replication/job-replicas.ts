@@ -1,7 +1,8 @@
-import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, encodeJson, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
+import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import { NAMESPACES, NODE_POOLS } from '@steppe/state';
 import type { Replica } from '@steppe/region';
 import { TableReplica, jobThatUses, usersOfPool } from '@steppe/region';
+import { encodeJson } from '@steppe/values';
 
 /**
  * Content for comparison, because these rows have no hash. Indexes are left out, because they differ between regions.

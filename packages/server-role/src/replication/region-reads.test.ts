@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
 import { chunks } from '@steppe/http';
 import { SeededRandom } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { RegionReads } from './region-reads.js';
 
 const SECRET = 'c0ffee00-0000-4000-8000-000000000000';

@@ -1,11 +1,11 @@
 import type { ApiRelay } from '@steppe/agent-core/internal';
-import type { Secret } from '@steppe/domain';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { TargetResolver } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { RegionRead, RegionSource } from '@steppe/region';
 import { ACL_ERRORS } from '@steppe/region-api/internal';
 import type { Random } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import * as v from 'valibot';
 
 export interface RegionReadsOptions {

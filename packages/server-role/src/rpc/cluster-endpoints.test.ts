@@ -1,9 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/domain';
 import type { RpcCallContext, RpcClient, RpcUnaryEndpoint } from '@steppe/rpc';
 import type { Leader, Leadership } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { SteppeError } from '@steppe/values';
 import { ClusterEndpoints } from './cluster-endpoints.js';
 import type { NodeConnections } from './node-connections.js';
 

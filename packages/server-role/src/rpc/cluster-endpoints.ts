@@ -13,7 +13,6 @@ import {
 } from '@steppe/agent-core/internal';
 import type { AgentClock } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import type { NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
@@ -21,6 +20,7 @@ import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod
 import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
+import { Secret } from '@steppe/values';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { NodeConnections } from './node-connections.js';

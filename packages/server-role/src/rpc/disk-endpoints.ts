@@ -1,10 +1,10 @@
 import { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '@steppe/agent-core/internal';
 import type { NodeCredentials } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
-import { Secret } from '@steppe/domain';
 import type { DiskHandovers } from '@steppe/region/internal';
 import type { ReverseSessions, RpcClient, RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
+import { Secret } from '@steppe/values';
 import type { NodeConnections } from './node-connections.js';
 
 export interface DiskEndpointsDeps {

@@ -1,7 +1,7 @@
 import { StatusHasNodeConnection } from '@steppe/agent-core/internal';
-import { errorMessage } from '@steppe/domain';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ServerPeers } from '../cluster/server-peers.js';
 
 export interface NodeConnectionsDeps {

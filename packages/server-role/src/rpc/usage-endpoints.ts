@@ -1,10 +1,10 @@
 import { NodeReportUsage } from '@steppe/agent-core/internal';
-import { Secret } from '@steppe/domain';
 import type { UsageHistory } from '@steppe/domain/internal';
 import type { RegionUsage } from '@steppe/region/internal';
 import type { RpcClient, RpcEndpoint } from '@steppe/rpc';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import type { Leader } from '@steppe/state';
+import { Secret } from '@steppe/values';
 import type { OnLeader } from './drain-endpoints.js';
 
 /** The points of the region's history from a slot on. Earlier releases lack it. */

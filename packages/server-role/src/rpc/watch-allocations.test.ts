@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { AllocationsQuery } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { watchAllocations } from './watch-allocations.js';
 
 /** Watches a server that takes 400 ms for each reply. @returns the queries that it got */

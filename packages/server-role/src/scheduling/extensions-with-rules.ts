@@ -1,9 +1,9 @@
-import { errorMessage } from '@steppe/domain';
 import type { LoadedExtension, PlacementRule } from '@steppe/extension';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { isolatedPlacementRules } from '@steppe/extension/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { silentLogger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 
 /** Names the rules that threads would get wrong, and why. */
 type Obstacle = { readonly rules: string; readonly reason: string };

@@ -1,8 +1,9 @@
 import type { Reloadable } from '@steppe/agent-core';
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage, SCHEDULER_TYPES } from '@steppe/domain';
+import { SCHEDULER_TYPES } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { WorkerPool } from '@steppe/scheduler';
+import { errorMessage } from '@steppe/values';
 
 /** Applies `num_schedulers` and `enabled_schedulers`; values that the pool rejects are logged and ignored. */
 export class SchedulerReload implements Reloadable {

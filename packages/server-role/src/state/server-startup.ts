@@ -1,9 +1,9 @@
-import { isSteppeError, SteppeError } from '@steppe/domain';
 import type { RequestAdmission } from '@steppe/http/internal';
 import { RPC_HOLD_MS } from '@steppe/region';
 import type { RpcServerOptions } from '@steppe/rpc';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import type { StateEngine, StateStore } from '@steppe/state';
+import { isSteppeError, SteppeError } from '@steppe/values';
 
 export interface ServerStartupDeps {
   readonly state: Pick<StateStore, 'isLoaded' | 'onDidCommit'>;

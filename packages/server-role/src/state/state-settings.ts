@@ -1,7 +1,7 @@
 import { serverDir } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
-import { decodeAsciiText, Secret, SteppeError } from '@steppe/domain';
 import type { StateOptions } from '@steppe/state';
+import { decodeAsciiText, Secret, SteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,7 +1,7 @@
 import type { ServiceCheck } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { onAbort } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { Socket } from 'node:net';
 import { connect, isIP } from 'node:net';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 /** What a check needs of an HTTP response. */
 export interface HttpReply {

@@ -1,8 +1,8 @@
 import type { AllocHookContext } from '@steppe/client';
 import type { CheckResult, ServiceCheck } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { CheckHealth } from './check-health.js';
 import { checkId } from './check-id.js';

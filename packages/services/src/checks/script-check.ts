@@ -1,7 +1,7 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { onAbort } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { Readable } from 'node:stream';
 import { boundedInterpolation } from '../registration/offered-service.js';
 import type { CheckOutcome } from './check-outcome.js';

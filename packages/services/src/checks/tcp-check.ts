@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { abortable } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { connect } from 'node:net';

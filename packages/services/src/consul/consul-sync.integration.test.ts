@@ -1,8 +1,8 @@
 import { ConsulClient } from '#consul-client';
 import { afterEach, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, FakeConsul, RecordingLogger, SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { exampleConsulSettings } from '../testing/consul-settings.js';
 
 import type { ConsulService } from './consul-service.js';

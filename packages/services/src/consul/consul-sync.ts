@@ -1,10 +1,10 @@
 import type { ConsulClient } from '#consul-client';
 import { readConsul } from '#consul-client';
-import { errorMessage } from '@steppe/domain';
 import { jsonMap } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, Deferred } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';

@@ -1,7 +1,7 @@
 import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext, TaskHook } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, CheckResult, Service } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { OfferedService } from './offered-service.js';
 import { servicesOfGroup, servicesOfTask } from './offered-service.js';
 import type { FollowedServices, ServiceFollower } from './service-follower.js';

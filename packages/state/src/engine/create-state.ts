@@ -1,5 +1,5 @@
-import type { Secret } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
 import type { Leadership } from '../leadership/leadership.js';
 import type { SingleServerOptions } from '../leadership/single-server-leadership.js';
 import { SingleServerLeadership } from '../leadership/single-server-leadership.js';

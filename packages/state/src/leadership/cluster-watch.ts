@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
 import { rangeEnd, SERVER_RECORD } from '../engine/etcd/etcd-keys.js';

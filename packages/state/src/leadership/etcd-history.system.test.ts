@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { isSteppeError } from '@steppe/domain';
 import type { NetworkFault } from '@steppe/testing';
 import { eventually, RegisterHistory, SeededRandom, skipUnless, TcpProxy } from '@steppe/testing';
+import { isSteppeError } from '@steppe/values';
 import { EtcdCluster, HAS_ETCD } from '../testing/etcd-cluster.js';
 import { leaderOf, NoteServer, NOTES, until } from '../testing/note-server.js';
 

@@ -1,9 +1,9 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
-import type { Fence } from '../engine/etcd/etcd-engine.js';
+import type { Fence } from '../engine/etcd/etcd-writer.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
 import type { KeyValue } from '../engine/etcd/wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION } from '../engine/etcd/wire/etcd-messages.js';

@@ -1,7 +1,7 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
-import type { Fence } from '../engine/etcd/etcd-engine.js';
+import type { Fence } from '../engine/etcd/etcd-writer.js';
 import type { EtcdKeys } from '../engine/etcd/etcd-keys.js';
 import type { KeyValue, TxnRequest } from '../engine/etcd/wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION } from '../engine/etcd/wire/etcd-messages.js';

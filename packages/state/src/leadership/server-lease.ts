@@ -1,5 +1,5 @@
-import { isSteppeError } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { isSteppeError } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 
 /** A lease of this server, and how long it is guaranteed to be valid. */

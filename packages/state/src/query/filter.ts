@@ -1,4 +1,4 @@
-import { parseGoBool, patternOrProblem } from '@steppe/domain';
+import { parseGoBool, patternOrProblem } from '@steppe/values';
 import { isObject, patternSize } from '@steppe/values/internal';
 import { checkPatterns, FilterBudget, notApplicable } from './filter-budget.js';
 import { filterInvalid } from './filter-lexer.js';

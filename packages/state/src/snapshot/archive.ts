@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { createTarDecoder, createTarPacker } from 'modern-tar';
 import type { Writable } from 'node:stream';
 import { Readable } from 'node:stream';

@@ -1,6 +1,6 @@
-import { isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { isSteppeError } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, StateImage } from '../change/commit.js';
 import type { EngineLimits, StateEngine } from '../engine/state-engine.js';

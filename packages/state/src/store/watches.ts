@@ -4,8 +4,6 @@ import type { TableChange } from './change-indexes.js';
 import { TableWaiters } from './table-waiters.js';
 import type { WatchTarget } from './watch-target.js';
 
-export type { WatchTarget };
-
 export interface WaitOptions {
   /** Maximum wait, in milliseconds. */
   readonly timeoutMs: number;

@@ -1,4 +1,4 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { StoredRow, UnreadableRow } from '../change/commit.js';
 import type { RowIndexes, Table } from './table.js';
 import { indexedRow, readRow } from './table.js';

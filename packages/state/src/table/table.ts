@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 

@@ -1,5 +1,5 @@
 import type { WireSchema } from '@steppe/domain';
-import { encodeJson } from '@steppe/domain';
+import { encodeJson } from '@steppe/values';
 import type { RowCodec, RowIndexes, Unindexed } from './table.js';
 
 /** Stores rows in the API's format. @param required - keys that every release has written, if only as `null` */

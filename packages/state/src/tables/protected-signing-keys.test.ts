@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
+import { Secret } from '@steppe/values';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';

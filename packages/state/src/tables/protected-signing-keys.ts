@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
 import { RowAccessError } from '../table/stored-change.js';
 import type { Table } from '../table/table.js';

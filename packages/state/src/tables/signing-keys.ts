@@ -1,6 +1,6 @@
-import { Secret } from '@steppe/domain';
 import type { Infer } from '@steppe/domain/schema/internal';
 import { fields, record } from '@steppe/domain/schema/internal';
+import { Secret } from '@steppe/values';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { RowAccessError } from '../table/stored-change.js';

@@ -1,7 +1,7 @@
 import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
 import { taskOwner } from '@steppe/client/files';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { writeTaskFile } from '../files/task-file.js';
 import { taskPath } from '../files/task-path.js';
 

@@ -1,8 +1,8 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { SecretProvider, SecretRequest } from '@steppe/extension';
 import type { Clock, Logger } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';

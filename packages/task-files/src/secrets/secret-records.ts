@@ -1,9 +1,9 @@
 import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import { openBelow, recordsDirectory, using } from '@steppe/client/files';
-import { errorMessage } from '@steppe/domain';
 import type { SecretRecord } from '@steppe/extension/internal';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';

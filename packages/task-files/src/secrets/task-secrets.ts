@@ -1,10 +1,10 @@
 import type { AllocHookContext, TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import type { Task } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { ProvidedSecret, SecretRequest } from '@steppe/extension';
 import type { Clock, Random } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { InvalidCall } from '../calls/task-caller.js';
 import { tokenOf } from '../templates/task-data.js';

@@ -8,7 +8,7 @@ import type {
   Variables,
 } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { ApiSocketDeps } from './api-socket.js';
 import { ApiSocket } from './api-socket.js';
 import { CONNECTION_LIMITS, REQUEST_LIMITS, SocketShares } from './socket-shares.js';

@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
 import type { SecretRequest, TaskCall, TemplateFunction } from '@steppe/extension';
 import { collectByKey } from '@steppe/runtime';
 import { isTaskFunction, Template } from '@steppe/template';
+import { errorMessage } from '@steppe/values';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { boundedTtl, encodeResult, InvalidCall, stringsIn } from '../calls/task-caller.js';
 import type { SecretProviders } from '../secrets/secret-providers.js';

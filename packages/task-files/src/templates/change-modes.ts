@@ -1,7 +1,7 @@
 import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ChangeCauses } from './change-causes.js';
 import type { TemplateFile } from './template-file.js';
 

@@ -1,7 +1,7 @@
 import type { Variables } from '@steppe/client';
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import { parseEnvFile, textFromBytes } from '@steppe/template';
+import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';
 
 /** The variables in the files with `env`. @throws CLIENT_HOOK_FAILED */

@@ -1,11 +1,11 @@
 import type { TaskHookContext } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import type { DataAnswer, DataReplies, VariablePlace } from '@steppe/template';
 import { requestName } from '@steppe/template';
+import { errorMessage } from '@steppe/values';
 import { readTaskFile } from '../files/task-file.js';
 import { taskPath } from '../files/task-path.js';
 import type { CallResult } from './agent-functions.js';

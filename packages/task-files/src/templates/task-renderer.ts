@@ -1,8 +1,9 @@
 import type { TaskHookContext, Variables } from '@steppe/client';
-import type { Interfaces, TemplateSettings } from '@steppe/config';
+import type { TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { bytesFromText } from '@steppe/template';
+import type { Interfaces } from '@steppe/values';
 import { secretVariables } from '../secrets/secret-variables.js';
 import type { Dependency, RenderRequest } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';

@@ -8,12 +8,13 @@ import type {
   Variables,
 } from '@steppe/client';
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
-import type { Interfaces, TemplateSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
+import type { TemplateSettings } from '@steppe/config';
 import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { abortable, SerialQueue, withDeadline, withSignals } from '@steppe/runtime/internal';
 import type { VariablePlace } from '@steppe/template';
+import type { Interfaces } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { TaskCaller } from '../calls/task-caller.js';
 import type { AgentFunctions } from './agent-functions.js';

@@ -1,5 +1,5 @@
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';
 
 /** An error that fails the task. */

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { Backoff, sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { InvalidCall } from '../calls/task-caller.js';
 import type { CallResult } from './agent-functions.js';
 import type { WatchedSourceDeps } from './watched-source.js';

@@ -1,9 +1,9 @@
 import type { TaskApi, TaskApiReply } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import { withSignals } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {

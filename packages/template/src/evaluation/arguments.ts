@@ -1,4 +1,4 @@
-import type { ParameterType, ParameterValues } from '../values/go-function.js';
+import type { ParameterType, ParameterValues } from '../values/go-value.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, integerOf, typeName } from '../values/go-value.js';
 import type { Operand } from '../syntax/nodes.js';

@@ -4,7 +4,8 @@ import type { Command, Operand, Pipeline, RangeNode, TemplateNode } from '../syn
 import { describeNode } from '../syntax/nodes.js';
 import { executionError, isTemplateError, tooLarge } from '../syntax/template-error.js';
 import { printValue } from '../values/format-value.js';
-import type { GoFunction, GoFunctions, ParameterType } from '../values/go-function.js';
+import type { GoFunctions } from '../values/go-function.js';
+import type { GoFunction, ParameterType } from '../values/go-value.js';
 import { goVariadic } from '../values/go-function.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject, integerOf, missingValue, typeName } from '../values/go-value.js';

@@ -1,5 +1,6 @@
 import { goQuote, parseGoBool } from '@steppe/values';
-import type { GoFunction, GoFunctions } from '../values/go-function.js';
+import type { GoFunctions } from '../values/go-function.js';
+import type { GoFunction } from '../values/go-value.js';
 import { goFunction, goVariadic } from '../values/go-function.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, integerOf, typeName } from '../values/go-value.js';

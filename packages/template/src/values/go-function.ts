@@ -1,7 +1,5 @@
 import type { GoFunction, GoValue, ParameterType, ParameterValues } from './go-value.js';
 
-export type { GoFunction, ParameterType, ParameterValues } from './go-value.js';
-
 type Arguments<P extends readonly ParameterType[]> = { -readonly [N in keyof P]: ParameterValues[P[N]] };
 
 /** Defines a function with a fixed number of parameters. */

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 

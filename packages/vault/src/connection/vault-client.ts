@@ -1,10 +1,10 @@
 import type { VaultSettings } from '@steppe/config';
 import { vaultUrl } from '@steppe/config/internal';
-import { errorMessage } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';
 import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { apiPath } from './api-path.js';

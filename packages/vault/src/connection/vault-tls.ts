@@ -1,7 +1,7 @@
 import type { VaultSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { HttpRequest } from '@steppe/runtime/http/internal';
 import { clientTls } from '@steppe/runtime/http/internal';
+import { errorMessage } from '@steppe/values';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';

@@ -1,9 +1,9 @@
 import type { TemplateSettings } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { StoreFailure } from '@steppe/extension/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { causeOf, isOutage } from '../connection/vault-api.js';
 import type { VaultSession } from '../tokens/vault-sessions.js';
 import { NoSuchSecret } from './secret-requests.js';

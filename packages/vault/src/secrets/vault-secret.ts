@@ -1,4 +1,3 @@
-import { errorMessage } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type {
   Staleness,
@@ -8,6 +7,7 @@ import type {
   StoreRequest,
   StoreTask,
 } from '@steppe/extension/internal';
+import { errorMessage } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { VaultApi } from '../connection/vault-api.js';

@@ -1,6 +1,6 @@
 import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 
 const NEW_TOKEN = 'Vault: new Vault token acquired';
 

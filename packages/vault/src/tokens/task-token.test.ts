@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { RunningTask, UntimedEvent } from '@steppe/client';
 import type { Task, TaskState } from '@steppe/domain';
-import { SteppeError } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import type { JsonObject, VaultRequest } from '../connection/vault-api.js';
 import { VaultRefusal } from '../connection/vault-api.js';
 import { exampleSettings } from '../testing/example-settings.js';

@@ -1,8 +1,8 @@
 import type { TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
-import { errorMessage } from '@steppe/domain';
 import type { CatchUp } from '@steppe/extension/internal';
 import { raceDeadline, SerialQueue, withSignals } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { EventEmitter, once } from 'node:events';
 import { causeOf } from '../connection/vault-api.js';
 import { applyChangeMode } from './change-mode.js';

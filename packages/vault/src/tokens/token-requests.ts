@@ -1,7 +1,7 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { VaultSettings } from '@steppe/config';
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import { decodeValue } from '@steppe/domain/decoding/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import * as v from 'valibot';
 import type { VaultApi } from '../connection/vault-api.js';
 import { isOutage, VaultRefusal } from '../connection/vault-api.js';

@@ -1,4 +1,4 @@
-import type { FlagSpec } from '@steppe/config';
+import type { FlagSpec } from '@steppe/values';
 import { COMMANDS, PARENT_SYNOPSES } from '../../../../packages/cli/src/commands.js';
 import type { CommandEntry } from '../../../../packages/cli/src/shared/command-group.js';
 import { CLIENT_FLAGS } from '../../../../packages/cli/src/shared/command.js';

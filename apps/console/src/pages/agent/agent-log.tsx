@@ -2,7 +2,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { Lock } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
-import { failureOf } from '../../data/use-live.js';
+import { failureOf } from '../../data/problem-of.js';
 import { runWhileConnected } from '../../data/while-connected.js';
 import { Card } from '../../parts/card.js';
 import { Empty } from '../../parts/empty.js';

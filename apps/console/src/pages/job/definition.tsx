@@ -1,8 +1,8 @@
 import type { JobSubmission } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { fetchSubmission, variablesOf } from '../../data/job-source.js';
-import type { Live } from '../../data/use-live.js';
-import { failureOf } from '../../data/use-live.js';
+import type { Live } from '../../data/live-query.js';
+import { failureOf } from '../../data/problem-of.js';
 import { Card } from '../../parts/card.js';
 import { CopyButton } from '../../parts/copy-button.js';
 import { Loading } from '../../parts/loading.js';

@@ -1,6 +1,6 @@
 import type { AllocationListStub, Deployment, Job, JobHealth } from '@steppe/api';
 import { all, equals } from '../../data/filter.js';
-import type { Live } from '../../data/use-live.js';
+import type { Live } from '../../data/live-query.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { failedDeployment, isActive } from './deployment-progress.js';

@@ -1,6 +1,6 @@
 import type { Page, Variable } from '@steppe/api';
 import { client } from '../../data/client.js';
-import type { Live } from '../../data/use-live.js';
+import type { Live } from '../../data/live-query.js';
 import { useWatch } from '../../data/use-live.js';
 
 /** Templates are variables in this directory, as in Nomad's web interface. */

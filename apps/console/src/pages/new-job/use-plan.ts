@@ -6,7 +6,7 @@ import { client } from '../../data/client.js';
 import { jobLink } from '../../data/job-link.js';
 import type { JobFile } from '../../data/job-source.js';
 import { parseJob } from '../../data/job-source.js';
-import { problemOf } from '../../data/use-live.js';
+import { problemOf } from '../../data/problem-of.js';
 import { keepDraft } from './draft.js';
 import type { JobCheck } from './use-job-check.js';
 import { failed, passed } from './use-job-check.js';

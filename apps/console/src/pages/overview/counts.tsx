@@ -1,6 +1,6 @@
 import { Link } from 'wouter-preact';
 import { counted } from '../../data/units.js';
-import type { Live } from '../../data/use-live.js';
+import type { Live } from '../../data/live-query.js';
 import { WORST_FIRST } from '../../parts/allocation-status.js';
 import type { Tone } from '../../parts/label.js';
 import { toneOf } from '../../parts/label.js';

@@ -4,7 +4,7 @@ import { refreshAll } from '../../data/live-query.js';
 import { homeRegion, region } from '../../data/region.js';
 import { token } from '../../data/session.js';
 import { hasAcl } from '../../data/use-allowed.js';
-import type { Live } from '../../data/use-live.js';
+import type { Live } from '../../data/live-query.js';
 import { useLive, useWatch } from '../../data/use-live.js';
 import { useMembers } from '../../data/use-members.js';
 import { useOutage } from '../../data/use-outage.js';

@@ -3,7 +3,7 @@ import { Lock } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { Link } from 'wouter-preact';
 import { counted } from '../../data/units.js';
-import { problemOf } from '../../data/use-live.js';
+import { problemOf } from '../../data/problem-of.js';
 import { useQuery } from '../../data/use-query.js';
 import { Empty } from '../empty.js';
 import { LineView } from '../line-view.js';

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { hasAcl } from '../../data/use-allowed.js';
-import { problemOf } from '../../data/use-live.js';
+import { problemOf } from '../../data/problem-of.js';
 import { actions } from './action-source.js';
 import { ACL_SOURCES, CLUSTER_SOURCES } from './cluster-sources.js';
 import type { Item } from './item.js';

@@ -1,5 +1,5 @@
-import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Startable } from '@steppe/runtime';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 
 const DEACTIVATION_TIMEOUT_MS = 5_000;
 

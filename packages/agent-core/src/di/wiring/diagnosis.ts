@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { ServiceIdentifier } from 'inversify';
 import type { AddedBinding } from './added-binding.js';
 import type { Override, Wiring } from './module-loader.js';

@@ -1,6 +1,6 @@
 import { AgentConfig } from '@steppe/config/di';
-import { SteppeError } from '@steppe/domain';
 import { silentLogger, SystemClock } from '@steppe/runtime';
+import { SteppeError } from '@steppe/values';
 import { Container } from 'inversify';
 import type { ContainerModule } from 'inversify';
 import type { Agent as AgentType } from '../../lifecycle/agent.js';

@@ -1,11 +1,11 @@
 import type { AllocFiles, ClientRuntime } from '@steppe/client';
-import { isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import type { Permission } from '@steppe/http/internal';
 import { checkedLater, flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
+import { isSteppeError } from '@steppe/values';
 import { agentError } from '../errors.js';
 import { encodeFileInfo, FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';

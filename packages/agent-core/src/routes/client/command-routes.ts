@@ -1,12 +1,12 @@
 import { callerLabel } from '@steppe/acl';
 import type { ClientRuntime, HostedTask } from '@steppe/client';
 import type { Task } from '@steppe/domain';
-import { errorMessage, goQuote, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query, Reply } from '@steppe/http';
 import { apiError, defineRoute, stream } from '@steppe/http';
 import { checkedLater } from '@steppe/http/internal';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import type { Logger } from '@steppe/runtime';
+import { errorMessage, goQuote, isSteppeError } from '@steppe/values';
 import { agentError } from '../errors.js';
 import { COMMAND_INPUT, COMMAND_OUTPUT } from '../schemas/streams.js';
 import { allocationPermission } from './allocation-target.js';

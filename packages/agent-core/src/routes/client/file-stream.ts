@@ -1,8 +1,8 @@
 import type { FileFrame } from '@steppe/client';
-import { encodeJson } from '@steppe/domain';
 import type { ByteSink, Reply } from '@steppe/http';
 import { stream } from '@steppe/http';
 import type { Clock } from '@steppe/runtime';
+import { encodeJson } from '@steppe/values';
 
 /** Interval of heartbeats to a waiting reader, milliseconds. */
 const HEARTBEAT_MS = 10_000;

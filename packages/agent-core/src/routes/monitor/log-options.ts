@@ -1,10 +1,10 @@
-import { errorMessage, goQuote, parseGoBool, parseGoDuration } from '@steppe/domain';
 import type { AgentName, Query } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import { validateServiceName } from '@steppe/log-stream';
 import type { LogLevel } from '@steppe/runtime';
 import { parseLogLevel } from '@steppe/runtime';
+import { errorMessage, goQuote, parseGoBool, parseGoDuration } from '@steppe/values';
 import { agentError } from '../errors.js';
 import { LOG_LEVEL } from '../schemas/agent.js';
 import { targetQuery } from '../target-query.js';

@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
 import type { FailingCheck } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/values';
 import { oneLine } from '../../format/control-characters.js';
 import { inNamespace } from '../../shared/in-namespace.js';
 import type { ListedAlloc } from './failure.js';

@@ -1,8 +1,8 @@
 import type { ApiClient, Task } from '@steppe/api';
-import { goQuote } from '@steppe/domain';
 import type { AllocationCause } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
+import { goQuote } from '@steppe/values';
 import { constants } from 'node:os';
 import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';

@@ -1,6 +1,6 @@
 import type { AgentMember } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { parseGoDuration } from '@steppe/domain';
+import { parseGoDuration } from '@steppe/values';
 import { formatSpan } from '../../format/time.js';
 import type { AgentSettings, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';

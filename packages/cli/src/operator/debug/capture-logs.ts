@@ -1,5 +1,5 @@
 import type { RequestParameters } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { copyPayloads } from '../../monitor/frame-payloads.js';
 import { LogFollower } from '../../monitor/log-follower.js';
 import type { DebugSession } from './debug-session.js';

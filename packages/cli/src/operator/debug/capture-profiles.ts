@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { DebugSession } from './debug-session.js';
 import type { DebugTarget } from './debug-targets.js';
 

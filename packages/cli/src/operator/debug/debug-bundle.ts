@@ -1,4 +1,5 @@
-import { compareBytes, encodeJson, errorMessage, escapeHtml } from '@steppe/domain';
+import { compareBytes, encodeJson, errorMessage } from '@steppe/values';
+import { escapeHtml } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, open, stat, writeFile } from 'node:fs/promises';

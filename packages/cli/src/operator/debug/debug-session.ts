@@ -1,6 +1,6 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { reportIn } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readBody } from '../../shared/read-body.js';
 import type { DebugBundle } from './debug-bundle.js';

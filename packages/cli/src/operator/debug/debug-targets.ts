@@ -1,5 +1,5 @@
 import type { AgentMember, ApiClient, NodeListStub, RequestParameters, ServerMembers } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { findMatchingNodes } from '../../node/node-lookup.js';
 

@@ -1,7 +1,7 @@
 import type { RequestParameters } from '@steppe/api';
-import { errorMessage, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import { errorMessage, parseGoDuration } from '@steppe/values';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,6 @@
-import { compareBytes, isSecretName, REDACTED, redactUrlCredentials } from '@steppe/domain';
+import { isSecretName, redactUrlCredentials } from '@steppe/domain';
+import { compareBytes } from '@steppe/values';
+import { REDACTED } from '@steppe/values/internal';
 import { gunzipSync } from 'node:zlib';
 
 /** Shorter secrets would match everywhere. */

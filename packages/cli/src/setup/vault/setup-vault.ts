@@ -1,5 +1,5 @@
-import { goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { goQuote } from '@steppe/values';
 import type { CliIo } from '../../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../../shared/command.js';
 import { isYes } from '../../shared/confirm.js';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { jsonField } from '../../shared/json-field.js';
 import type { KeySource } from './key-source.js';

@@ -15,7 +15,7 @@ import {
   writevSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { clientError } from '../../errors.js';
 import type { Directory } from '../directory.js';
 import { hasCode } from '../directory.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import { shellQuote, taskProcessTitle, titledShell, withoutOomProtection } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

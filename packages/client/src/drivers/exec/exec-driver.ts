@@ -1,8 +1,8 @@
 import type { DriverInfo } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { taskProcessTitle } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';

@@ -1,6 +1,6 @@
-import { nanosecondsToMs } from '@steppe/domain';
 import type { AuthMethodConfig } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
+import { nanosecondsToMs } from '@steppe/values';
 import { quoted } from '../errors.js';
 
 const DEFAULT_SKEW_S = 60;

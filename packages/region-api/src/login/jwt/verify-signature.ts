@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import { isSigningAlgorithm } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
+import { errorMessage } from '@steppe/values';
 import { compactVerify, decodeJwt, decodeProtectedHeader } from 'jose';
 import type { KeySource, PublicKey } from './key-sources.js';
 

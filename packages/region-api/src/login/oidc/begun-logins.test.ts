@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { BegunLogins } from './begun-logins.js';
 
 const KEY = new Secret('root key');

@@ -1,5 +1,5 @@
-import { Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { Secret } from '@steppe/values';
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { loginError } from '../errors.js';
 

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { AuthMethodConfig, ClientAssertion } from '@steppe/domain/internal';
 import type { SigningKey } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import { SignJWT } from 'jose';
 import type { KeyObject } from 'node:crypto';
 import { createHash, createPrivateKey, createSecretKey, randomUUID, X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
-import { errorMessage, Secret } from '@steppe/domain';
 import type { AuthMethodConfig } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import type { SigningKey } from '@steppe/state';
+import { errorMessage, Secret } from '@steppe/values';
 import * as openid from 'openid-client';
 import { loginError } from '../errors.js';
 import { allowedAlgorithms } from '../jwt/verify-signature.js';

@@ -1,8 +1,8 @@
-import type { Secret } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { checkAudience, checkIssuer, checkTimes } from '../jwt/check-claims.js';
 import type { KeySource } from '../jwt/key-sources.js';
 import { configuredKeys, fetchKeys } from '../jwt/key-sources.js';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { errorMessage } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
+import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
 import { createServer } from 'node:net';

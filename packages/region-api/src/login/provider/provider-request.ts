@@ -1,8 +1,8 @@
-import { errorMessage } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { clientTls, openHttpRequest, proxyTls, readBody } from '@steppe/runtime/http/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { getProxyForUrl } from 'proxy-from-env';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 
 /** After this time, a withdrawn key is no longer accepted. */
 const FRESH_MS = 5 * 60_000;

@@ -1,9 +1,9 @@
-import { encodeJson } from '@steppe/domain';
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
 import type { Metrics } from '@steppe/runtime';
 import type { SharedSlicer } from '@steppe/runtime/internal';
 import { raceDeadline, retry, WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
+import { encodeJson } from '@steppe/values';
 import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
 import type { StateEvents } from '../state-events.js';

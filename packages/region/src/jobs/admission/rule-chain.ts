@@ -1,11 +1,13 @@
 import type { Job } from '@steppe/domain';
-import { goQuote, sameSpecification } from '@steppe/domain';
+import { sameSpecification } from '@steppe/domain';
+import { scalingProblem } from '@steppe/domain/internal';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
+import { goQuote } from '@steppe/values';
 import { failureText } from '../../contributions/failure-text.js';
-import { checkJob, scalingProblem } from '../admit-job.js';
+import { checkJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { NAMESPACE_RULE } from './namespace-rule.js';
 import { decodeResult } from './rule-result.js';

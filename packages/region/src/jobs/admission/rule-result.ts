@@ -1,7 +1,8 @@
 import type { Job } from '@steppe/domain';
-import { changeProblem, encodeJson, errorMessage, JOB_WIRE } from '@steppe/domain';
+import { changeProblem, JOB_WIRE } from '@steppe/domain';
 import { jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
+import { encodeJson, errorMessage } from '@steppe/values';
 
 /** The fields of a job that are not part of its specification. */
 const SERVER_FIELDS = [

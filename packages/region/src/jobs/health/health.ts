@@ -1,4 +1,4 @@
-import { goQuote } from '@steppe/domain';
+import { goQuote } from '@steppe/values';
 
 export type HealthStatus = 'healthy' | 'deploying' | 'degraded' | 'failing' | 'blocked' | 'complete' | 'stopped';
 

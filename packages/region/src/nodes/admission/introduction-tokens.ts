@@ -1,4 +1,5 @@
-import { DEFAULT_NODE_POOL, Secret } from '@steppe/domain';
+import { DEFAULT_NODE_POOL } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { FORMER_NODE_RETENTION_MS } from './former-nodes.js';
 import type { NodeJwts } from './node-jwts.js';
 

@@ -1,10 +1,11 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { NodeRegistration } from '@steppe/domain';
-import { NODE_POOL_WIRE, Secret } from '@steppe/domain';
+import { NODE_POOL_WIRE } from '@steppe/domain';
 import type { NodeIntroduction } from '@steppe/domain/internal';
 import { noMetrics } from '@steppe/runtime';
 import { imageOf, imagePieces, NODE_POOLS, NODES } from '@steppe/state';
 import { FORMER_NODES } from '@steppe/state/internal';
+import { Secret } from '@steppe/values';
 import { decodeJwt, decodeProtectedHeader } from 'jose';
 import { JoinTokens } from '../../join/join-tokens.js';
 import { NodeOperations } from '../../jobs/node-operations.js';

@@ -1,9 +1,10 @@
-import type { HeartbeatReply, Node, NodeRegistration, Secret } from '@steppe/domain';
+import type { HeartbeatReply, Node, NodeRegistration } from '@steppe/domain';
 import { secretDigest } from '@steppe/domain';
 import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
+import type { Secret } from '@steppe/values';
 import { regionError } from '../../errors.js';
 import { ADMISSION_METRICS } from '../../metrics.js';
 import { activeKey } from '../../workload/active-key.js';

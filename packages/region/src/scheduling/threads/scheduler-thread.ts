@@ -1,5 +1,4 @@
 import type { Evaluation } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type {
   DraftPlan,
@@ -10,6 +9,7 @@ import type {
   SchedulingState,
 } from '@steppe/scheduler';
 import { BUILT_IN_SCHEDULERS, builtInScheduler } from '@steppe/scheduler';
+import { errorMessage } from '@steppe/values';
 import type { loadThreadRules } from './load-thread-rules.js';
 import { fullResult } from './omitted-fields.js';
 import { threadLogger } from './thread-logger.js';

@@ -1,9 +1,9 @@
 import type { Allocation, Evaluation } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { Planner } from '@steppe/scheduler';
 import type { Commit, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
 import type { JobCopy } from './job-feed.js';
 import { JobFeed } from './job-feed.js';

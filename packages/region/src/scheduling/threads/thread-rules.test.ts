@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import type { PlacementRule } from '@steppe/scheduler';
+import { Secret } from '@steppe/values';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import type { SchedulerThreadDeps } from './scheduler-thread.js';

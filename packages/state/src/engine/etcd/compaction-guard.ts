@@ -1,5 +1,5 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { rangeEnd } from './etcd-keys.js';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { createTempDirectory, eventually, MockServer, RecordingLogger, skipUnless, TcpProxy } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';

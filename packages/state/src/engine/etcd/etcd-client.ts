@@ -1,7 +1,7 @@
-import { errorMessage } from '@steppe/domain';
-import type { Secret } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import type { EtcdCall } from './etcd-calls.js';
@@ -20,8 +20,6 @@ import type {
   TxnResponse,
   WatchCreateRequest,
 } from './wire/etcd-messages.js';
-
-export type { WatchHandlers } from './etcd-watch.js';
 
 export interface EtcdClientOptions {
   /**

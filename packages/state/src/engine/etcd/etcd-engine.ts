@@ -1,6 +1,6 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { Commit, Mutation, StateImage } from '../../change/commit.js';
 import { FIRST_INDEX } from '../../change/commit.js';
 import { packRow } from '../../change/row-envelope.js';
@@ -22,8 +22,6 @@ import { EtcdWriter } from './etcd-writer.js';
 import { CompactionGuard } from './compaction-guard.js';
 import type { RequestOp, ResponseHeader } from './wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION } from './wire/etcd-messages.js';
-
-export type { Fence } from './etcd-writer.js';
 
 export interface EtcdEngineDeps extends EtcdWriterDeps {
   readonly client: EtcdClient;

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { Commit } from '../../change/commit.js';
 import type { EtcdClient } from './etcd-client.js';
 import { EventGroups } from './etcd-events.js';

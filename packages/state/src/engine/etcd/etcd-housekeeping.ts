@@ -1,5 +1,5 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Metrics } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { STATE_METRICS } from '../../metrics.js';
 import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';

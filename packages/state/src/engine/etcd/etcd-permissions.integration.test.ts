@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { Secret, SteppeError } from '@steppe/domain';
 import { eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { Secret, SteppeError } from '@steppe/values';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EtcdEngines, put, runtime } from '../../testing/etcd-engines.js';
 import { ALARM, COMPACT, STATUS } from './etcd-calls.js';

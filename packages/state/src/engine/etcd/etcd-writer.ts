@@ -1,4 +1,4 @@
-import { isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import type { EtcdClient } from './etcd-client.js';
 import type { EtcdHead, EtcdKeys } from './etcd-keys.js';

@@ -1,7 +1,7 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { SystemClock } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, Mutation, StateImage, StoredRow } from '../../change/commit.js';
 import { FIRST_INDEX } from '../../change/commit.js';

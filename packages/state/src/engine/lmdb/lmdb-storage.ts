@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Database, RootDatabase } from '#lmdb';
 import { renameDurably, syncDirectory } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { statfsSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { mkdir, open as openFile, rm, stat } from 'node:fs/promises';

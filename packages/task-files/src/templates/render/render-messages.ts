@@ -1,5 +1,5 @@
-import type { Interfaces } from '@steppe/config';
 import type { CatalogRequest, DataRequest, TemplateContext } from '@steppe/template';
+import type { Interfaces } from '@steppe/values';
 
 /** The content of a file, or the JSON of a known value. Only renderers decode it, so that the agent does not pay for that. */
 export type EncodedData = Uint8Array | string;

@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { programFile } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { Renderer, RenderReply, RenderRequest } from './render-messages.js';
 import { RenderProcess } from './render-process.js';
 import { renderTemplate } from './render-template.js';

@@ -1,6 +1,6 @@
-import { decodeText, errorMessage } from '@steppe/domain';
 import type { CatalogRequest, DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe/template';
 import { bytesFromText, isTaskFunction, taskFunctions, Template, textFromBytes } from '@steppe/template';
+import { decodeText, errorMessage } from '@steppe/values';
 import { stringsIn } from '../../calls/task-caller.js';
 import type { CallRequest, Dependency, EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
 import { isWrite, MAX_CALLS, MAX_DEPENDENCIES, requestKey } from './render-messages.js';

@@ -1,6 +1,7 @@
 import { goQuote } from '@steppe/values';
 import type { TemplateData } from '../../data/data-request.js';
-import type { GoFunction, GoFunctions } from '../../values/go-function.js';
+import type { GoFunctions } from '../../values/go-function.js';
+import type { GoFunction } from '../../values/go-value.js';
 import { goFunction } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList, GoMap, GoObject } from '../../values/go-value.js';

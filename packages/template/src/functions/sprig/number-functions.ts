@@ -1,4 +1,5 @@
-import type { GoFunction, GoFunctions } from '../../values/go-function.js';
+import type { GoFunctions } from '../../values/go-function.js';
+import type { GoFunction } from '../../values/go-value.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList } from '../../values/go-value.js';

@@ -1,7 +1,8 @@
 import { capitalize, goQuote, lowerCase, trimCharacters, trimSpace, upperCase } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
-import type { GoFunction, GoFunctions } from '../../values/go-function.js';
+import type { GoFunctions } from '../../values/go-function.js';
+import type { GoFunction } from '../../values/go-value.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { anyList, textList, textMap } from '../../values/go-value.js';

@@ -1,7 +1,8 @@
 import { decodeBase64, formatGoDuration, parseGoDuration } from '@steppe/values';
 import { jsonText } from '../../formats/json-text.js';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
-import type { GoFunction, GoFunctions } from '../../values/go-function.js';
+import type { GoFunctions } from '../../values/go-function.js';
+import type { GoFunction } from '../../values/go-value.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject, typeName } from '../../values/go-value.js';

@@ -1,8 +1,8 @@
 import type { Clock } from '@steppe/runtime';
 import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
-import type { Secret } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import { raceDeadline, withDeadline } from '@steppe/runtime/internal';
+import type { Secret } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import type { Socket } from 'node:net';
 import { connect as connectTcp, isIP } from 'node:net';
 import { connect as connectTls } from 'node:tls';

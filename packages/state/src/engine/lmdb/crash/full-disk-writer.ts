@@ -1,5 +1,5 @@
-import { errorMessage, isSteppeError } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeSync } from 'node:fs';
 import type { Mutation } from '../../../change/commit.js';
 import { LmdbEngine } from '../lmdb-engine.js';
