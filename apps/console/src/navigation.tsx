@@ -1,5 +1,4 @@
 import type { ConsoleEntry } from '@steppe/api';
-import type { LucideIcon } from 'lucide-preact';
 import {
   Activity,
   Boxes,
@@ -15,12 +14,15 @@ import {
   Puzzle,
   Server,
   Waypoints,
+  type LucideIcon,
 } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { lazy } from 'preact/compat';
+import { useEffect, useRef } from 'preact/hooks';
+import { useOutage } from './data/use-outage.js';
 import { Jobs } from './pages/jobs.js';
 import { Overview } from './pages/overview.js';
-import { UnloadedPage } from './parts/unloaded-page.js';
+import { Callout } from './parts/callout.js';
 
 /** An entry of the navigation, built in or contributed. */
 export interface Section {
@@ -190,3 +192,21 @@ export const PAGES: readonly (readonly [path: string, page: ComponentType])[] = 
   ...BUILT_IN.flatMap(({ href, page, more }) => Object.entries(page === undefined ? {} : { [href]: page, ...more })),
   ['/extensions/:name/*?', Extension],
 ];
+
+/** Fallback for a page whose chunk failed to load. Browsers repeat a failed import only after a reload. */
+function UnloadedPage() {
+  const hasOutage = useOutage() !== undefined;
+  const hadOutage = useRef(false);
+  useEffect(() => {
+    if (hadOutage.current && !hasOutage) location.reload();
+    hadOutage.current = hasOutage;
+  }, [hasOutage]);
+  return (
+    <Callout tone="danger" isAlert title="This page could not be loaded">
+      <p>The agent could not be reached, or it was upgraded since the console was opened.</p>
+      <div class="actions">
+        <button onClick={() => location.reload()}>Try again</button>
+      </div>
+    </Callout>
+  );
+}

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import 'reflect-metadata';
 import type { Agent, AgentHost } from '@steppe/agent';
 import {
@@ -13,8 +15,7 @@ import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
 import { vaultModule } from '@steppe/vault/di';
 import { clientModule } from '@steppe/client/di';
-import type { AgentConfig, AgentSettings } from '@steppe/config';
-import { checkSettings, devAgentConfig } from '@steppe/config';
+import { checkSettings, devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/config';
 import { consulModule, consulPoolModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
 import { dnsModule, dnsStateModule } from '@steppe/dns/di';
@@ -26,7 +27,6 @@ import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
 import { SteppeError } from '@steppe/values';
 import { ContainerModule } from 'inversify';
-import { findBuiltConsole } from './built-console.js';
 
 export interface ServerAgentOptions {
   readonly config: AgentConfig;
@@ -120,4 +120,10 @@ function configOf({ config, dev, settings }: Partial<Record<'config' | 'dev' | '
     throw invalidOptions('the option settings needs dev: true; use withSettings for a config');
   checkSettings(config);
   return config;
+}
+
+/** The web console, which lies beside the bundled program. Programs that run from their sources have none. */
+function findBuiltConsole(): Pick<AgentHost, 'consoleFolder'> {
+  const consoleDirectory = fileURLToPath(new URL('./console', import.meta.url));
+  return existsSync(consoleDirectory) ? { consoleFolder: consoleDirectory } : {};
 }

@@ -1,16 +1,35 @@
 import { expect } from '@jest/globals';
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { Difference } from './differences.js';
-import { chosen, DIFFERENCES, expectedState, expectedWrites } from './differences.js';
-import { PREPARATIONS } from './preparations.js';
-import type { RecordedStep, RecordedTimeline } from './recorded-timeline.js';
-import { jobsOf } from './recorded-timeline.js';
+import { chosen, DIFFERENCES, expectedState, expectedWrites, type Difference } from './differences.js';
+import { jobsOf, type RecordedStep, type RecordedTimeline } from './recorded-timeline.js';
 import type { Stage } from './stage.js';
-import type { VisibleState } from './visible-state.js';
-import { isAtRest, recordedState, visibleState } from './visible-state.js';
-import type { WriteKind } from './write-kinds.js';
-import { coarseKinds, WriteLog } from './write-kinds.js';
+import { isAtRest, recordedState, visibleState, type VisibleState } from './visible-state.js';
+import { coarseKinds, WriteLog, type WriteKind } from './write-kinds.js';
+
+/** What happened between the recorded steps, by scenario and number of the step that follows. */
+const PREPARATIONS: Readonly<
+  Record<string, Readonly<Record<number, (stage: Stage, timeline: RecordedTimeline) => Promise<void>>>>
+> = {
+  'versions-kept': {
+    3: async (stage, { steps }) => {
+      const text = JSON.stringify(steps[0]?.body);
+      for (let version = 1; version < 10; version += 1) {
+        await stage.request('PUT', '/v1/jobs', JSON.parse(text.replace('{"V":"0"}', `{"V":"${version}"}`)));
+      }
+    },
+  },
+  'auto-revert-twice': { 2: async (stage) => stage.dropFlag() },
+  'new-leader': { 4: async (stage) => stage.stopServer?.(60_000) },
+  preemption: {
+    5: async (stage) => {
+      // Steppe retries blocked jobs once they may preempt, so the purge that Nomad got later comes first.
+      await stage.request('DELETE', '/v1/job/preemption-high?purge=true', undefined);
+      const PreemptionConfig = { SystemSchedulerEnabled: true, ServiceSchedulerEnabled: true };
+      await stage.request('PUT', '/v1/operator/scheduler/configuration', { PreemptionConfig });
+    },
+  },
+};
 
 /** Result of a step. */
 interface Outcome {

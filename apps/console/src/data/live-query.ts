@@ -1,10 +1,10 @@
 import type { Page } from '@steppe/api';
 import { QueryConnection } from './connections/query-connection.js';
+import { deadlineSignal } from './deadline.js';
 import { healthReportIn } from './health-report.js';
 import { currentOutage } from './outage/watch-outage.js';
 import { pause } from './pause.js';
 import { failureOf } from './problem-of.js';
-import { NOT_RESPONDING, readWithTimeout } from './read-with-timeout.js';
 import { onSession } from './session.js';
 import { Store } from './store.js';
 import { runWhileVisible } from './while-visible.js';
@@ -47,6 +47,23 @@ const GRACE_MS = 1_000;
 export const NOTHING_YET: Live<never> = { value: undefined };
 
 const changes = new EventTarget();
+
+/** Longer than a leader election, milliseconds. */
+const PATIENCE_MS = 6_000;
+/** Connections to dead hosts never close by themselves. */
+const MAX_SILENCE_MS = 30_000;
+
+interface ReadWithTimeoutOptions {
+  readonly signal: AbortSignal;
+  /** How long the agent may block before it responds, milliseconds. */
+  readonly expectedMs: number;
+  /** Called when the response is overdue. It may still arrive. */
+  readonly onSilence: () => void;
+}
+
+/** Message about an agent that accepts requests but does not respond. */
+const NOT_RESPONDING = 'The agent is not responding.';
+
 /** Refreshes all polled values, so that users see their own changes immediately. */
 export const refreshAll = (): void => void changes.dispatchEvent(new Event('wake'));
 /** Waits for the next poll, at most until the user changes something or leaves. */
@@ -156,5 +173,24 @@ export class LiveQuery<T> {
   #show(live: Live<T>): void {
     this.live.set(live);
     findStalest();
+  }
+}
+
+/**
+ * Sends a request, and reports when the response is overdue.
+ * @throws an `Error` on timeout
+ */
+async function readWithTimeout<T>(
+  read: (signal: AbortSignal) => Promise<T>,
+  { signal, expectedMs, onSilence }: ReadWithTimeoutOptions,
+): Promise<T> {
+  const attempt = deadlineSignal(expectedMs + MAX_SILENCE_MS, signal);
+  const timer = setTimeout(onSilence, expectedMs + PATIENCE_MS);
+  try {
+    return await read(attempt);
+  } catch (error) {
+    throw attempt.aborted ? new Error(NOT_RESPONDING) : error;
+  } finally {
+    clearTimeout(timer);
   }
 }

@@ -24,7 +24,6 @@ import { UsageCharts } from '../parts/usage/usage-charts.js';
 import { Details } from './allocation/details.js';
 import { groupOf } from './allocation/group-of.js';
 import { History } from './allocation/history.js';
-import { impliedTab } from './allocation/implied-tab.js';
 import { Logs } from './allocation/logs.js';
 import { Network } from './allocation/network.js';
 import { Problem } from './allocation/problem.js';
@@ -40,6 +39,12 @@ const TABS = [
   { name: 'files', title: 'Files' },
   { name: 'terminal', title: 'Terminal' },
 ];
+
+const PARAMETERS = {
+  terminal: ['terminal', 'program', 'action'],
+  files: ['path'],
+  logs: ['log', 'output'],
+} as const;
 
 const factsOf = (allocation: AllocationObject): readonly Fact[] => [
   ['ID', allocation.ID.slice(0, 8)],
@@ -184,3 +189,7 @@ export function Allocation() {
     </Page>
   );
 }
+
+/** The tab that an address names, or else the one that its other parameters belong to. */
+const impliedTab = (query: Readonly<Partial<Record<string, string>>>): string | undefined =>
+  query['tab'] ?? Object.entries(PARAMETERS).find(([, names]) => names.some((name) => name in query))?.[0];

@@ -1,20 +1,22 @@
+import type { ACLAuthMethodListStub } from '@steppe/api';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import type { Refusal } from '../data/admission.js';
+import { client } from '../data/client.js';
 import { currentPage } from '../data/console-address.js';
-import { useAuthMethods } from '../data/login/use-auth-methods.js';
 import type { LoginFailure } from '../data/login/pending-login.js';
 import { homeRegion, inRegion, region } from '../data/region.js';
 import { onSession, setToken, token } from '../data/session.js';
-import type { Identity } from '../data/use-identity.js';
-import { isOpenToAnonymous } from '../data/use-identity.js';
+import { isOpenToAnonymous, type Identity } from '../data/use-identity.js';
 import { Callout } from '../parts/callout.js';
 import { Logo } from '../parts/logo.js';
 import { ProviderButtons } from '../parts/provider-buttons.js';
 import { RegionChoice } from '../parts/region-choice.js';
 import { SignInForm } from '../parts/sign-in-form.js';
-import type { SignInState } from '../parts/sign-in-link.js';
-import { SIGN_IN } from '../parts/sign-in-link.js';
+import { SIGN_IN, type SignInState } from '../parts/sign-in-link.js';
+
+/** How long the sign-in form waits for its buttons, so that they do not move it. */
+const PATIENCE_MS = 1_000;
 
 /** The sign-in form, alone in the window. */
 export function SignIn({ identity }: { readonly identity: Identity }) {
@@ -99,4 +101,23 @@ function WithoutToken() {
     return () => leave.abort();
   }, []);
   return isOpen ? <button onClick={() => setToken('')}>Continue without a token</button> : null;
+}
+
+/** The auth methods, the default one first; `undefined` for a moment. In an outage, there are none. */
+function useAuthMethods(): readonly ACLAuthMethodListStub[] | undefined {
+  const [methods, setMethods] = useState<readonly ACLAuthMethodListStub[]>();
+  useEffect(() => {
+    const leave = new AbortController();
+    const giveUp = (): void => setMethods((known) => known ?? []);
+    const timer = setTimeout(giveUp, PATIENCE_MS);
+    client
+      .get('/v1/acl/auth-methods', { stale: true }, { signal: leave.signal })
+      .then((all) => setMethods(all.toSorted((a, b) => Number(b.Default) - Number(a.Default))))
+      .catch(giveUp);
+    return () => {
+      leave.abort();
+      clearTimeout(timer);
+    };
+  }, []);
+  return methods;
 }

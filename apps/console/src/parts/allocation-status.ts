@@ -1,5 +1,4 @@
 import type { Allocation, AllocationProblem } from '@steppe/api';
-import { reasonOf } from '../data/allocation-reason.js';
 import type { Tone } from './label.js';
 
 /** The fields that allocations have both in lists and by themselves. */
@@ -33,6 +32,8 @@ const PROBLEM_TONES: Readonly<Record<AllocationProblem['Status'], Tone>> = {
   waiting: 'warning',
   starting: 'info',
 };
+
+type Described = Pick<Allocation, 'ClientStatus' | 'ClientDescription' | 'DesiredDescription'>;
 
 /** What the fields of Nomad's API tell, for servers that do not report `Problem`. */
 function evidentProblem(allocation: Reported): AllocationProblem | undefined {
@@ -81,3 +82,10 @@ export const worstFirst = <T extends Reported>(allocations: readonly T[], nowMs:
     .map((each) => [WORST_FIRST.indexOf(statusAt(each, nowMs).tone), each] as const)
     .toSorted(([a], [b]) => a - b)
     .map(([, each]) => each);
+
+/** Why an allocation has its status. The last report of a lost node is stale. */
+function reasonOf({ ClientStatus, ClientDescription, DesiredDescription }: Described): string {
+  const isLost = ClientStatus === 'lost' || ClientStatus === 'unknown';
+  const reasons = isLost ? [DesiredDescription] : [ClientDescription, DesiredDescription];
+  return reasons.find((reason) => (reason ?? '') !== '') ?? '';
+}

@@ -1,6 +1,5 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
-import { allowStyles } from './allowed-styles.js';
 
 /** Programs choose their colours for a dark screen, so it is dark in the light mode, too. */
 const THEME = { background: '#0c0c0e', foreground: '#ededf0', cursor: '#ededf0', selectionBackground: '#2f4a78' };
@@ -51,4 +50,22 @@ export function openScreen(parent: HTMLElement, { leave, signal }: ScreenOptions
     terminal.dispose();
   });
   return terminal;
+}
+
+/**
+ * Lets libraries style what they create with `document.createElement`. The content security policy forbids style elements without the nonce, and style attributes, but not the properties of an element's style.
+ */
+function allowStyles(): void {
+  const nonce = document.querySelector<HTMLElement>('link[nonce]')?.nonce ?? '';
+  document.createElement = (name: string, options?: ElementCreationOptions): HTMLElement => {
+    const element = Document.prototype.createElement.call(document, name, options);
+    if (name === 'style') element.nonce = nonce;
+    else element.setAttribute = setAttribute;
+    return element;
+  };
+}
+
+function setAttribute(this: HTMLElement, name: string, value: string): void {
+  if (name === 'style') this.style.cssText = value;
+  else Element.prototype.setAttribute.call(this, name, value);
 }

@@ -1,8 +1,10 @@
-import type { Agent } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
+import { inspect } from 'node:util';
+import { nodeHost, type Agent } from '@steppe/agent';
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
-import type { AgentConfig, AgentSettings } from '@steppe/config';
-import { devAgentConfig } from '@steppe/config';
+import { devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/config';
+import type { Extension, LoadedExtension } from '@steppe/extension';
+import type { LogFields, Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { ContainerModule } from 'inversify';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
@@ -10,10 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createServerAgent } from '../create-server-agent.js';
-import type { TestExtension } from './test-extensions.js';
-import { setUpExtensions } from './test-extensions.js';
-import type { TestReply, TestRequest } from './test-request.js';
-import { sendRequest } from './test-request.js';
+import { sendRequest, type TestReply, type TestRequest } from './test-request.js';
 
 export interface TestAgentOptions {
   readonly modules?: readonly ContainerModule[];
@@ -41,6 +40,11 @@ export interface TestAgent {
 const POLL_INTERVAL_MS = 20;
 const MAX_POLLS = 3_000;
 const SHOWN_LOG_LINES = 10;
+
+/** The default export of an extension, alone or with what its `extension` block would say. */
+type TestExtension =
+  | Extension
+  | { readonly extension: Extension; readonly name?: string; readonly config?: Readonly<Record<string, unknown>> };
 
 /**
  * Starts a quiet development agent on free ports. Resolves when it is the leader and its node is ready.
@@ -117,4 +121,53 @@ async function whenReady(url: string, { acl, client }: AgentConfig, log: readonl
     (await ask<{ Status: string }[]>('/v1/nodes', { token })).some(({ Status }) => Status === 'ready');
   if (client.enabled) await until('ready node', hasReadyNode);
   return token;
+}
+
+/** Calls the extensions in order. They have no file, which only threads and the command line would need. */
+async function setUpExtensions(
+  extensions: readonly TestExtension[],
+  { server, client }: AgentConfig,
+  writeLog: (line: string) => void,
+): Promise<readonly LoadedExtension[]> {
+  const roles = { server: server.enabled, client: client.enabled };
+  const loaded: LoadedExtension[] = [];
+  for (const [at, item] of extensions.entries()) {
+    const entry = typeof item === 'function' ? { extension: item } : item;
+    checkOptions(`extensions[${at}]`, entry, ['extension', 'name', 'config']);
+    const { extension, name = `test-${at}`, config = {} } = entry;
+    if (typeof extension !== 'function')
+      throw invalidOptions(`extensions[${at}] needs the default export of an extension`);
+    const loading = new AbortController();
+    const logger = lineLogger(`extension.${name}`, writeLog);
+    const context = { name, config, runsIn: 'agent', roles, logger, signal: loading.signal } as const;
+    try {
+      const modules = [await extension(context)].flat();
+      loaded.push({ name, module: '', config, modules });
+    } catch (cause) {
+      loading.abort(cause);
+      throw new Error(`extension "${name}": ${errorMessage(cause)}`, { cause });
+    }
+  }
+  return loaded;
+}
+
+/** A logger that works before an agent exists, as extensions need one to. */
+function lineLogger(name: string, write: (line: string) => void, bound: LogFields = {}): Logger {
+  const at =
+    (level: string) =>
+    (message: string, fields?: LogFields): void => {
+      const pairs = Object.entries({ ...bound, ...fields }).map(([key, value]) => ` ${key}=${inspect(value)}`);
+      write(`[${level}] ${name}: ${message}${pairs.join('')}\n`);
+    };
+  return {
+    name,
+    trace: at('TRACE'),
+    debug: at('DEBUG'),
+    info: at('INFO'),
+    warn: at('WARN'),
+    error: at('ERROR'),
+    isEnabled: () => true,
+    named: (child) => lineLogger(`${name}.${child}`, write, bound),
+    with: (fields) => lineLogger(name, write, { ...bound, ...fields }),
+  };
 }

@@ -3,7 +3,6 @@ import type { Position } from '@steppe/hcl';
 import { policyInvalid } from '../errors.js';
 import { HOST_VOLUME, NODE_POOL } from './built-in-resources.js';
 import type { WrittenRules } from './decode-policy.js';
-import { dumpCapabilities, dumpHostVolume, dumpLevel, dumpNamespace } from './go-dump.js';
 import type { CapabilityRule, LabelledRule, LevelRule, NamespaceRule, VariablePathRule } from './policy-rules.js';
 import { capabilityWords, expandCapabilities } from './resource.js';
 import * as words from './vocabulary.js';
@@ -122,4 +121,41 @@ function checkSentinel(rule: CapabilityRule | undefined): CapabilityRule | undef
   const word = foreign(rule.capabilities, words.SENTINEL_CAPABILITIES);
   if (word !== undefined) throw policyInvalid(`Invalid sentinel capability '${word}'`, rule.at);
   return { ...rule, capabilities: words.expandShorthand(rule.policy, rule.capabilities, words.SENTINEL_SHORTHANDS) };
+}
+
+// Nomad: its messages show the offending rule as Go prints a struct (`%#v`).
+
+const list = (words: readonly string[] | undefined): string =>
+  words === undefined ? '[]string(nil)' : `[]string{${words.map(goQuote).join(', ')}}`;
+
+const struct = (type: string, fields: Readonly<Record<string, string>>): string =>
+  `&acl.${type}{${Object.entries(fields)
+    .map(([name, value]) => `${name}:${value}`)
+    .join(', ')}}`;
+
+const coarse = ({ policy, capabilities }: CapabilityRule) => ({
+  Policy: goQuote(policy),
+  Capabilities: list(capabilities),
+});
+
+function dumpNamespace(rule: NamespaceRule): string {
+  // Go prints an address if variables are set, which no client can match on.
+  const variables = rule.variables === undefined ? '(nil)' : '(0xc000000000)';
+  return struct('NamespacePolicy', {
+    Name: goQuote(rule.name),
+    ...coarse(rule),
+    Variables: `(*acl.VariablesPolicy)${variables}`,
+  });
+}
+
+function dumpHostVolume(rule: LabelledRule): string {
+  return struct('HostVolumePolicy', { Name: goQuote(rule.name), ...coarse(rule) });
+}
+
+function dumpCapabilities(type: 'OperatorPolicy' | 'SentinelPolicy', rule: CapabilityRule): string {
+  return struct(type, coarse(rule));
+}
+
+function dumpLevel(type: 'AgentPolicy' | 'NodePolicy' | 'QuotaPolicy' | 'PluginPolicy', { policy }: LevelRule): string {
+  return struct(type, { Policy: goQuote(policy) });
 }

@@ -1,13 +1,9 @@
-import { isSteppeError } from '@steppe/values';
-import type { Hcl1SyntaxDetail } from '@steppe/hcl';
-import type { SteppeError } from '@steppe/values';
+import { compareBytes, isSteppeError, type SteppeError } from '@steppe/values';
+import type { Hcl1Entry, Hcl1SyntaxDetail } from '@steppe/hcl';
 import { policyInvalid } from '../errors.js';
 import { checkRules } from './check-rules.js';
-import { decodePolicy } from './decode-policy.js';
-import type { WrittenRules } from './decode-policy.js';
-import { leftoverKeys } from './leftover-keys.js';
-import type { PolicyDocument } from './policy-document.js';
-import { BUILT_IN_KINDS, readPolicyDocument } from './policy-document.js';
+import { decodePolicy, type WrittenRules } from './decode-policy.js';
+import { BUILT_IN_KINDS, LABELLED_KINDS, readPolicyDocument, type PolicyDocument } from './policy-document.js';
 import type { PolicyRules } from './policy-rules.js';
 import type { AclResource } from './resource.js';
 import { findProblem } from './resource-rules.js';
@@ -77,4 +73,30 @@ function read(text: string, isStrict: boolean): { readonly document: PolicyDocum
     // Differs from Nomad, which prints `At -` for JSON.
     throw policyInvalid(`${prefix}At ${at.line}:${at.column}: ${problem}`, at);
   }
+}
+
+/**
+ * Top-level keys and labels that no rule accounts for, in byte order: unknown blocks with their labels, second labels, and
+ * repeated blocks of kinds that may occur only once.
+ */
+function leftoverKeys(entries: readonly Hcl1Entry[], rules: WrittenRules): readonly string[] {
+  const left = new Map<string, number>();
+  const drop = (key: string): void => {
+    const count = left.get(key) ?? 0;
+    if (count > 0) left.set(key, count - 1);
+  };
+  for (const key of entries.flatMap((entry) => [entry.key, ...entry.labels])) left.set(key, (left.get(key) ?? 0) + 1);
+  for (const kind of BUILT_IN_KINDS) {
+    const first = entries.find((entry) => entry.key.toLowerCase() === kind);
+    if (first !== undefined) drop(first.key);
+  }
+  const labelled = { namespace: rules.namespaces, node_pool: rules.nodePools, host_volume: rules.hostVolumes };
+  for (const kind of LABELLED_KINDS) {
+    labelled[kind].forEach(({ name }, n) => {
+      // Nomad: only the first block of a kind may be written in a different case.
+      if (n > 0) drop(kind);
+      drop(name);
+    });
+  }
+  return [...left].flatMap(([key, count]) => Array.from({ length: count }, () => key)).toSorted(compareBytes);
 }

@@ -1,4 +1,6 @@
+import { createPrivateKey } from 'node:crypto';
 import { createCertificateRequest } from '@steppe/certificates';
+import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
@@ -7,10 +9,8 @@ import { errorMessage } from '@steppe/values';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable, Reloader } from '../reload/reloader.js';
 import type { IssuedCertificate } from '../rpc/certificate-methods.js';
-import { installCertificate } from './install-certificate.js';
-import { checkReplaceable, readPem } from './pem-files.js';
-import type { Validity } from './renewal-schedule.js';
-import { dueAtMs, pauseMs, retryMs, validityOf } from './renewal-schedule.js';
+import { checkReplaceable, readPem, replacePem } from './pem-files.js';
+import { dueAtMs, pauseMs, retryMs, validityOf, type Validity } from './renewal-schedule.js';
 
 /** Timers notice neither a suspended machine nor a corrected clock. */
 const MAX_SLEEP_MS = 600_000;
@@ -159,4 +159,26 @@ export class CertificateRenewal implements Startable, Reloadable {
   #isExpired(): boolean {
     return this.#validity().toMs <= this.#deps.clock.now();
   }
+}
+
+/** Writes a new certificate, and the CAs if they have changed. @throws an `Error` before it writes an unusable one */
+async function installCertificate(
+  { certificate, ca }: IssuedCertificate,
+  { tls }: AgentConfig,
+  nowMs: number,
+): Promise<void> {
+  const [leaf] = certificatesIn(certificate);
+  const key = createPrivateKey(await readPem('tls.key_file', tls.keyFile));
+  if (leaf?.checkPrivateKey(key) !== true) throw new Error('the new certificate does not belong to tls.key_file');
+  if (issuerIn(ca, certificate) === undefined) throw new Error("none of the server's CAs has signed the certificate");
+  if (Date.parse(leaf.validTo) <= nowMs) {
+    throw new Error(`the new certificate has expired by this machine's clock, which shows ${encodeTimestamp(nowMs)}`);
+  }
+  await checkReplaceable('tls.cert_file', tls.certFile);
+  const bundle = certificatesIn(ca).join('');
+  // The CAs come first, so that a crash never leaves a certificate without its CA.
+  if (bundle !== certificatesIn(await readPem('tls.ca_file', tls.caFile)).join('')) {
+    await replacePem('tls.ca_file', tls.caFile, bundle);
+  }
+  await replacePem('tls.cert_file', tls.certFile, leaf.toString());
 }

@@ -1,5 +1,4 @@
-import type { Clock, Phase, Startable, Timer } from '@steppe/runtime';
-import { joinInSlices } from './join-in-slices.js';
+import { TimeSlicer, type Clock, type Phase, type Startable, type Timer } from '@steppe/runtime';
 import type { MetricsCollection, MetricsCollector } from './metrics-collector.js';
 import { encodeMetrics } from './metrics-json.js';
 import { encodePrometheus } from './metrics-prometheus.js';
@@ -9,6 +8,9 @@ const ENCODERS = {
   prettyJson: (collection: MetricsCollection) => encodeMetrics(collection, { pretty: true }),
   prometheus: encodePrometheus,
 } as const;
+
+/** Pieces to take between two looks at the clock. */
+const BATCH = 128;
 
 export type MetricsFormat = keyof typeof ENCODERS;
 
@@ -76,4 +78,28 @@ export class MetricsCache implements Startable {
     this.#collection = undefined;
     this.#expiry = undefined;
   }
+}
+
+/** Joins many small pieces of text as UTF-8, yielding to the event loop every few milliseconds. */
+async function joinInSlices(pieces: Iterable<string>, clock: Clock): Promise<Buffer> {
+  const slices = new TimeSlicer(clock);
+  const parts: Buffer[] = [];
+  let text = '';
+  let count = 0;
+  for (const piece of pieces) {
+    text += piece;
+    if ((count += 1) % BATCH !== 0) continue;
+    parts.push(Buffer.from(text));
+    text = '';
+    if (slices.isOver) await slices.next();
+  }
+  parts.push(Buffer.from(text));
+  // `Buffer.concat` would copy tens of megabytes in one step.
+  const whole = Buffer.allocUnsafeSlow(parts.reduce((sum, { length }) => sum + length, 0));
+  let offset = 0;
+  for (const part of parts) {
+    offset += part.copy(whole, offset);
+    if (slices.isOver) await slices.next();
+  }
+  return whole;
 }

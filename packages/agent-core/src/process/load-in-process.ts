@@ -1,13 +1,33 @@
+import { Worker } from 'node:worker_threads';
 import type { AgentConfig } from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
 import { extensionError } from '@steppe/extension/internal';
 import { trustSystemByDefault } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { loadForAgent } from './configured-extensions.js';
-import { Watchdog } from './watchdog.js';
 
 /** The loader's own timer comes first, unless the thread is blocked. */
 const WATCHDOG_DELAY_MS = 2_000;
+
+/** The inspector interrupts running JavaScript. It cannot interrupt a blocking system call, which leaves SIGKILL. */
+const PROGRAM = `
+const { writeSync } = require('node:fs');
+let timer;
+function end(line) {
+  writeSync(2, line);
+  setTimeout(() => process.kill(process.pid, 'SIGKILL'), 10000);
+  try {
+    const session = new (require('node:inspector').Session)();
+    session.connectToMainThread();
+    session.post('Runtime.evaluate', { expression: 'process.reallyExit(1)' });
+  } catch {
+    process.kill(process.pid, 'SIGKILL');
+  }
+}
+require('node:worker_threads').parentPort.on('message', ({ ms, line }) => {
+  clearTimeout(timer);
+  timer = setTimeout(end, ms, line);
+});`;
 
 /**
  * Loads the extensions of an agent that owns its process, and also fails if one of them blocks the thread or causes an
@@ -44,5 +64,20 @@ export async function loadInProcess(config: AgentConfig, process: NodeJS.Process
     watchdog.stop();
     process.off('uncaughtException', onUncaught);
     for (const signal of signals) process.off(signal, onSignal);
+  }
+}
+
+/** A thread that ends the process if the main thread does not stop it in time. */
+class Watchdog {
+  // Without a thread, for example at a limit of processes, only the protection is lost.
+  readonly #thread = new Worker(PROGRAM, { eval: true, execArgv: [] }).on('error', () => undefined);
+
+  /** Writes `line` to stderr after `ms`, and exits with code 1. Replaces the previous deadline. */
+  arm(ms: number, line: string): void {
+    this.#thread.postMessage({ ms, line }, []);
+  }
+
+  stop(): void {
+    void this.#thread.terminate();
   }
 }

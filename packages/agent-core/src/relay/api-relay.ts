@@ -1,13 +1,8 @@
-import type { Destination, Reply } from '@steppe/http';
-import { apiError, chunks as chunkedReply, empty } from '@steppe/http';
-import type { ApiCall } from '@steppe/http/internal';
-import { carriedHeaders } from '@steppe/http/internal';
+import { apiError, chunks as chunkedReply, empty, type Destination, type Reply } from '@steppe/http';
+import { carriedHeaders, type ApiCall } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
-import type { Secret } from '@steppe/values';
-import { errorMessage, isSteppeError } from '@steppe/values';
-import { restrictNodeHead } from './node-reply.js';
-import type { RelayHead, RelayRequest } from './relay-method.js';
-import { AgentApi, FORWARDED_FOR, readRelayReply } from './relay-method.js';
+import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
+import { AgentApi, FORWARDED_FOR, readRelayReply, type RelayHead, type RelayRequest } from './relay-method.js';
 import { ResendableBody } from './resendable-body.js';
 
 /** Replaces a token before it is sent to a client node, which must not learn its secret. */
@@ -34,6 +29,17 @@ interface RelayOptions {
 const MAX_HOPS = 4;
 /** Only a starting server fails the call itself with `NO_LEADER`. Others send that error as an HTTP reply. */
 const TRY_NEXT_SERVER = ['RPC_UNREACHABLE', 'RPC_PEER_REFUSED', 'NO_LEADER'];
+
+/**
+ * Headers that routes of nodes set. Others, such as `Location` and `Set-Cookie`, would take effect for the server's
+ * origin.
+ */
+const NODE_HEADERS = /^(?:content-type|content-disposition|cache-control|retry-after|x-(?:nomad|steppe)-[\w-]+)$/i;
+/** Types that browsers never run scripts in. */
+const INERT_TYPES =
+  /^(?:application\/(?:json|x-ndjson|octet-stream)|text\/(?:plain|event-stream))(?:; ?charset=utf-8)?$/;
+/** Gives a page an opaque origin. Flame graphs need scripts. */
+const SANDBOX = 'sandbox allow-scripts';
 
 /** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
@@ -134,4 +140,16 @@ function withRpcErrorPrefix(reply: Reply): Reply {
 async function* prependText(text: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
   yield* body;
+}
+
+/**
+ * Restricts the head of a node's reply. The server sends the reply from its own origin, where the web console keeps the
+ * tokens of users.
+ */
+function restrictNodeHead(head: RelayHead): RelayHead {
+  const entries = Object.entries(head.headers).filter(([name]) => NODE_HEADERS.test(name));
+  const types = entries.filter(([name]) => name.toLowerCase() === 'content-type');
+  const isInert = head.isEmpty === true || (types.length > 0 && types.every(([, type]) => INERT_TYPES.test(type)));
+  const guards = { 'X-Content-Type-Options': 'nosniff', ...(isInert ? {} : { 'Content-Security-Policy': SANDBOX }) };
+  return { ...head, headers: { ...Object.fromEntries(entries), ...guards } };
 }

@@ -1,12 +1,25 @@
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import type { StatsdTarget } from '@steppe/config/internal';
 import type { Clock, MetricPoint, MetricSink } from '@steppe/runtime';
-import type { StatsdConnection } from './statsd-connection.js';
-import { connectStatsd } from './statsd-connection.js';
-import type { Dialect } from './statsd-lines.js';
-import { dogStatsd, packetsOf, plainStatsd } from './statsd-lines.js';
+import { dogStatsd, packetsOf, plainStatsd, type Dialect } from './statsd-lines.js';
 
 /** UDP does not notice that a name has moved to another address. */
 const RESOLVE_AGAIN_MS = 60_000;
+
+interface StatsdConnection {
+  /** Resolves when the kernel has taken the packet. */
+  send(packet: string): Promise<void>;
+  close(): void;
+}
+
+interface Socket {
+  readonly events: NodeJS.EventEmitter;
+  readonly send: (packet: string, done: (error?: Error | null) => void) => void;
+  readonly close: () => void;
+}
 
 /** Sends metrics to a server of StatsD, Statsite or DogStatsD. It connects again after a failure. */
 export class StatsdSink implements Omit<MetricSink, 'name'> {
@@ -45,4 +58,39 @@ export class StatsdSink implements Omit<MetricSink, 'name'> {
     this.#connection?.close();
     this.#connection = undefined;
   }
+}
+
+async function openUdpSocket({ host, port }: StatsdTarget): Promise<Socket> {
+  // UDP cannot try both families, and most StatsD servers listen only on IPv4.
+  const addresses = await lookup(host, { all: true });
+  const { address = host, family = 4 } = addresses.find((each) => each.family === 4) ?? addresses[0] ?? {};
+  const socket = createSocket(family === 4 ? 'udp4' : 'udp6');
+  socket.connect(port, address);
+  return { events: socket, send: (packet, done) => socket.send(packet, done), close: () => socket.close() };
+}
+
+function tcpSocket({ host, port }: StatsdTarget): Socket {
+  const socket = connect({ host, port }).resume();
+  return { events: socket, send: (packet, done) => socket.write(packet, done), close: () => socket.destroy() };
+}
+
+async function connectStatsd(target: StatsdTarget, signal: AbortSignal): Promise<StatsdConnection> {
+  const { events, send, close } = target.protocol === 'udp' ? await openUdpSocket(target) : tcpSocket(target);
+  // Errors arrive between writes, too.
+  let failure: Error | undefined;
+  events.on('error', (error: Error) => (failure = error));
+  try {
+    await once(events, 'connect', { signal });
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return {
+    send: (packet) =>
+      new Promise((resolve, reject) => {
+        if (failure === undefined) send(packet, (error) => (error ? reject(error) : resolve()));
+        else reject(failure);
+      }),
+    close,
+  };
 }

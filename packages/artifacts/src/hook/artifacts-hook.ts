@@ -1,5 +1,13 @@
-import type { AllocationHook, AttachedHook, AllocHookContext, TaskStartContext, TaskHookContext } from '@steppe/client';
-import { HOOK_ORDER, hookFailure } from '@steppe/client';
+import {
+  HOOK_ORDER,
+  hookFailure,
+  type AllocationHook,
+  type AllocHookContext,
+  type AttachedHook,
+  type TaskHookContext,
+  type TaskStartContext,
+  type UntimedEvent,
+} from '@steppe/client';
 import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
@@ -7,8 +15,22 @@ import { join } from 'node:path';
 import type { Artifact } from '../download/artifact.js';
 import type { Downloads } from '../download/downloads.js';
 import { findDestination } from '../download/find-destination.js';
-import { ARTIFACT_EVENTS } from './artifact-events.js';
 import { withoutSecrets } from './without-secrets.js';
+
+/** Task events with Nomad's types and texts. */
+const ARTIFACT_EVENTS = {
+  downloading: (): UntimedEvent => ({
+    type: 'Downloading Artifacts',
+    message: '',
+    displayMessage: 'Client is downloading artifacts',
+    details: {},
+  }),
+  /** @param source - without secrets */
+  failed: (source: string, problem: string): UntimedEvent => {
+    const text = `failed to download artifact ${JSON.stringify(source)}: ${problem}`;
+    return { type: 'Failed Artifact Download', message: '', displayMessage: text, details: { download_error: text } };
+  },
+};
 
 /** Downloads the artifacts of tasks before their first start. */
 export class ArtifactsHook implements AllocationHook {

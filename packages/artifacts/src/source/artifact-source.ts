@@ -1,9 +1,7 @@
 import type { DownloadRequest } from '../download/download-request.js';
 import { objectUrl } from '../s3/s3-address.js';
-import type { SourceKind } from './full-address.js';
-import { fullAddress } from './full-address.js';
+import { fullAddress, type SourceKind } from './full-address.js';
 import { takeOptions } from './source-options.js';
-import { splitDirectory } from './split-directory.js';
 
 /** Where an artifact comes from, without the options that are meant for the downloader. */
 export interface ArtifactSource {
@@ -40,4 +38,16 @@ function lastPart({ pathname }: URL): string {
   } catch {
     return part;
   }
+}
+
+/** Splits `https://host/archive.zip//folder?x=y` into the address of the archive and the directory in it. */
+function splitDirectory(source: string): { readonly rest: string; readonly directory: string } {
+  const [path = '', ...query] = source.split('?');
+  const scheme = path.indexOf('://');
+  const place = path.indexOf('//', scheme === -1 ? 0 : scheme + 3);
+  if (place === -1) return { rest: source, directory: '' };
+  const directory = path.slice(place + 2).replace(/^\/+|(?<!\/)\/+$/g, '');
+  if (directory.split('/').includes('..'))
+    throw new Error('subdirectory component contain path traversal out of the repository');
+  return { rest: [path.slice(0, place), ...query].join('?'), directory };
 }

@@ -1,5 +1,4 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type RequestParameters } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
@@ -7,7 +6,8 @@ import type { FlagTable, FlagValues } from '@steppe/values';
 import { buffer } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { LineTail } from './line-tail.js';
+
+const NEWLINE = 0x0a;
 
 /** Flags of commands that print a file which may still grow. */
 export const TAIL_FLAGS = {
@@ -117,5 +117,49 @@ async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): 
     await buffer(body);
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 403) throw error;
+  }
+}
+
+/** Buffers the last lines of a stream until it is opened, then passes everything through. */
+class LineTail {
+  readonly #count: number;
+  #held = Buffer.alloc(0);
+  #isOpen = false;
+
+  /** @param count - number of lines; text after the last line break counts as a line */
+  constructor(count: number) {
+    this.#count = count;
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** @returns the bytes to print now */
+  push(bytes: Uint8Array): Buffer {
+    if (this.#isOpen) return Buffer.from(bytes);
+    this.#held = Buffer.concat([this.#held, bytes]);
+    this.#held = this.#held.subarray(this.#start());
+    return Buffer.alloc(0);
+  }
+
+  /** Returns the kept lines, and passes on everything from now on. */
+  open(): Buffer {
+    this.#isOpen = true;
+    const held = this.#held;
+    this.#held = Buffer.alloc(0);
+    return held;
+  }
+
+  /** Offset of the first kept line. */
+  #start(): number {
+    // A trailing line break does not start another line.
+    let at = this.#held.length - 1;
+    for (let lines = 0; lines < this.#count; lines += 1) {
+      if (at <= 0) return 0;
+      at = this.#held.lastIndexOf(NEWLINE, at - 1);
+      if (at === -1) return 0;
+    }
+    return at + 1;
   }
 }

@@ -2,15 +2,32 @@ import type { ConnectionFailed } from '@steppe/api';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { CliIo } from '../shared/cli-io.js';
-import type { Exchange } from './exchange.js';
-import { DENIED } from './exchange.js';
-import { refusalHint } from './refusal-hints.js';
+import { DENIED, type Exchange } from './exchange.js';
 
 /** Streams that report a denial after their head. */
 const STREAMS = /^\/v1\/(?:event\/stream|agent\/monitor)/;
 /** Other codes with status 403 have a text that names their cause. */
 const ACL_CODES = /^(?:PERMISSION_DENIED|TOKEN_REFUSED|ACL_\w+|)$/;
 const MAX_DENIAL_BYTES = 200;
+
+/** Refusals of jobs that servers word as Nomad does, which names no remedy. */
+const HINTS: readonly (readonly [refusal: RegExp, hint: string])[] = [
+  [
+    /Vault "default" not enabled but used in the job/,
+    'Enable Vault on the servers and clients: `steppe setup vault` prepares Vault and prints their configuration.',
+  ],
+  [
+    /Vault "[^"]*" not enabled but used in the job/,
+    'There is only the Vault cluster "default": remove `cluster` from the vault block.',
+  ],
+  [
+    /multiple Vault namespaces requires/,
+    'All tasks use the Vault namespace of their client’s configuration: remove `namespace` from the vault block, and -vault-namespace.',
+  ],
+];
+
+/** The remedy for a refusal in the output of a command; `undefined` if it has none. */
+const refusalHint = (output: string): string | undefined => HINTS.find(([refusal]) => refusal.test(output))?.[1];
 
 const running = new AsyncLocalStorage<FailureCauses>();
 subscribe('steppe:api:exchange', (exchange) => running.getStore()?.record(exchange as Exchange));

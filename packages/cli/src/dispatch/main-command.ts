@@ -4,14 +4,16 @@ import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
-import type { CommandTable } from './command-table.js';
+import { ALIASES, type CommandTable } from './command-table.js';
 import { loadCommandTable } from './commands-for.js';
 import { withPrintableText } from '../format/control-characters.js';
-import { overview } from './overview.js';
 import { unknownCommand } from './unknown-command.js';
 
 /** Exit code for an unknown command, as in shells. */
 const NOT_FOUND = 127;
+
+/** Listed first in the overview. */
+const COMMON = ['run', 'stop', 'status', 'alloc', 'job', 'node', 'agent'];
 
 /** Runs `steppe <argv>`. @param own - further commands. @returns the exit code */
 export async function runCli(
@@ -65,4 +67,18 @@ const isHelp = (word: string): boolean => /^(help|--?h(elp)?)$/.test(word);
 async function runAgent(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
   const wantsHelp = words.some((word, index) => isHelp(word) && (index === 0 || word.startsWith('-')));
   return wantsHelp ? invoke(entry, ['-help'], io) : io.runAgentCommand(words);
+}
+
+/** Usage text that lists what can follow the first words of a command, with one line for each group of commands. */
+function overview(table: CommandTable, group: readonly string[]): string {
+  const usage = `Usage: ${['steppe', ...group].join(' ')} <command> [options] [arguments]\n`;
+  const words = [...table.wordsAfter(group)].toSorted();
+  if (group.length > 0) return `${usage}\nCommands:\n${rows(table, group, words)}`;
+  const others = words.filter((word) => !COMMON.includes(word) && !ALIASES.has(word));
+  return `${usage}\nCommon commands:\n${rows(table, group, COMMON)}\nOther commands:\n${rows(table, group, others)}`;
+}
+
+function rows(table: CommandTable, group: readonly string[], words: readonly string[]): string {
+  const width = Math.max(...words.map((word) => word.length));
+  return words.map((word) => `    ${word.padEnd(width)}  ${table.synopsis([...group, word])}\n`).join('');
 }

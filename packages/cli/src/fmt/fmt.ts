@@ -1,12 +1,10 @@
 import { formatDiagnostic, formatHcl } from '@steppe/hcl';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { decodeText } from '@steppe/values';
+import { decodeText, type FlagTable, type FlagValues } from '@steppe/values';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
-import { encodedAs } from '../format/same-encoding.js';
 import { readBytes } from '../shared/read-input.js';
 import { fileProblem } from '../shared/named-file.js';
 
@@ -17,7 +15,20 @@ const FLAGS = {
   recursive: { kind: 'bool', usage: 'include subdirectories' },
 } as const satisfies FlagTable;
 
+const MARK = '\ufeff';
+const inUtf8: Encode = (text) => Buffer.from(text);
+const inUtf16: Encode = (text) => Buffer.from(text, 'utf16le');
+const inUtf16BigEndian: Encode = (text) => Buffer.from(text, 'utf16le').swap16();
+const marked =
+  (encode: Encode): Encode =>
+  (text) =>
+    encode(`${MARK}${text}`);
+
+const ENCODINGS = [inUtf8, marked(inUtf8), marked(inUtf16), marked(inUtf16BigEndian), inUtf16, inUtf16BigEndian];
+
 type Flags = FlagValues<typeof FLAGS>;
+
+type Encode = (text: string) => Uint8Array;
 
 export const fmt = defineCommand({
   flags: FLAGS,
@@ -107,3 +118,9 @@ function listFiles(directory: string, finding: SearchOptions): readonly string[]
 
 /** Follows links, but ignores dangling ones, which editors use as lock files. */
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/** Encodes a changed text like the original file: UTF-8 or UTF-16, with or without a byte order mark. @param text - original */
+function encodedAs(file: Uint8Array, text: string, changed: string): Uint8Array {
+  const encode = ENCODINGS.find((each) => Buffer.compare(each(text), file) === 0) ?? inUtf8;
+  return encode(changed);
+}

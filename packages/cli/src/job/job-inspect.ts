@@ -1,15 +1,13 @@
-import type { ApiClient, Job, JobSubmission } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type Job, type JobSubmission } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { encodeJson, goQuote } from '@steppe/values';
+import { parseJobFile } from '@steppe/domain';
+import { parseBody, SourceText, type Attribute } from '@steppe/hcl';
+import { encodeJson, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import type { JobKey } from './job-lookup.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { flagsOfSubmission } from './submission-flags.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -76,4 +74,25 @@ function howToRegister(submission: JobSubmission, job: JobKey, version: number |
   const inspect = [namespace, ...(version === undefined ? [] : [`-version=${version}`]), '-hcl', job.id];
   const run = [namespace, ...flagsOfSubmission(submission), '-'];
   return `To run this job as originally submitted:\n\nsteppe job inspect ${inspect.map(shellWord).join(' ')} | steppe job run ${run.map(shellWord).join(' ')}`;
+}
+
+/** Flags for `job run` that set the variables of a submitted job to the same values, one per variable. */
+function flagsOfSubmission({ Source, Format, VariableFlags, Variables }: JobSubmission): readonly string[] {
+  if (Format === 'json') return ['-json'];
+  const { declared } = parseJobFile(Source);
+  const values = new Map<string, string>();
+  const source = new SourceText('variables', Variables);
+  for (const attribute of parseBody(source).body.attributes) {
+    const type = declared.get(attribute.name)?.type;
+    const isPlain = type === undefined || type.kind === 'text' || type.kind === 'number';
+    values.set(attribute.name, valueOf(attribute, source, isPlain));
+  }
+  for (const [name, value] of Object.entries(VariableFlags ?? {})) values.set(name, value);
+  return [...values].filter(([name]) => declared.has(name)).map(([name, value]) => `-var=${name}=${value}`);
+}
+
+/** Value for `-var`: plain text for string variables, otherwise the HCL expression. */
+function valueOf({ value }: Attribute, source: SourceText, isPlain: boolean): string {
+  if (isPlain && value.kind === 'literal' && value.value.kind === 'text') return value.value.text;
+  return source.text.slice(value.start, value.end);
 }

@@ -1,4 +1,5 @@
 import type { DesiredUpdates, JobPlanResponse } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
@@ -12,7 +13,6 @@ import { formatted } from '../shared/output-formats.js';
 import { placementFailures } from '../eval/placement-failure.js';
 import { printWarnings } from './job-warnings.js';
 import { preemptionTable } from './preemptions.js';
-import { submitCommand } from './submit-command.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -33,6 +33,14 @@ const CHANGED = 1;
 const FAILED = 255;
 /** Kinds of updates that start or stop allocations. */
 const CHANGING = ['Stop', 'Place', 'Migrate', 'DestructiveUpdate', 'Canary'] as const;
+
+interface Submission {
+  /** Path of the job file; `-` for standard input. */
+  readonly path: string;
+  readonly checkIndex: number;
+  /** Flags with which the job was read and sent. */
+  readonly flags: FlagValues<typeof CLIENT_FLAGS & typeof JOB_FILE_FLAGS>;
+}
 
 export const jobPlan = defineCommand({
   flags: FLAGS,
@@ -107,3 +115,22 @@ const updateLines = (updates: Readonly<Record<string, DesiredUpdates>>): string 
       return `- ${oneLine(group)}: ${counted.length === 0 ? 'nothing' : counted.map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`;
     })
     .join('');
+
+/** The command that registers a planned job, safe to paste into a shell. */
+function submitCommand({ path, checkIndex, flags }: Submission): string {
+  const values: readonly (readonly [name: string, value: string | undefined])[] = [
+    ...(flags.var ?? []).map((variable) => ['var', variable] as const),
+    ...(flags['var-file'] ?? []).map((file) => ['var-file', file] as const),
+    ['region', flags.region],
+    ['namespace', flags.namespace],
+    ['vault-namespace', flags['vault-namespace']],
+  ];
+  const words = [
+    ...values.flatMap(([name, value]) => (value === undefined ? [] : [`-${name}=${value}`])),
+    ...(flags['hcl2-strict'] === false ? ['-hcl2-strict=false'] : []),
+    ...(flags.json === true ? ['-json'] : []),
+    // Prevents a file name with a leading dash from being parsed as a flag.
+    path.startsWith('-') && path !== '-' ? `./${path}` : path,
+  ];
+  return `steppe job run -check-index ${checkIndex} ${words.map(shellWord).join(' ')}`;
+}

@@ -1,5 +1,8 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, JobHealth } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { formatColumns } from '../format/columns.js';
+import { oneLine } from '../format/control-characters.js';
+import { section } from '../format/section.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -7,7 +10,6 @@ import { jobBasics, jobDetails } from './job-details.js';
 import { isParent, parentJobDetails, fetchChildJobs } from './child-jobs.js';
 import { buildChildFailureSection, buildJobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
-import { buildAttentionSection, fetchHealthText } from './job-health.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -21,6 +23,10 @@ const FLAGS = {
   'all-allocs': { kind: 'bool', usage: 'for a single job: include allocations of earlier jobs with the same name' },
   verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
+
+const NEEDS_ATTENTION = ['degraded', 'failing', 'blocked'];
+const MAX_LISTED = 20;
+
 type Flags = FlagValues<typeof FLAGS>;
 
 export const jobStatus = defineCommand({
@@ -82,4 +88,33 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     ? parentJobDetails(job, summary, launched, await buildChildFailureSection(client, job, launched, shown))
     : jobDetails({ ...state, failures: await buildJobFailureSections(client, state, shown) }, shown);
   io.writeOut(`${jobBasics(job, nowMs, await fetchHealthText(client, found))}\n\n${details}\n`);
+}
+
+/** The health of a job with its reason; `undefined` if the agent cannot tell, as Nomad and earlier releases cannot. */
+async function fetchHealthText(
+  client: ApiClient,
+  job: { readonly id: string; readonly namespace?: string },
+): Promise<string | undefined> {
+  const health: Partial<JobHealth> = await client.get('/v1/job/{id}/health', job).catch(() => ({}));
+  const { Status, Reason } = health;
+  // Those agents take the path for the ID of a job, which may exist.
+  if (Status === undefined || Reason === undefined) return undefined;
+  return oneLine(Status === 'deploying' || NEEDS_ATTENTION.includes(Status) ? `${Status}: ${Reason}` : Status);
+}
+
+/** A section to follow the list of jobs; empty if no job needs attention, or if the agent cannot tell. */
+async function buildAttentionSection(
+  client: ApiClient,
+  { withNamespace }: { readonly withNamespace: boolean },
+): Promise<string> {
+  const query = { status: NEEDS_ATTENTION.join(), filter: 'ParentID == ""', per_page: MAX_LISTED + 1 };
+  const jobs = await client.get('/v1/jobs/health', query).catch(() => []);
+  if (jobs.length === 0) return '';
+  const table = formatColumns([
+    ['ID', ...(withNamespace ? ['Namespace'] : []), 'Health', 'Reason'],
+    ...jobs
+      .slice(0, MAX_LISTED)
+      .map(({ ID, Namespace, Status, Reason }) => [ID, ...(withNamespace ? [Namespace] : []), Status, Reason]),
+  ]);
+  return `\n${section(jobs.length > MAX_LISTED ? `Need Attention (first ${MAX_LISTED})` : 'Need Attention', table)}\n`;
 }

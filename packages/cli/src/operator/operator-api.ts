@@ -1,12 +1,11 @@
-import { NodeTransport } from '@steppe/api/node';
-import type { ConnectionOptions } from '@steppe/api/node';
+import { NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import { shellWord } from '@steppe/command-line';
 import type { FlagTable } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
-import { curlCommand } from './curl-command.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -29,6 +28,16 @@ const SHOWN_HEADERS = [
   'x-steppe-error',
   'x-steppe-missing-permission',
 ];
+
+interface CurlRequest {
+  readonly method: string;
+  /** With the query. */
+  readonly path: string;
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly connection: ConnectionOptions;
+  /** The value of `-token`. A token from the environment is referenced, not printed. */
+  readonly token: string | undefined;
+}
 
 export const operatorApi = defineCommand({
   flags: FLAGS,
@@ -104,4 +113,33 @@ function parseHeader(text: string): readonly [string, string] {
   if (name === undefined)
     throw new UsageError(`Headers must be in the form 'Key: Value' but found: ${JSON.stringify(text)}`);
   return [name, value];
+}
+
+/** A command line for curl that sends the same request, safe to paste into a shell. */
+function curlCommand({ method, path, headers, connection, token }: CurlRequest): string {
+  const { address, caCert, caPath, clientCert, clientKey, tlsSkipVerify, httpAuth } = connection;
+  const socket = /^unix:\/\/(.*)$/.exec(address)?.[1];
+  const files = [
+    ['--unix-socket', socket ?? ''],
+    ['--cacert', caCert],
+    ['--capath', caPath],
+    ['--cert', clientCert],
+    ['--key', clientKey],
+  ] as const;
+  const hasToken = headers.some(([name]) => name.toLowerCase() === 'x-nomad-token');
+  const ofToken =
+    token === undefined || token === ''
+      ? '-H "X-Nomad-Token: ${NOMAD_TOKEN}"'
+      : `-H ${shellWord(`X-Nomad-Token: ${token}`)}`;
+  return [
+    'curl',
+    ...(method === 'GET' ? [] : [`-X ${shellWord(method)}`]),
+    ...(method === 'GET' || method === 'DELETE' ? [] : ['--data-binary @-']),
+    ...(tlsSkipVerify ? ['--insecure'] : []),
+    ...files.filter(([, file]) => file !== '').map(([flag, file]) => `${flag} ${shellWord(file)}`),
+    ...(httpAuth === '' ? [] : ['--user "${NOMAD_HTTP_AUTH}"']),
+    ...headers.map((header) => `-H ${shellWord(header.join(': '))}`),
+    ...(connection.token === '' || hasToken ? [] : [ofToken]),
+    shellWord(`${socket === undefined ? address.replace(/(?<!\/)\/+$/, '') : 'http://localhost'}${path}`),
+  ].join(' \\\n  ');
 }

@@ -1,19 +1,29 @@
-import type { Allocation, AssignedAllocation, NodeRegistration } from '@steppe/domain';
-import { isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
+import {
+  isClientTerminal,
+  isServerTerminal,
+  isTerminalAllocation,
+  isUuid,
+  type Allocation,
+  type AllocReport,
+  type AssignedAllocation,
+  type NodeRegistration,
+} from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { LeftoverAction, Leftovers } from '../gc/leftovers.js';
 import type { Handovers } from '../handover/handovers.js';
+import { NEW_TASK } from '../task/task-phase.js';
+import type { TaskRecord } from '../task/task-record.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
 import type { AllocReporter } from './alloc-reporter.js';
 import type { AllocRunner } from './alloc-runner.js';
 import type { AllocIndexes, AllocTable } from './alloc-table.js';
-import { finalReport, hasEnded } from './final-report.js';
 import { hasReservedCores, SharedCores } from './reserved-cores.js';
-import { asOrphan, isRevived, isSameInstance, revivedRecord } from './restored-allocations.js';
 import { waitForCapacity } from './wait-for-capacity.js';
+
+type Runner = Pick<AllocRunner, 'assigned' | 'report' | 'isTerminal'>;
 
 export interface AllocReconcilerDeps {
   readonly table: AllocTable;
@@ -186,3 +196,46 @@ export class AllocReconciler {
     if (runner.isTerminal && !isSuspended() && !isRetained(runner.id)) await table.remove(runner);
   }
 }
+
+/**
+ * Whether the servers know that all tasks are dead. An allocation is `failed` as soon as one task fails, while others
+ * still run.
+ */
+const hasEnded = (allocation: Allocation): boolean =>
+  isClientTerminal(allocation) &&
+  (allocation.clientStatus !== 'failed' || Object.values(allocation.taskStates).every(({ state }) => state === 'dead'));
+
+/** The final report of an allocation for which the node has no task state. */
+function finalReport({ id, clientStatus, clientDescription, taskStates }: Allocation): AllocReport {
+  if (clientStatus !== 'failed') {
+    return { id, clientStatus: 'complete', clientDescription: 'All tasks have completed', taskStates };
+  }
+  const dead = Object.entries(taskStates).map(([name, task]) => [name, { ...task, state: 'dead' }] as const);
+  return { id, clientStatus, clientDescription, taskStates: Object.fromEntries(dead) };
+}
+
+/** A stop request for an allocation that a restored state does not have. It is stored like one from the servers. */
+const asOrphan = ({ allocation, job }: AssignedAllocation): AssignedAllocation => ({
+  allocation: { ...allocation, desiredStatus: 'stop', desiredDescription: 'alloc is not in the restored state' },
+  job,
+  identities: [],
+});
+
+/** Whether a restore has undone the stop of an allocation. Tasks that exited by themselves stay dead. */
+function isRevived({ assigned, report, isTerminal }: Runner, restored: Allocation): boolean {
+  if (!isServerTerminal(assigned.allocation) || isTerminalAllocation(restored)) return false;
+  if (!isTerminal) return true;
+  const tasks = Object.values(report.taskStates);
+  const wasKilled = tasks.some(({ events }) => events.some(({ type }) => type === 'Killing'));
+  return report.clientStatus !== 'failed' && (wasKilled || tasks.every(({ startedAtMs }) => startedAtMs === 0));
+}
+
+/** The record of a revived allocation: its tasks start from scratch, and drivers must not adopt their previous runs. */
+function revivedRecord({ allocation, job, tasks }: Omit<AllocRecord, 'acknowledged'>): AllocRecord {
+  const anew = ({ handle, before = {} }: TaskRecord): TaskRecord => ({ state: NEW_TASK, before: handle ?? before });
+  const entries = Object.entries(tasks).map(([name, task]) => [name, anew(task)] as const);
+  return { allocation, job, tasks: Object.fromEntries(entries), acknowledged: '' };
+}
+
+/** Whether two allocations are the same instance of a group, and so must not run at the same time. */
+const isSameInstance = (a: Allocation, b: Allocation): boolean => a.namespace === b.namespace && a.name === b.name;

@@ -1,6 +1,7 @@
 import type { Task } from '@steppe/domain';
-import { restartLimit, SLOT_LEASE_MS } from '@steppe/domain/internal';
+import { restartLimit, SLOT_LEASE_MS, type SlotHolder } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
+import { formatDurationMs } from '@steppe/values/internal';
 import type { AllocInput } from '../alloc/alloc-phase.js';
 import type {
   AllocHookContext,
@@ -10,15 +11,11 @@ import type {
   TaskHook,
   TaskHookContext,
 } from '../hooks/allocation-hook.js';
-import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import { restartsOnSuccess } from '../task/task-lifecycle.js';
-import type { PendingRestart } from './pending-restarts.js';
-import { PendingRestarts } from './pending-restarts.js';
-import { RESTART_EVENTS } from './restart-events.js';
+import { PendingRestarts, type PendingRestart } from './pending-restarts.js';
 import { RestartHealth } from './restart-health.js';
-import type { SlotClientDeps } from './slot-client.js';
-import { SlotClient } from './slot-client.js';
+import { SlotClient, type SlotClientDeps } from './slot-client.js';
 import { WaitEvents } from './wait-events.js';
 
 export interface RollingRestartDeps extends SlotClientDeps {
@@ -30,6 +27,27 @@ export interface RollingRestartDeps extends SlotClientDeps {
 /** How often an allocation that holds a slot is evaluated. */
 const EVALUATE_MS = 250;
 const RENEW_MS = SLOT_LEASE_MS / 6;
+
+const event = (text: string): UntimedEvent => ({
+  type: 'Rolling Restart',
+  message: text,
+  displayMessage: text,
+  details: {},
+});
+
+/** Task events of rolling restarts. */
+const RESTART_EVENTS = {
+  queued: (holder: SlotHolder | undefined) => event(`Waiting to restart: ${queuedReason(holder)}`),
+  unanswered: (timeoutMs: number) =>
+    event(
+      `Waiting to restart: the servers do not answer. Restarting within ${formatDurationMs(Math.round(timeoutMs))}`,
+    ),
+  outOfTurn: (reason: string) => event(`Restarting out of turn: ${reason}`),
+  unhealthy: (deadlineMs: number) =>
+    event(
+      `Not healthy by healthy_deadline of ${formatDurationMs(Math.round(deadlineMs))} after the restart. The next allocation may restart`,
+    ),
+} as const;
 
 /**
  * Restarts the tasks of one allocation when the leader grants it one of the group's slots, and holds the slot until the
@@ -212,4 +230,10 @@ export class RollingRestart implements AttachedHook {
   #tasksOf(restarts: readonly PendingRestart[]): readonly TaskHookContext[] {
     return this.#allocation.tasks().filter(({ name }) => restarts.some(({ task }) => task === name));
   }
+}
+
+function queuedReason(holder: SlotHolder | undefined): string {
+  if (holder === undefined) return 'other allocations restart first';
+  const state = holder.hasFailed ? 'has failed after its restart' : 'is restarting and not healthy yet';
+  return `allocation ${holder.allocId.slice(0, 8)} ${state}`;
 }

@@ -3,8 +3,6 @@ import type { MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
 import type { AllocationState } from '../alloc/allocations.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
-import type { TaskLabelOptions } from './task-labels.js';
-import { taskLabels } from './task-labels.js';
 
 export interface ClientMetricsOptions extends TaskLabelOptions {
   /** `telemetry.publish_node_metrics`. */
@@ -17,6 +15,13 @@ type Target = Omit<Metrics, 'addSample'>;
 type Values = Partial<Record<keyof typeof CLIENT_METRICS, number>>;
 
 const MIB = 1_048_576;
+
+interface TaskLabelOptions {
+  /** `telemetry.include_alloc_metadata_in_metrics`: the `meta` of a task, its group and its job becomes labels. */
+  readonly includeAllocMetadataInMetrics?: boolean;
+  /** `telemetry.allowed_metadata_keys_in_metrics`: the keys to include; all if empty. */
+  readonly allowedMetadataKeysInMetrics?: readonly string[];
+}
 
 /** Measures the node, its allocations and their tasks when metrics are read. */
 export class ClientMetrics implements MetricSource {
@@ -172,4 +177,30 @@ function reportResources(
   for (const { device, mbits } of resources.networks) {
     set(metrics, { unallocatedNetwork: mbits }, { ...labels, device });
   }
+}
+
+/** Labels of the metrics of a task. Differs from Nomad: `meta` cannot replace those that identify the task. */
+function taskLabels(state: AllocationState, task: string, options: TaskLabelOptions): MetricLabels {
+  const { id, jobId, namespace, taskGroup } = state.allocation;
+  const { includeAllocMetadataInMetrics = false, allowedMetadataKeysInMetrics = [] } = options;
+  return {
+    ...(includeAllocMetadataInMetrics && metaLabels(state, task, allowedMetadataKeysInMetrics)),
+    alloc_id: id,
+    job: jobId,
+    namespace,
+    task,
+    task_group: taskGroup,
+  };
+}
+
+function metaLabels({ allocation, job }: AllocationState, task: string, allowed: readonly string[]): MetricLabels {
+  const group = job?.taskGroups.find(({ name }) => name === allocation.taskGroup);
+  const meta = { ...job?.meta, ...group?.meta, ...group?.tasks.find(({ name }) => name === task)?.meta };
+  return Object.fromEntries(
+    Object.entries(meta)
+      .filter(([key]) => allowed.length === 0 || allowed.includes(key))
+      // Prometheus rejects the whole page for one invalid, repeated or reserved name.
+      .map(([key, value]) => [key.replace(/\W/g, '_').replace(/^\d/, '_$&'), value] as const)
+      .filter(([name]) => name !== '' && name !== 'host' && !name.startsWith('__')),
+  );
 }

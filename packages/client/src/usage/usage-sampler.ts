@@ -1,17 +1,19 @@
-import type { NodeRegistration } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
-import type { UsageHistory, UsageReport } from '@steppe/domain/internal';
-import { capacityOf, NO_USAGE_HISTORY, USAGE_INTERVAL_MS, UsageRing, usageSlot } from '@steppe/domain/internal';
-import type { Clock, Logger } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { isClientTerminal, type NodeRegistration } from '@steppe/domain';
+import {
+  capacityOf,
+  NO_USAGE_HISTORY,
+  USAGE_INTERVAL_MS,
+  UsageRing,
+  usageSlot,
+  type UsageHistory,
+  type UsageReport,
+} from '@steppe/domain/internal';
+import { sleep, type Clock, type Logger } from '@steppe/runtime';
+import { mapLimit, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { CpuMeterDeps } from '../host/cpu-load.js';
-import { busyShare, CpuMeter } from '../host/cpu-load.js';
-import type { MemoryUsage } from '../host/memory-usage.js';
-import { readMemoryUsage } from '../host/memory-usage.js';
-import type { SampledRunner } from './allocation-history.js';
-import { AllocationHistory } from './allocation-history.js';
-import { DriverReadings } from './driver-readings.js';
+import { busyShare, CpuMeter, type CpuMeterDeps } from '../host/cpu-load.js';
+import { readMemoryUsage, type MemoryUsage } from '../host/memory-usage.js';
+import { AllocationHistory, type Readings, type SampledRunner } from './allocation-history.js';
 
 type Resources = Pick<NodeRegistration['resources'], 'cpuShares' | 'memoryMb' | 'totalCores'>;
 
@@ -33,6 +35,12 @@ interface Round {
 
 /** Long enough for a meaningful CPU load. */
 const FIRST_SAMPLE_MS = 2_000;
+
+/** Allocations whose drivers are asked at the same time. */
+const AT_ONCE = 16;
+const TIMEOUT_MS = 3_000;
+/** No driver is asked later than this after the start of a round, so that the round ends within its interval. */
+const ROUND_MS = 9_000;
 
 /**
  * Keeps the last hour of usage of the host and of each task. It has meters of its own, because the statistics routes
@@ -115,5 +123,49 @@ export class UsageSampler {
   /** Samples that are overdue show as a gap; the one that may be under way does not. */
   #lastSlot({ lastSlot = 0 }: { readonly lastSlot: number | undefined }): number {
     return Math.max(lastSlot, usageSlot(this.#deps.clock.now()) - 2);
+  }
+}
+
+/** Asks the drivers of many allocations for their usage, in bounded time. */
+class DriverReadings {
+  readonly #clock: Clock;
+  /** Their drivers have not answered yet, and are not asked again until they have. */
+  readonly #pending = new WeakSet<SampledRunner>();
+  /** They come last: processes then share one scan of `/proc`, and a hung engine delays only its containers. */
+  readonly #slow = new WeakSet<SampledRunner>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Omits allocations whose drivers failed or took too long. Never rejects. */
+  async read(runners: readonly SampledRunner[], signal: AbortSignal): Promise<ReadonlyMap<SampledRunner, Readings>> {
+    const deadlineMs = this.#clock.monotonic() + ROUND_MS;
+    const waiting = runners
+      .filter((runner) => !this.#pending.has(runner))
+      .toSorted((a, b) => Number(this.#slow.has(a)) - Number(this.#slow.has(b)));
+    const all = new Map<SampledRunner, Readings>();
+    await mapLimit(waiting, AT_ONCE, async (runner) => {
+      if (signal.aborted || this.#clock.monotonic() >= deadlineMs) return;
+      const readings = await this.#readOne(runner, signal);
+      if (readings !== undefined) all.set(runner, readings);
+      const isSlow =
+        readings === undefined || [...readings.tasks.values()].some((task) => task.container !== undefined);
+      if (isSlow) this.#slow.add(runner);
+    });
+    return all;
+  }
+
+  async #readOne(runner: SampledRunner, signal: AbortSignal): Promise<Readings | undefined> {
+    const clock = this.#clock;
+    try {
+      const tasks = await raceDeadline({ clock, timeoutMs: TIMEOUT_MS, signals: [signal] }, () => {
+        this.#pending.add(runner);
+        return runner.usage().finally(() => this.#pending.delete(runner));
+      });
+      return { atMs: clock.now(), tasks: new Map(Object.entries(tasks)) };
+    } catch {
+      return undefined;
+    }
   }
 }

@@ -1,6 +1,6 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
+import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { mkdir, stat } from 'node:fs/promises';
@@ -11,7 +11,6 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import { levelOfFailure } from '../servers/server-failure.js';
 import type { VolumeLink } from '../servers/volume-link.js';
-import { decodeStoredVolumes } from './stored-volumes.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
 export interface HostVolumeManagerDeps {
@@ -31,6 +30,8 @@ type Volumes = Readonly<Record<string, HostVolume>>;
 const MAX_WAIT_MS = 300_000;
 const MIN_POLL_INTERVAL_MS = 100;
 const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
+
+const REQUIRED = ['id', 'name', 'pluginId', 'hostPath'] as const;
 
 /** Creates and deletes the volumes that the servers have assigned to this node. */
 export class HostVolumeManager {
@@ -173,4 +174,22 @@ export class HostVolumeManager {
     await mkdir(dirname(file), { recursive: true });
     await replaceFile(file, JSON.stringify(kept));
   }
+}
+
+/** Decodes a node's list of volumes. An unreadable entry does not affect the others. */
+function decodeStoredVolumes(value: unknown): {
+  readonly volumes: readonly StoredVolume[];
+  readonly problems: readonly string[];
+} {
+  if (!Array.isArray(value)) return { volumes: [], problems: ['it is not a list of volumes'] };
+  const volumes: StoredVolume[] = [];
+  const problems: string[] = [];
+  for (const [at, entry] of value.entries()) {
+    try {
+      volumes.push(decodeStored(STORED_VOLUME, entry, { name: `volumes[${at}]`, required: REQUIRED }));
+    } catch (error) {
+      problems.push(errorMessage(error));
+    }
+  }
+  return { volumes, problems };
 }

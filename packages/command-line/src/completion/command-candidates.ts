@@ -1,6 +1,7 @@
+import { readdirSync, statSync, type Dirent } from 'node:fs';
+import { join } from 'node:path';
 import type { FlagSpec, FlagTable } from '@steppe/values';
 import { homedir } from 'node:os';
-import { fileNames } from './file-names.js';
 import type { TypedLine } from './typed-line.js';
 
 /** The flags and arguments of a command. */
@@ -88,4 +89,35 @@ function placeholderAt(takes: string, index: number): string | undefined {
   const all = Array.from(takes.matchAll(/<([^<>]+)>(\.\.\.)?/g), ([, name, repeats]) => ({ name, repeats }));
   const last = all.at(-1);
   return (all[index] ?? (last?.repeats === undefined ? undefined : last))?.name;
+}
+
+/**
+ * Paths that start with `start`; directories end in a slash. Hidden files only appear when their dot has been typed.
+ * @param home - directory that a leading `~/` expands to
+ */
+function fileNames(
+  start: string,
+  { home, onlyDirectories = false }: { readonly home: string; readonly onlyDirectories?: boolean },
+): readonly string[] {
+  const cut = start.lastIndexOf('/') + 1;
+  const directory = start.slice(0, cut);
+  const name = start.slice(cut);
+  const path = directory.startsWith('~/') ? join(home, directory.slice(2)) : directory === '' ? '.' : directory;
+  return listEntries(path)
+    .filter((entry) => entry.name.startsWith(name) && (name !== '' || !entry.name.startsWith('.')))
+    .map((entry) => (isDirectory(path, entry) ? `${directory}${entry.name}/` : `${directory}${entry.name}`))
+    .filter((found) => !onlyDirectories || found.endsWith('/'));
+}
+
+function listEntries(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+function isDirectory(parent: string, entry: Dirent): boolean {
+  if (!entry.isSymbolicLink()) return entry.isDirectory();
+  return statSync(join(parent, entry.name), { throwIfNoEntry: false })?.isDirectory() ?? false;
 }

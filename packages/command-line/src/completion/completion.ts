@@ -1,7 +1,8 @@
-import { forShell } from './for-shell.js';
-import type { QuotingShell } from './for-shell.js';
-import type { TypedLine } from './typed-line.js';
-import { typedLine } from './typed-line.js';
+import { typedLine, type Quote, type TypedLine } from './typed-line.js';
+
+/** Characters that a terminal could interpret, or that could disguise the text. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\u2028\u2029]/u;
+const SPECIAL = /[^\p{L}\p{N}_%+,./:=@-]/gu;
 
 /** How a shell asks a program for candidates. */
 export interface CompletionRequest {
@@ -13,6 +14,9 @@ export interface CompletionRequest {
 
 /** Completions for the word at the cursor. */
 type Candidates = (line: TypedLine) => Promise<readonly string[]>;
+
+/** Shells that quote candidates themselves. Bash inserts them as they are. */
+type QuotingShell = 'zsh' | 'fish';
 
 /** The answer to a shell: one candidate per line. Empty if there is none, or if something fails. */
 export async function buildCompletionText(
@@ -64,3 +68,16 @@ function textFor(
 /** `COMP_POINT` counts characters, and may point past the end in some shells. */
 const beforeCursor = (line: string, point: string | undefined): string =>
   /^\d+$/.test(point ?? '') ? Array.from(line).slice(0, Number(point)).join('') : line;
+
+/**
+ * Quotes a candidate so that the shell reads it literally and never executes part of it; `undefined` if
+ * that is impossible.
+ */
+function forShell(text: string, shell: QuotingShell | undefined, quote: Quote): string | undefined {
+  if (INVISIBLE.test(text)) return undefined;
+  if (shell !== undefined) return text;
+  if (quote === "'") return text.includes("'") ? undefined : text;
+  // Between double quotes, `!` cannot be protected from history expansion.
+  if (quote === '"') return text.includes('!') ? undefined : text.replaceAll(/["$`\\]/g, String.raw`\$&`);
+  return text.replaceAll(SPECIAL, String.raw`\$&`);
+}

@@ -1,12 +1,11 @@
 import { compareBytes, errorMessage } from '@steppe/values';
 import { parseHcl1 } from '@steppe/hcl';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { configError } from '../errors.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import { decodeDocument } from '../schema/decode.js';
-import type { Layer } from '../schema/layer.js';
+import type { Layer, NamedLayer } from '../schema/layer.js';
 import type { ConfigFiles } from './config-files.js';
-import { withExtensionDirectories } from './extension-directories.js';
 
 /** A file and its settings. */
 export interface ConfigSource {
@@ -62,4 +61,16 @@ function readFile(path: string, file: string, files: ConfigFiles, warnings: stri
     const message = `Error loading configuration from ${path}: Error loading ${file}: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_FILE_INVALID', path, file }, message, error);
   }
+}
+
+/** Makes the modules of `extension` blocks relative to the file that names them. */
+function withExtensionDirectories(layer: Layer, file: string): Layer {
+  const blocks = layer['extension'] as readonly NamedLayer[] | undefined;
+  if (blocks === undefined) return layer;
+  const extension = blocks.map(({ name, settings }) => {
+    const { module = '', directory = '' } = settings as { readonly module?: string; readonly directory?: string };
+    const located = module === '' && directory === '' ? {} : { directory: resolve(dirname(file), directory) };
+    return { name, settings: { ...settings, ...located } };
+  });
+  return { ...layer, extension };
 }

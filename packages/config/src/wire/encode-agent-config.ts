@@ -1,14 +1,32 @@
 import { isSecretName, redactUrlCredentials } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/values';
-import { formatDurationMs } from '@steppe/values/internal';
-import { REDACTED } from '@steppe/values/internal';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { AgentConfig } from '../schema/agent-schema.js';
-import type { Block, Field, FreeField, FreeForm } from '../schema/field.js';
-import { defaultOf, fieldName } from '../schema/field.js';
+import { formatDurationMs, REDACTED } from '@steppe/values/internal';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
+import { defaultOf, fieldName, type Block, type Field, type FreeField, type FreeForm } from '../schema/field.js';
 import { isDeepStrictEqual } from 'node:util';
 import { VAULT_IDENTITY_SETTINGS, vaultIdentitySettings } from '../schema/vault-identity-settings.js';
-import { goName } from './go-name.js';
+
+/** Words that Go names write in capitals. */
+const INITIALISMS = new Set([
+  'acl',
+  'api',
+  'ca',
+  'cidr',
+  'cni',
+  'csi',
+  'gc',
+  'http',
+  'https',
+  'id',
+  'mb',
+  'oidc',
+  'rpc',
+  'tls',
+  'ttl',
+  'ui',
+  'url',
+  'uuid',
+]);
 
 type Wire = Readonly<Record<string, unknown>>;
 type Settings = Readonly<Record<string, unknown>>;
@@ -137,4 +155,12 @@ function durationTexts(schema: Block, settings: Settings): Wire {
 function formatSize(bytes: number): string {
   const unit = (['G', 'M', 'K'] as const).findIndex((_, i) => bytes > 0 && bytes % 1024 ** (3 - i) === 0);
   return unit === -1 ? `${bytes}` : `${bytes / 1024 ** (3 - unit)}${['G', 'M', 'K'][unit]}`;
+}
+
+/** The Go field name of a configuration key: `job_gc_interval` is `JobGCInterval`. */
+function goName(key: string): string {
+  return key
+    .split('_')
+    .map((word) => (INITIALISMS.has(word) ? word.toUpperCase() : word.charAt(0).toUpperCase() + word.slice(1)))
+    .join('');
 }

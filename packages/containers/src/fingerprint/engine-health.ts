@@ -1,12 +1,11 @@
 import type { DriverInfo } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import { NO_SOCKET } from '../engine/connection-problem.js';
+import { connectionProblem, NO_SOCKET } from '../engine/connection-problem.js';
 import type { EngineInfo, EngineNetworks, EngineVersion, PodmanInfo } from '../engine/engine-replies.js';
 import type { Engine } from '../engine/engine.js';
-import type { EngineAbilities } from './engine-abilities.js';
-import { engineAbilities, isPodman, isRootless } from './engine-abilities.js';
-import { engineProblem } from './engine-problem.js';
+import { engineStatus } from '../errors.js';
+import { engineAbilities, isPodman, isRootless, type EngineAbilities } from './engine-abilities.js';
 
 /** Responses of a healthy engine; those that failed or never arrived are `undefined`. */
 export interface EngineFacts {
@@ -41,6 +40,8 @@ const NEEDED_DESCRIPTION = { timeoutMs: 60_000 };
 const CHECKS_PER_DETAILS = 20;
 /** Causes that are logged for one outage, in case their text keeps changing. */
 const MAX_LOGGED_CAUSES = 16;
+
+const MAX_LENGTH = 200;
 
 /** Checks the health of the engine, and caches its latest responses. */
 export class EngineHealth {
@@ -160,3 +161,17 @@ export const runtimes = (info: EngineInfo | undefined): string =>
   Object.keys(info?.Runtimes ?? {})
     .toSorted()
     .join(',');
+
+/** Says in one line why a health check failed. */
+function engineProblem(error: unknown): string {
+  if (isSteppeError(error, 'ENGINE_UNREACHABLE')) return connectionProblem(error.cause);
+  const status = engineStatus(error);
+  if (status === 0) return errorMessage(error);
+  const text = errorMessage(error).replace('Error response from daemon: ', '');
+  if (status === 404) return 'not a container engine: it responds with status 404';
+  if (text.includes('HTTP request to an HTTPS server')) return 'the engine needs TLS, which is not configured';
+  // Proxies respond with whole pages.
+  return text.startsWith('<')
+    ? `status ${status}`
+    : `status ${status}: ${text.split('\n', 1)[0]?.slice(0, MAX_LENGTH)}`;
+}

@@ -1,17 +1,15 @@
+import type { Readable } from 'node:stream';
+import { openBelow, openRegular, resolvePath, using } from '@steppe/client/files';
 import type { Clock, Logger } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Engine } from '../engine/engine.js';
 import { containersError, startRefused } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
-import type { TaskSettings } from '../settings/task-settings.js';
-import { durationMs } from '../settings/task-settings.js';
-import type { CredentialSources } from './credentials.js';
-import { authHeader, findCredentials } from './credentials.js';
-import { openArchive } from './image-archive.js';
-import type { ImageName } from './image-name.js';
-import { imageName } from './image-name.js';
+import { durationMs, type TaskSettings } from '../settings/task-settings.js';
+import { authHeader, findCredentials, type CredentialSources } from './credentials.js';
+import { imageName, type ImageName } from './image-name.js';
 import { PullProgress } from './pull-progress.js';
 
 export interface ImagesDeps {
@@ -172,5 +170,18 @@ export class Images {
     const pull = { done, users, abort };
     this.#pulls.set(key, pull);
     return pull;
+  }
+}
+
+/** Opens an archive with an image in the directory of a task. Rejects with DRIVER_START_REFUSED. */
+async function openArchive(taskDir: string, file: string): Promise<Readable> {
+  try {
+    const { entry } = using(openBelow(dirname(taskDir), [basename(taskDir)]), (task) => resolvePath(task, file));
+    // Ends at its present size, even if another task keeps writing to it.
+    return (await using(entry, openRegular)).createReadStream({ end: Math.max(0, entry.stats.size - 1) });
+  } catch (error) {
+    const isOutside = (error as NodeJS.ErrnoException).code === 'EXDEV';
+    if (isOutside) throw startRefused(`cannot load an image from outside of the task: ${file}`);
+    throw startRefused(`cannot load the image: the task has no file ${JSON.stringify(file)}`, error);
   }
 }

@@ -1,13 +1,11 @@
 import type { DriverNetwork, RunningCommand, RunningTask, TaskCommand, TaskExit, TaskUsage } from '@steppe/client';
-import type { Clock, Logger } from '@steppe/runtime';
-import { Backoff, Deferred, sleep } from '@steppe/runtime';
+import { Backoff, Deferred, sleep, type Clock, type Logger } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';
-import { engineStatus } from '../errors.js';
+import { containersError, engineStatus } from '../errors.js';
 import type { ContainerLogs } from '../logs/container-logs.js';
 import { execInContainer } from './container-command.js';
-import { killSignal } from './signals.js';
 
 export interface ContainerTaskOptions {
   readonly containerId: string;
@@ -38,6 +36,13 @@ const USAGE_TIMEOUT_MS = 2_000;
 const NO_USAGE: TaskUsage = { memoryBytes: 0, userMs: 0, systemMs: 0, pids: [] };
 /** A container that was removed by force got this signal. */
 const REMOVED: TaskExit = { exitCode: 137, signal: 0, oomKilled: false, reason: 'Docker container was removed' };
+
+const SIGNALS = `
+  ABRT ALRM BUS CONT FPE HUP ILL INT IO IOT KILL NULL PIPE PROF QUIT SEGV STOP SYS TERM TRAP TSTP TTIN
+  TTOU USR1 USR2 WINCH XCPU XFSZ`
+  .trim()
+  .split(/\s+/)
+  .map((name) => `SIG${name}`);
 
 /** A task in a container. Survives restarts of the agent and of the engine. */
 export class ContainerTask implements RunningTask {
@@ -191,4 +196,14 @@ export class ContainerTask implements RunningTask {
   async #waitAtMost(timeoutMs: number, event: Promise<unknown>): Promise<void> {
     await raceDeadline({ clock: this.#deps.clock, timeoutMs }, () => event).catch(() => undefined);
   }
+}
+
+/** Checks the name of a signal. @throws DRIVER_SIGNAL_INVALID */
+function killSignal(signal: string): string {
+  if (SIGNALS.includes(signal)) return signal;
+  const known = SIGNALS.map((name) => JSON.stringify(name)).join(' ');
+  throw containersError(
+    { code: 'DRIVER_SIGNAL_INVALID', signal },
+    `failed to parse signal: invalid signal ${JSON.stringify(signal)} - valid signals are [${known}]`,
+  );
 }

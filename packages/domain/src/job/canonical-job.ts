@@ -1,11 +1,19 @@
 import { canonicalGroup } from './canonical/canonical-group.js';
-import { ownUpdate } from './canonical/own-update.js';
 import { withImplicitConstraints } from './canonical/implicit-constraints.js';
 import { fillJob } from './document/fill-job.js';
-import type { JobDocument } from './document/job-document.js';
-import { blockIn, withEach } from './document/job-document.js';
-import type { Job } from './job.js';
-import { SPECIFICATION_WIRE } from './job.js';
+import { blockIn, withEach, type JobDocument } from './document/job-document.js';
+import { SPECIFICATION_WIRE, type Job } from './job.js';
+import { UPDATE_STRATEGY_WIRE, type UpdateStrategy } from './policies.js';
+
+const NO_UPDATE: UpdateStrategy = {
+  ...UPDATE_STRATEGY_WIRE.empty,
+  staggerMs: 0,
+  maxParallel: 0,
+  healthCheck: '',
+  minHealthyTimeMs: 0,
+  healthyDeadlineMs: 0,
+  progressDeadlineMs: 0,
+};
 
 export interface JobDefaults {
   /** `server.job_default_priority`. */
@@ -59,3 +67,9 @@ function withSaidRestarts(block: JobDocument): JobDocument {
   if (policy === undefined) return block;
   return { ...block, RestartPolicy: { ...policy, Mode: policy['Mode'] || null, Interval: policy['Interval'] || null } };
 }
+
+/** The job-level part of the update strategy. The rest belongs to its groups. */
+const ownUpdate = (update: UpdateStrategy | undefined): UpdateStrategy =>
+  update === undefined || update.maxParallel === 0
+    ? NO_UPDATE
+    : { ...NO_UPDATE, staggerMs: update.staggerMs, maxParallel: update.maxParallel };

@@ -1,19 +1,20 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   duration,
   flag,
   integer,
   list,
+  mapOf,
   nullIfZero,
   object,
   text,
   textList,
   textMap,
   wireSchema,
+  type WireField,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { always, filledLate, jsonOnly, named } from '../wire/written-form.js';
 import { CONNECT_WIRE } from './connect.js';
-import { textListMap } from './text-list-map.js';
 import { IDENTITY_WIRE } from './identity.js';
 
 /** When a task is restarted because of failed checks. */
@@ -23,6 +24,10 @@ const CHECK_RESTART_WIRE = wireSchema('CheckRestart', {
   graceMs: duration('Grace', 1_000),
   ignoreWarnings: always(flag('IgnoreWarnings')),
 });
+
+/** Lists of strings by name, such as the headers of a request. */
+const textListMap = (name: string): WireField<Readonly<Record<string, readonly string[]>>> => mapOf(name, textList(''));
+
 export type CheckRestart = WireOf<typeof CHECK_RESTART_WIRE>;
 
 /** A health check of a service. */

@@ -1,16 +1,15 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { SystemClock } from '@steppe/runtime';
+import { existsSync } from 'node:fs';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { SystemClock, type Clock, type Logger } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 import { inspect } from 'node:util';
-import type { ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
-import { describeLoadError } from './load-errors.js';
+import type { Extension, ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
+import { describeLoadError, describeSyntaxError } from './load-errors.js';
 import { extensionError } from './extension-error.js';
 import { checkWriters } from './file-writers.js';
-import type { LogTarget } from './forwarding-logger.js';
-import { ForwardingLogger } from './forwarding-logger.js';
-import { importExtension } from './import-extension.js';
+import { ForwardingLogger, type LogTarget } from './forwarding-logger.js';
 import { resolveModule } from './resolve-module.js';
 
 export interface LoadOptions {
@@ -30,6 +29,13 @@ const STDERR: LogTarget = {
     process.stderr.write(`[${level.toUpperCase()}] ${names.join('.')}: ${message}${pairs.join('')}\n`);
   },
 };
+
+/** Beside the chunks of the stock programs. It makes imports of Steppe's packages resolve to the program's own. */
+const REGISTER = './provided/register.mjs';
+
+interface Exports {
+  readonly default?: unknown;
+}
 
 /** @throws EXTENSION_NOT_LOADED */
 export async function loadExtension(
@@ -84,3 +90,30 @@ const isContainerModule = (value: unknown): value is ContainerModule =>
   'id' in value &&
   typeof (value as Partial<ContainerModule>).load === 'function' &&
   typeof value.id === 'number';
+
+/** Imports an ES module or a CommonJS module, and returns its default export. */
+async function importExtension(file: string): Promise<Extension> {
+  const register = fileURLToPath(new URL(REGISTER, import.meta.url));
+  if (existsSync(register)) await importFile(register);
+  let exports: Exports;
+  try {
+    exports = await importFile(file);
+  } catch (error) {
+    const problem = (await describeSyntaxError(error, file)) ?? describeLoadError(error);
+    throw new Error(`cannot import ${file}: ${problem}`, { cause: error });
+  }
+  // TypeScript compiles a default export to `exports.default` in CommonJS.
+  const extension = (exports.default as Exports | null | undefined)?.default ?? exports.default;
+  if (typeof extension === 'function') return extension as Extension;
+  throw new Error(
+    extension === undefined
+      ? `${file} has no default export`
+      : `the default export of ${file} must be a function, such as the result of defineExtension`,
+  );
+}
+
+function importFile(file: string): Promise<Exports> {
+  const url = pathToFileURL(file);
+  // In the CommonJS form of this package, `import()` is `require`, which takes no URL.
+  return import(url.pathname === file ? file : url.href) as Promise<Exports>;
+}

@@ -1,14 +1,22 @@
+import { isIP, isIPv6 } from 'node:net';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { Serf, SerfJoinOptions } from '../serf/serf.js';
 import type { GossipAddress } from '../transport/transport.js';
-import { parseJoinAddress } from './join-address.js';
 import type { JoinResult } from './membership.js';
-import type { Resolver } from './resolver.js';
-import { systemResolver } from './resolver.js';
+import { systemResolver, type Resolver } from './resolver.js';
 
 /** Often given by mistake. */
 const RPC_PORT = 4647;
+
+/** A parsed join address. */
+interface JoinAddress {
+  /** IP address or DNS name. */
+  readonly host: string;
+  readonly port: number;
+}
+
+const MAX_PORT = 65_535;
 
 /** Joins all addresses of the hosts, each given as `host` or `host:port`. */
 export async function joinHosts(
@@ -36,4 +44,22 @@ export async function joinHosts(
     errors.push(`failed to join ${joinHostPort(address.host, address.port)}: ${errorMessage(error)}${hint}`);
   }
   return { joined, errors };
+}
+
+/**
+ * Parses `ip`, `ip:port`, `[ipv6]:port`, a DNS name with an optional port, or any of these after `nodename/`.
+ * @returns the reason if the string is not a valid address
+ */
+function parseJoinAddress(text: string, defaultPort: number): JoinAddress | string {
+  const slash = text.indexOf('/');
+  const address = slash === -1 ? text : text.slice(slash + 1);
+  if (slash === 0) return 'empty node name provided';
+  if (isIPv6(address)) return { host: address, port: defaultPort };
+  const match = /^(?:\[([^\]]+)\]|([^:[\]]+))(?::(\d{1,5}))?$/.exec(address);
+  const host = match?.[1] ?? match?.[2] ?? '';
+  if (match === null || (match[1] !== undefined && !isIPv6(host))) return 'not a host with an optional port';
+  const port = match[3] === undefined ? defaultPort : Number(match[3]);
+  if (port < 1 || port > MAX_PORT) return `invalid port ${match[3]}`;
+  if (isIP(host) === 0 && !/^[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})$/.test(host)) return 'not a host name';
+  return { host, port };
 }

@@ -1,16 +1,14 @@
 import { isUtf32, markedEncoding } from '@steppe/values';
-import type { Stats } from 'node:fs';
-import { readFileSync, statSync } from 'node:fs';
-import { normalize, posix, resolve } from 'node:path';
+import { readdirSync, readFileSync, statSync, type Dirent, type Stats } from 'node:fs';
+import { join, normalize, posix, resolve } from 'node:path';
+import type { Matcher } from 'picomatch';
+import type { Budget } from '../evaluation/budget.js';
 import { ANY, BOOL, setOf, TEXT } from '../values/type.js';
 import { setOfValues } from '../values/equal.js';
-import type { Value } from '../values/value.js';
-import { bool, text } from '../values/value.js';
+import { bool, text, type Value } from '../values/value.js';
 import { stringArgument } from './arguments.js';
-import { findFiles } from './file-search.js';
-import { describeMode } from './file-mode.js';
-import type { FunctionContext, HclFunction, Parameter } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type FunctionContext, type HclFunction, type Parameter } from './hcl-function.js';
+import { loadPicomatch } from './libraries.cjs';
 
 export interface FileFunctionOptions {
   /** Base directory for relative paths. */
@@ -121,4 +119,57 @@ function decode(content: Buffer, path: string): string {
 function directoryOf(path: string): string {
   const directory = posix.normalize(path.slice(0, path.lastIndexOf('/') + 1));
   return directory === '/' ? directory : directory.replace(/\/$/, '');
+}
+
+/** Type and permissions of a file in the format of `ls`: `drwxr-xr-x`. */
+function describeMode(file: Stats): string {
+  const permissions = Array.from('rwxrwxrwx', (letter, at) => ((file.mode >> (8 - at)) & 1 ? letter : '-')).join('');
+  return kindOf(file) + permissions;
+}
+
+function kindOf(file: Stats): string {
+  if (file.isDirectory()) return 'd';
+  if (file.isFIFO()) return 'p';
+  if (file.isSocket()) return 'S';
+  return file.isFile() ? '-' : 'D';
+}
+
+/** Finds regular files below a directory whose relative paths match a pattern. Unreadable directories are skipped. */
+function findFiles(root: string, pattern: string, budget: Budget): readonly string[] {
+  const picomatch = loadPicomatch();
+  const matches: Matcher = picomatch(pattern, { dot: true, noextglob: true, nonegate: true });
+  // Only directories that may contain matches are opened.
+  const { base } = picomatch.scan(pattern, { noext: true, nonegate: true });
+  const depth = pattern.includes('**') ? Infinity : pattern.split('/').length;
+  const found: string[] = [];
+  const pending = [base === pattern ? '' : base];
+  for (let directory = pending.pop(); directory !== undefined; directory = pending.pop()) {
+    for (const entry of listEntries(join(root, directory))) {
+      budget.takeSteps(1);
+      const name = directory === '' ? entry.name : `${directory}/${entry.name}`;
+      if (entry.isDirectory()) {
+        if (name.split('/').length < depth) pending.push(name);
+      } else if (matches(name) && isFile(entry, join(root, name))) found.push(name);
+    }
+  }
+  budget.takeElements(found.length);
+  return found;
+}
+
+function listEntries(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+/** Whether an entry is a file. Links are followed; broken and circular ones are not files. */
+function isFile(entry: Dirent, path: string): boolean {
+  if (!entry.isSymbolicLink()) return entry.isFile();
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }

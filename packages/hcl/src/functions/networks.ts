@@ -1,16 +1,24 @@
+import { isIPv4, isIPv6 } from 'node:net';
+import type { IPv4, IPv6 } from 'ipaddr.js';
 import { toInteger } from '../values/big-float.js';
-import type { Type } from '../values/type.js';
-import { listOf, NUMBER, TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { list, text } from '../values/value.js';
+import { listOf, NUMBER, TEXT, type Type } from '../values/type.js';
+import { list, text, type Value } from '../values/value.js';
 import { countAt, numberOf, stringArgument } from './arguments.js';
-import type { HclFunction, Parameter } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
-import type { IpPrefix } from './ip-prefix.js';
-import { formatAddress, formatPrefix, parsePrefix } from './ip-prefix.js';
+import { FunctionError, type HclFunction, type Parameter } from './hcl-function.js';
+import { loadIpaddr } from './libraries.cjs';
 
 const PREFIX: Parameter = { name: 'prefix', type: TEXT };
 const TEXTS: Type = listOf(TEXT);
+
+/** A CIDR block such as `10.0.0.0/24`. */
+interface IpPrefix {
+  /** Length of an address in bits: 32 or 128. */
+  readonly size: number;
+  /** The prefix length in bits. */
+  readonly length: number;
+  /** The first address. */
+  readonly first: bigint;
+}
 
 export const NETWORK_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   cidrhost: {
@@ -95,4 +103,30 @@ function extended({ length, size }: IpPrefix, bits: number): number {
     throw new FunctionError(`insufficient address space to extend prefix of ${length} by ${bits}`);
   }
   return length + bits;
+}
+
+/** Parses a CIDR block and clears its host bits; `undefined` if it is invalid. */
+function parsePrefix(source: string): IpPrefix | undefined {
+  const [, address = '', digits = ''] = /^([^/%]+)\/(\d{1,3})$/.exec(source) ?? [];
+  // Unlike ipaddr.js, Node and Go reject octal, hexadecimal and short forms of IPv4 addresses.
+  const size = isIPv4(address) ? 32 : isIPv6(address) ? 128 : 0;
+  const length = Number(digits);
+  if (size === 0 || length > size) return undefined;
+  const hostBits = BigInt(size - length);
+  return { size, length, first: (addressBits(address) >> hostBits) << hostBits };
+}
+
+const formatPrefix = ({ first, length, size }: IpPrefix): string => `${formatAddress(first, size)}/${length}`;
+
+function formatAddress(bits: bigint, size: number): string {
+  const bytes = Buffer.from(bits.toString(16).padStart(size / 4, '0'), 'hex');
+  return loadIpaddr()
+    .fromByteArray([...bytes])
+    .toString();
+}
+
+function addressBits(address: string): bigint {
+  // ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
+  const parsed: IPv4 | IPv6 = loadIpaddr().parse(address.replace(/^::(?=\d+\.)/, '0::'));
+  return BigInt(`0x${Buffer.from(parsed.toByteArray()).toString('hex')}`);
 }

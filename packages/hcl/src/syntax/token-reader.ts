@@ -1,10 +1,7 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { DiagnosticError, errorAt } from '../diagnostics/diagnostic.js';
+import { DiagnosticError, errorAt, type Diagnostic } from '../diagnostics/diagnostic.js';
 import type { SourceText } from '../source/source-text.js';
-import { invalidCharacter } from './invalid-character.js';
 import type { Span } from './nodes.js';
-import type { TokenKind } from './scanner.js';
-import { Scanner } from './scanner.js';
+import { Scanner, type TokenKind } from './scanner.js';
 
 /** Maximum nesting depth of brackets, blocks and templates. */
 const MAX_NESTING = 100;
@@ -177,3 +174,43 @@ export class TokenProblem extends SyntaxProblem {}
 
 /** Aborts the parsing of a file. */
 export class TooComplexError extends DiagnosticError {}
+
+/** Summary and detail of the error for a character that cannot start a token. */
+function invalidCharacter(text: string, offset: number): readonly [summary: string, detail: string] {
+  const character = String.fromCodePoint(text.codePointAt(offset) ?? 0);
+  switch (character) {
+    case '&':
+      return ['Unsupported operator', 'Bitwise operators are not supported. Did you mean boolean AND ("&&")?'];
+    case '|':
+      return ['Unsupported operator', 'Bitwise operators are not supported. Did you mean boolean OR ("||")?'];
+    case '~':
+      return ['Unsupported operator', 'Bitwise operators are not supported. Did you mean boolean NOT ("!")?'];
+    case '^':
+      return ['Unsupported operator', 'Bitwise operators are not supported.'];
+    case ';':
+      return [
+        'Invalid character',
+        'The ";" character is not valid. Use newlines to separate arguments and blocks, and commas to separate items in collection values.',
+      ];
+    case "'":
+      return ['Invalid character', 'Single quotes are not valid. Use double quotes (") to enclose strings.'];
+    case '`':
+      return [
+        'Invalid character',
+        'The "`" character is not valid. To create a multi-line string, use the "heredoc" syntax, like "<<EOT".',
+      ];
+    case '“':
+    case '”':
+      return [
+        'Invalid character',
+        '"Curly quotes" are not valid here. These can sometimes be inadvertently introduced when sharing code via documents or discussion forums. It might help to replace the character with a "straight quote".',
+      ];
+    case '\ufffd':
+      return [
+        'Invalid character encoding',
+        'All input files must be UTF-8 encoded. Ensure that UTF-8 encoding is selected in your editor.',
+      ];
+    default:
+      return ['Invalid character', 'This character is not used within the language.'];
+  }
+}

@@ -3,7 +3,6 @@ import type { IncomingMessage } from 'node:http';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
 import { decodeText, errorMessage } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
-import { preParsedBody } from './pre-parsed-body.js';
 
 export interface BodyLimits {
   /** Bytes. */
@@ -12,6 +11,8 @@ export interface BodyLimits {
 
 /** The limit for routes that read the bodies of callers without any permission. */
 export const SMALL_BODY: BodyLimits = { maxBytes: 64 * 1_024 };
+
+const JSON_TYPE = /^application\/(.+\+)?json\b/i;
 
 /**
  * Reads a body in chunks, with backpressure. The handler may stop reading early and still reply: the rest is discarded.
@@ -127,4 +128,18 @@ function endOfFirstObject(text: string): number | undefined {
     }
   }
   return undefined;
+}
+
+/**
+ * The body of a request that a body parser of a host application has already read, re-encoded from `request.body`.
+ * `undefined` if the body has not been read.
+ * @throws BODY_READ_BEFORE if the parser left nothing that can be encoded
+ */
+function preParsedBody(request: IncomingMessage): Buffer | undefined {
+  if (!request.readableDidRead && !request.readableEnded) return undefined;
+  const body: unknown = 'body' in request ? request.body : undefined;
+  if (typeof body === 'string' || body instanceof Uint8Array) return Buffer.from(body);
+  const isJson = JSON_TYPE.test(request.headers['content-type'] ?? '');
+  if (body === undefined || !isJson) throw apiError('BODY_READ_BEFORE');
+  return Buffer.from(JSON.stringify(body));
 }

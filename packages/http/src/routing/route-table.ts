@@ -1,4 +1,4 @@
-import { headRoute } from './head-route.js';
+import type { Reply } from '../reply/reply.js';
 import type { AnyHttpRoute, HttpRouteContribution } from './route.js';
 import type { PathParameters } from '../request/path-parameters.js';
 
@@ -157,4 +157,18 @@ function decode(segment: string): string {
   } catch {
     return segment;
   }
+}
+
+/** The `HEAD` variant of a `GET` route: the same headers without the body. */
+function headRoute(route: AnyHttpRoute): AnyHttpRoute {
+  return { ...route, handle: async (request) => withoutBody(await route.handle(request)) };
+}
+
+/**
+ * Finite bodies are discarded when the reply is written; a stream may be endless, so it starts with an aborted signal.
+ */
+function withoutBody(reply: Reply): Reply {
+  if (reply.kind !== 'stream') return reply;
+  const signal = AbortSignal.abort(new Error('the body is not read'));
+  return { ...reply, run: (sink) => reply.run(sink, { signal }) };
 }

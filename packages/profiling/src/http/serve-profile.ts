@@ -1,10 +1,9 @@
-import type { HttpExchange } from '@steppe/runtime/internal';
-import { HttpRefusal } from '@steppe/runtime/internal';
+import { HttpRefusal, type HttpExchange } from '@steppe/runtime/internal';
 import { goQuote, isSteppeError, shorten } from '@steppe/values';
+import { escapeHtml } from '@steppe/values/internal';
 import type { ProfilingErrorDetail } from '../errors.js';
 import { parseProfileFormat } from '../format/profile-format.js';
 import type { Profiler, ProfileResult } from '../profiler/profiler.js';
-import { indexPage } from './index-page.js';
 import { profileHeaders } from './profile-headers.js';
 
 /** The length of a CPU profile without `seconds`, which `go tool pprof` expects. */
@@ -75,3 +74,24 @@ function digitOf(query: URLSearchParams, name: string): number {
 
 const invalid = (name: string, text: string, expected: string): HttpRefusal =>
   new HttpRefusal(400, `invalid ${name} ${goQuote(shorten(text))}: it must be ${expected}`);
+
+/** @param base - relative URL of the handler, with a final slash */
+function indexPage(names: readonly string[], base: string): ProfileResult {
+  const link = (target: string, title: string): string => `<a href="${escapeHtml(base + target)}">${title}</a>`;
+  const row = (name: string, title: string): string => {
+    const formats = ['html', 'pprof', 'speedscope', 'collapsed'].map((format) =>
+      link(`${encodeURIComponent(name)}?format=${format}`, format === 'html' ? 'flame graph' : format),
+    );
+    return `<li>${escapeHtml(title)}: ${formats.join(', ')}`;
+  };
+  const page = `<!doctype html>
+<title>Profiles</title>
+<h1>Profiles</h1>
+<ul>
+${[row('profile', 'CPU'), ...names.map((name) => row(name, name))].join('\n')}
+<li>${link('trace', 'trace')}
+</ul>
+<p>The parameter <code>seconds</code> sets the length of a CPU profile or a trace.</p>
+`;
+  return { bytes: Buffer.from(page), contentKind: 'html' };
+}

@@ -1,12 +1,31 @@
-import type { Allocation, Job } from '@steppe/domain';
-import { JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
-import type { RouteHandlers } from '@steppe/http';
-import { json } from '@steppe/http';
+import {
+  isTerminalAllocation,
+  JOB_SUBMISSION_WIRE,
+  JOB_WIRE,
+  SCALING_EVENT_WIRE,
+  type Allocation,
+  type Job,
+} from '@steppe/domain';
+import { json, type RouteHandlers } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import type { JobRegistry, StateReads } from '@steppe/region';
-import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import { ALLOCATIONS, EVALUATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state';
+import {
+  allocationsOfJob,
+  evaluationsOfJob,
+  jobSummary,
+  readJob,
+  scalingEvents,
+  type JobRegistry,
+  type StateReads,
+} from '@steppe/region';
+import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
+import {
+  ALLOCATIONS,
+  EVALUATIONS,
+  JOB_SUBMISSIONS,
+  jobVersionKey,
+  SERVICE_INSTANCES,
+  type StateReader,
+} from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { causeReader, encodeEvaluationFor } from '../evaluations/shown-causes.js';
 import { servicesOfJob } from '../services/instances.js';
@@ -21,7 +40,6 @@ import { writeAsAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
 import { jobIn } from './job-in-path.js';
 import { EVALUATE_BODY, integerParameter, keyOf, REVERT_BODY, SCALE_BODY, submissionVersion } from './job-requests.js';
-import { scaleStatus } from './job-scale-status.js';
 import { jobWritten } from './job-shapes.js';
 import { jobRow, rowsOfJob, scaleStatusTargets, summaryTargets } from './job-targets.js';
 import { encodeJobAction } from './schemas.js';
@@ -29,6 +47,14 @@ import { encodeJobAction } from './schemas.js';
 interface JobHandlersDeps {
   readonly reads: StateReads;
   readonly jobs: JobRegistry;
+}
+
+/** Counts of a group's non-terminal allocations, excluding canaries. The names are the API's. */
+interface LiveCounts {
+  Placed: number;
+  Running: number;
+  Healthy: number;
+  Unhealthy: number;
 }
 
 export const jobHandlers = (
@@ -138,3 +164,40 @@ const actionsOf = ({ taskGroups }: Job) =>
   );
 
 const belongsTo = ({ jobModifyIndex }: Allocation, { createIndex }: Job): boolean => jobModifyIndex >= createIndex;
+
+/** The desired and actual counts of a job's groups, for `GET /v1/job/:id/scale`. */
+function* scaleStatus(reader: StateReader, job: Job): Steps<object> {
+  const counts = yield* liveCounts(reader, job);
+  return {
+    JobID: job.id,
+    Namespace: job.namespace,
+    JobCreateIndex: job.createIndex,
+    JobModifyIndex: job.modifyIndex,
+    JobStopped: job.stop,
+    TaskGroups: Object.fromEntries(
+      job.taskGroups.map(({ name, count }) => {
+        const events = scalingEvents(reader, job, name).map((event) => SCALING_EVENT_WIRE.encode(event));
+        const Events = events.length === 0 ? null : events;
+        return [name, { Desired: count ?? 1, ...(counts.get(name) ?? zeroCounts()), Events }];
+      }),
+    ),
+  };
+}
+
+const zeroCounts = (): LiveCounts => ({ Placed: 0, Running: 0, Healthy: 0, Unhealthy: 0 });
+
+function* liveCounts(reader: StateReader, job: Job): Steps<ReadonlyMap<string, LiveCounts>> {
+  const groups = new Map<string, LiveCounts>();
+  for (const allocation of allocationsOfJob(reader, job)) {
+    yield;
+    const { taskGroup, clientStatus, deploymentStatus } = allocation;
+    if (isTerminalAllocation(allocation) || deploymentStatus?.canary === true) continue;
+    const group = groups.get(taskGroup) ?? zeroCounts();
+    groups.set(taskGroup, group);
+    group.Placed += 1;
+    if (clientStatus === 'running') group.Running += 1;
+    if (deploymentStatus?.healthy === true) group.Healthy += 1;
+    if (deploymentStatus?.healthy === false) group.Unhealthy += 1;
+  }
+  return groups;
+}

@@ -1,18 +1,19 @@
-import type { CertificateIssuer, IssuedCertificate, RenewalRequest } from '@steppe/agent-core/internal';
-import { readPem } from '@steppe/agent-core/internal';
+import { BlockList, isIP } from 'node:net';
+import {
+  readPem,
+  type CertificateIssuer,
+  type IssuedCertificate,
+  type RenewalRequest,
+} from '@steppe/agent-core/internal';
 import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, secretDigest } from '@steppe/domain';
-import type { Membership, ServerMember } from '@steppe/gossip';
-import { parseServerMember } from '@steppe/gossip';
-import type { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
-import { admittedPool } from '@steppe/region/internal';
+import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
+import { admittedPool, type IntroductionTokens, type JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { StateReader, StateStore } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type StateReader, type StateStore } from '@steppe/state';
 import type { JoinToken } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';
-import { clientAddresses, includesAddress } from './client-addresses.js';
 import { joinError } from './errors.js';
 import type { EnrollmentRequest } from './requests.js';
 
@@ -158,3 +159,21 @@ function nodeNameRefusal(state: StateReader, name: string, nodeId: string): Erro
 }
 
 const inSeconds = (ms: number): string => encodeTimestamp(ms - (ms % 1_000));
+
+const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 4 ? 'ipv4' : 'ipv6');
+
+/** Whether a list has an IP address, in any spelling. Items that are not addresses are ignored. */
+function includesAddress(list: readonly string[], address: string): boolean {
+  const known = new BlockList();
+  for (const each of list) if (isIP(each) !== 0) known.addAddress(each, familyOf(each));
+  return known.check(address, familyOf(address));
+}
+
+/**
+ * The addresses for a client's certificate. What a client claims proves nothing, so it gets only the address that it
+ * has connected from, and not if callers of the API may expect a server there.
+ */
+function clientAddresses(remoteAddress: string, ofServers: readonly string[]): readonly string[] {
+  const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');
+  return isIP(address) === 0 || includesAddress(ofServers, address) ? [] : [address];
+}

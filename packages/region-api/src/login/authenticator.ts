@@ -1,24 +1,20 @@
 import type { AuthMethod } from '@steppe/domain/internal';
-import type { Claims } from '@steppe/region/internal';
-import { requireKey } from '@steppe/region/internal';
-import type { Clock, Logger } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { SIGNING_KEYS } from '@steppe/state';
+import { requireKey, type Claims } from '@steppe/region/internal';
+import { sleep, type Clock, type Logger } from '@steppe/runtime';
+import { SIGNING_KEYS, type StateStore } from '@steppe/state';
 import { AUTH_METHODS } from '@steppe/state/internal';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type Secret } from '@steppe/values';
 import { loginError, quoted } from './errors.js';
-import type { LoginTerms } from './oidc/begun-logins.js';
-import { BegunLogins } from './oidc/begun-logins.js';
+import { BegunLogins, type LoginTerms } from './oidc/begun-logins.js';
 import { OidcClient } from './oidc/oidc-client.js';
-import { isAllowedRedirect } from './oidc/redirect-uri.js';
 import type { Discovery } from './provider/discovery.js';
 import { IdentityProvider } from './provider/identity-provider.js';
 import type { BeginRequest, CompleteRequest } from './requests.js';
 
 /** A failed exchange keeps its turn this long, which limits the rate at which made-up codes reach the provider. */
 const FAILURE_PAUSE_MS = 250;
+
+const LOOPBACK_PORT = /^(https?:\/\/(?:localhost|127\.0\.0\.1|\[::1\])):\d{1,5}(?=[/?]|$)/;
 
 interface AuthenticatorDeps {
   readonly state: StateStore;
@@ -125,3 +121,9 @@ const termsOf = ({ name, config }: AuthMethod, { nonce, redirectUri }: BeginRequ
   nonce,
   redirectUri,
 });
+
+const withoutLoopbackPort = (uri: string): string => uri.replace(LOOPBACK_PORT, '$1');
+
+/** Compares exactly, except for the ports of loopback addresses, which programs choose when they run (RFC 8252). */
+const isAllowedRedirect = (uri: string, allowed: readonly string[]): boolean =>
+  URL.canParse(uri) && allowed.some((each) => withoutLoopbackPort(each) === withoutLoopbackPort(uri));

@@ -1,7 +1,6 @@
 import { encodeAclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json } from '@steppe/http';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { Claims, LoginTokens } from '@steppe/region/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
@@ -9,13 +8,19 @@ import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeHeaders } from '../acl/write-headers.js';
 import { Authenticator } from './authenticator.js';
 import { loginError, quoted } from './errors.js';
-import { loggedClaims, subjectOf } from './logged-claims.js';
 import { LoginQueue } from './login-queue.js';
 import { LOGIN_METRICS } from './metrics.js';
 import { BEGIN_BODY, COMPLETE_BODY, LOGIN_BODY } from './requests.js';
 
 /** Nomad: logins report no index. */
 const HEADERS = { ...writeHeaders(0), 'Cache-Control': 'no-store' };
+
+/** The limit of OpenID Connect. */
+const MAX_SUBJECT_LENGTH = 255;
+const MAX_LOGGED_LENGTH = 8_192;
+/** Providers put tokens for other services into claims, such as those for distributed claims. */
+const CREDENTIAL_NAME = /token|secret|passw|credential|key|jwt|nonce|^sid$|_hash$/i;
+const JWT = /\beyJ[\w-]{10}/;
 
 export interface LoginsDeps {
   readonly tokens: LoginTokens;
@@ -121,3 +126,13 @@ export class Logins {
     return json(encodeAclToken(token), HEADERS);
   }
 }
+
+/** Empty if a JWT names none. */
+const subjectOf = ({ sub }: Claims): string =>
+  typeof sub === 'string' || typeof sub === 'number' ? `${sub}`.slice(0, MAX_SUBJECT_LENGTH) : '';
+
+/** The claims as JSON, without values that look like credentials. */
+const loggedClaims = (claims: Claims): string =>
+  JSON.stringify(claims, (name, value: unknown) =>
+    CREDENTIAL_NAME.test(name) || (typeof value === 'string' && JWT.test(value)) ? 'redacted' : value,
+  ).slice(0, MAX_LOGGED_LENGTH);

@@ -1,9 +1,8 @@
-import { encodeNode } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json } from '@steppe/http';
-import type { NodeAvailability, NodeChange, StateReads } from '@steppe/region';
-import { regionError } from '@steppe/region';
+import { encodeNode, type Node } from '@steppe/domain';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { regionError, type NodeAvailability, type NodeChange, type StateReads } from '@steppe/region';
 import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
+import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
@@ -12,15 +11,13 @@ import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
-import { oldestFirst, shownAs } from '../shared/listing.js';
+import { oldestFirst, shownAs, type Listing } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { NODES_API } from './contract.js';
-import { nodeCounts } from './node-counts.js';
-import type { NodeStubOptions } from './node-stub.js';
-import { nodeStub } from './node-stub.js';
+import { nodeStub, type NodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
 import { encodeNodeChange } from './schemas.js';
 
@@ -107,4 +104,21 @@ const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? '';
 /** The reply to every change of a node. */
 function nodeChanged(change: NodeChange): Reply {
   return json(encodeNodeChange(change), { 'X-Nomad-Index': `${change.index}` });
+}
+
+/** The first thing that keeps a node from full service, or `ready`. */
+function conditionOf({ status, drain, schedulingEligibility, drivers }: Node): string {
+  if (status !== 'ready') return status;
+  if (drain !== undefined) return 'draining';
+  if (schedulingEligibility === 'ineligible') return 'ineligible';
+  return Object.values(drivers).some(({ detected, healthy }) => detected && !healthy) ? 'unhealthy' : 'ready';
+}
+
+function* nodeCounts(nodes: readonly Node[]): Steps<Listing> {
+  const counts = new Map<string, number>();
+  yield* eachInSteps(nodes, (node) => {
+    const condition = conditionOf(node);
+    counts.set(condition, (counts.get(condition) ?? 0) + 1);
+  });
+  return yield* shownAs({ rows: [...counts] }, ([Status, Count]) => ({ Status, Count }));
 }

@@ -1,10 +1,16 @@
-import type { DynamicVolume, StoredVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { apiError, json, namespaceOf } from '@steppe/http';
-import type { HostVolumes, StateReads } from '@steppe/region';
-import { unknownClaim, usersOf, withState } from '@steppe/region';
-import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  DYNAMIC_VOLUME_WIRE,
+  isClientTerminal,
+  VOLUME_CLAIM_WIRE,
+  type Allocation,
+  type DynamicVolume,
+  type Node,
+  type StoredVolume,
+} from '@steppe/domain';
+import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { unknownClaim, usersOf, withState, type HostVolumes, type StateReads } from '@steppe/region';
+import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS, type StateReader, type WatchTarget } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
@@ -12,10 +18,22 @@ import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { listed } from '../shared/watch-targets.js';
-import type { VOLUMES_API } from './contract.js';
-import { DELETE_CLAIM, LIST_CSI_VOLUMES, READ_VOLUMES, VOLUME_BODY, WRITE_VOLUME } from './contract.js';
+import {
+  DELETE_CLAIM,
+  LIST_CSI_VOLUMES,
+  READ_VOLUMES,
+  VOLUME_BODY,
+  WRITE_VOLUME,
+  type VOLUMES_API,
+} from './contract.js';
 import { volumeError } from './errors.js';
-import { nodesOf, volumeTargets } from './volume-targets.js';
+
+/** What the state of a volume depends on. */
+const NODE_OFFERS: WatchTarget<Node> = {
+  table: NODES,
+  matters: (before, after) =>
+    before?.status !== after?.status || !isDeepStrictEqual(before?.hostVolumes, after?.hostVolumes),
+};
 
 interface VolumeHandlersDeps {
   readonly reads: StateReads;
@@ -152,3 +170,23 @@ function stubOf(volume: DynamicVolume) {
   const { Constraints: _, Parameters: __, RequestedCapabilities: ___, ...stub } = DYNAMIC_VOLUME_WIRE.encode(volume);
   return stub;
 }
+
+const nodesOf = (volumes: readonly StoredVolume[]): readonly WatchTarget[] =>
+  Array.from(new Set(volumes.map(({ nodeId }) => nodeId)), (key) => ({ ...NODE_OFFERS, key }));
+
+/** For a volume with its state and the allocations that use it. */
+function volumeTargets(reader: StateReader, key: string): readonly WatchTarget[] {
+  const volume = reader.get(HOST_VOLUMES, key);
+  if (volume === undefined) return [{ table: HOST_VOLUMES, key }];
+  const users = new Set(usersOf(reader, withState(reader, volume)).map(({ id }) => id));
+  const allocations: WatchTarget<Allocation> = {
+    table: ALLOCATIONS,
+    where: { index: 'node', value: volume.nodeId },
+    matters: (before, after) =>
+      users.has(before?.id ?? '') || (after?.namespace === volume.namespace && mayBeginToUse(before, after)),
+  };
+  return [{ table: HOST_VOLUMES, key }, ...nodesOf([volume]), allocations];
+}
+
+const mayBeginToUse = (before: Allocation | undefined, after: Allocation): boolean =>
+  !isClientTerminal(after) && (before?.jobModifyIndex !== after.jobModifyIndex || isClientTerminal(before));

@@ -1,15 +1,19 @@
 import type { VariableKey } from '@steppe/domain';
 import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
-import type { SharedSteps, SliceLane, Steps } from '@steppe/runtime/internal';
-import { raceDeadline, SharedSlicer, WakeableSleep } from '@steppe/runtime/internal';
+import {
+  raceDeadline,
+  SharedSlicer,
+  WakeableSleep,
+  type SharedSteps,
+  type SliceLane,
+  type Steps,
+} from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
-import type { ByteSink } from './byte-sink.js';
 import type { Line } from './commit-lines.js';
-import type { FeedReader } from './event-feed.js';
-import { EventFeed } from './event-feed.js';
+import { EventFeed, type FeedReader } from './event-feed.js';
 import type { StateEvent } from './state-event.js';
 import type { StateEvents } from './state-events.js';
 
@@ -45,6 +49,14 @@ const MAX_STALL_MS = 60_000;
 interface Sharing {
   readonly feed: EventFeed;
   readonly slicer: SharedSlicer;
+}
+
+/** Destination of a stream. */
+interface ByteSink {
+  /** @returns false when the reader is behind: do not write again until `onDrain` calls back */
+  write(bytes: Uint8Array): boolean;
+  /** Calls back once, when writing may continue. */
+  onDrain(callback: () => void): void;
 }
 
 /**

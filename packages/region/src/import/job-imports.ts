@@ -1,28 +1,43 @@
-import type { Job, JobKey } from '@steppe/domain';
-import { isLaunchedOnly, newEvaluation, problemText } from '@steppe/domain';
+import { isLaunchedOnly, newEvaluation, problemText, type Job, type JobKey, type JobSubmission } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { jobKey, JOBS } from '@steppe/state';
-import type { ImportRecord } from '@steppe/state/internal';
-import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+import {
+  JOB_SUBMISSIONS,
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  type JobRow,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
+import { IMPORT_RECORDS, importKey, type ImportRecord } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
-import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
-import { withReview } from '../jobs/admission/job-admissions.js';
+import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
 import { requireAdmitted } from '../jobs/admission/verdict.js';
 import { checkJob, isUnchanged } from '../jobs/admit-job.js';
 import type { JobSettings } from '../jobs/job-settings.js';
-import type { JobAuthor } from '../jobs/store-job.js';
-import { checkJobWrite } from '../jobs/store-job.js';
+import { checkJobWrite, type JobAuthor } from '../jobs/store-job.js';
+import { putDerivedRows } from '../launches/derived-rows.js';
 import { childrenOf } from '../launches/job-children.js';
 import { beginSchedule } from '../launches/launch-times.js';
 import { readJob, refreshJobStatus } from '../scheduling/job-rows.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 import type { ImportOptions, ImportResult } from './import-result.js';
-import type { ImportedVersion } from './imported-versions.js';
-import { putImportedVersion } from './imported-versions.js';
-import { IMPORT_DESCRIPTIONS, isHold } from './job-holds.js';
+import { IMPORT_DESCRIPTIONS, importedStatus, isHold } from './job-holds.js';
 import type { SourceJob } from './source-job.js';
+
+interface ImportedVersion {
+  readonly job: Job;
+  readonly source: JobSubmission | undefined;
+}
+
+interface VersionPlace {
+  /** Whether it replaces the versions of an earlier import. */
+  readonly isFirst: boolean;
+  readonly imported: NonNullable<JobRow['imported']>;
+}
 
 export interface JobImportsDeps extends WithAdmissions {
   readonly state: StateStore;
@@ -182,4 +197,26 @@ function overlapWarnings(reader: StateReader, job: Job): readonly string[] {
       ({ id }) =>
         `prohibit_overlap skips launches while ${goQuote(id)} is held: repeat the import when it has finished on Nomad, or stop it here`,
     );
+}
+
+/** Makes a version the newest of its job, with the number, stability and tag that it had in the source. */
+function putImportedVersion(
+  tx: StateTransaction,
+  { job, source }: ImportedVersion,
+  { isFirst, imported }: VersionPlace,
+): void {
+  const { namespace, id, version, stable, versionTag } = job;
+  const before = tx.get(JOBS, jobKey(job));
+  for (const stored of isFirst ? [...tx.find(JOB_VERSIONS, 'job', jobKey(job))] : []) {
+    tx.delete(JOB_VERSIONS, jobVersionKey(job, stored.version));
+    tx.delete(JOB_SUBMISSIONS, jobVersionKey(job, stored.version));
+  }
+  tx.put(JOB_VERSIONS, { ...job, status: '', statusDescription: '', stable: false, versionTag: undefined });
+  if (source !== undefined) tx.put(JOB_SUBMISSIONS, { ...source, namespace, id, version });
+  const isMarked = stable || versionTag !== undefined;
+  const marks = { ...(isFirst ? {} : before?.marks), ...(isMarked ? { [version]: { stable, versionTag } } : {}) };
+  // An incomplete history may end with a stopped version, and must not be collected.
+  const status = imported === 'partial' ? 'pending' : importedStatus(imported, job);
+  tx.put(JOBS, { namespace, id, version, status, marks, imported });
+  putDerivedRows(tx, job, { before: before?.status, after: status });
 }

@@ -1,4 +1,3 @@
-import type { Job } from '@steppe/domain';
 import {
   canonicalJob,
   canonicalReadJob,
@@ -9,19 +8,33 @@ import {
   jobWarnings,
   problemText,
   sameSpecification,
+  type Job,
+  type Service,
 } from '@steppe/domain';
-import { scalingProblem, supportWarnings, withVaultIdentity } from '@steppe/domain/internal';
-import { deliveryProblems } from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
+import {
+  DEFAULT_VAULT_IDENTITY,
+  deliveryProblems,
+  lacksVaultIdentity,
+  scalingProblem,
+  supportWarnings,
+  withVaultIdentity,
+} from '@steppe/domain/internal';
+import { NODES, type StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
-import { consulWarnings } from './consul-warnings.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';
-import { vaultWarnings } from './vault-warnings.js';
+
+/** Settings of a service that Steppe's own registry does not have. */
+const ONLY_IN_CONSUL: readonly (readonly [key: string, isIn: (service: Service) => boolean])[] = [
+  ['tagged_addresses', ({ taggedAddresses }) => Object.keys(taggedAddresses).length > 0],
+  ['weights', ({ weights }) => weights !== undefined],
+  ['enable_tag_override', ({ enableTagOverride }) => enableTagOverride],
+  ['kind', ({ kind }) => kind !== ''],
+];
 
 /** A job as it would be stored, with its validation problems. */
 export interface ExaminedJob {
@@ -116,3 +129,28 @@ const regionProblems = ({ id, region }: Job, settings: JobSettings): readonly st
   region === settings.region
     ? []
     : [`job ${goQuote(id)} is for region ${goQuote(region)}, but this server is in ${goQuote(settings.region)}`];
+
+/** Consul is the default service provider, so a job gets a warning, not an error, if no node has Consul. */
+function consulWarnings(reader: StateReader, { taskGroups }: Job): readonly string[] {
+  const services = taskGroups
+    .flatMap((group) => [...group.services, ...group.tasks.flatMap((task) => task.services)])
+    .filter(({ provider }) => provider === 'consul');
+  if (services.length === 0) return [];
+  const [withConsul] = reader.find(NODES, 'consul', 'true');
+  if (withConsul !== undefined) return [];
+  const ignored = ONLY_IN_CONSUL.filter(([, isIn]) => services.some(isIn)).map(([key]) => key);
+  return [
+    'no Consul is configured: services of this job are registered with Steppe itself',
+    ...(ignored.length === 0 ? [] : [`without Consul, these settings of services are ignored: ${ignored.join(', ')}`]),
+  ];
+}
+
+/** Nomad accepts a task that has no identity for Vault, which then fails on its node. */
+const vaultWarnings = ({ taskGroups }: Job): readonly string[] =>
+  taskGroups
+    .flatMap(({ tasks }) => tasks)
+    .filter(lacksVaultIdentity)
+    .map(
+      ({ name }) =>
+        `task ${goQuote(name)} cannot log in to Vault and will fail: give it an identity named ${DEFAULT_VAULT_IDENTITY}, or set vault.default_identity on the servers`,
+    );

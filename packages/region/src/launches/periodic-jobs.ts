@@ -1,23 +1,25 @@
-import type { Job, JobKey, NewEvaluation } from '@steppe/domain';
-import { nextLaunch } from '@steppe/domain';
+import { newEvaluation, nextLaunch, type Job, type JobKey, type NewEvaluation } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
+import {
+  EVALUATIONS,
+  jobKey,
+  PERIODIC_LAUNCHES,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireReleased } from '../import/job-holds.js';
-import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
-import { withReview } from '../jobs/admission/job-admissions.js';
-import type { Review } from '../jobs/admission/verdict.js';
-import { objectionsOf, requireAdmitted } from '../jobs/admission/verdict.js';
+import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { objectionsOf, requireAdmitted, type Review } from '../jobs/admission/verdict.js';
 import type { JobSettings } from '../jobs/job-settings.js';
-import type { JobAuthor } from '../jobs/store-job.js';
-import { rejectionReason, SERVER_AUTHOR } from '../jobs/store-job.js';
-import { readJob } from '../scheduling/job-rows.js';
+import { rejectionReason, SERVER_AUTHOR, type JobAuthor } from '../jobs/store-job.js';
+import { evaluationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { childPrefix, hasActiveChild } from './job-children.js';
 import { dueTime, isScheduled } from './launch-times.js';
 import { childOf, freeId, launchChild } from './launch-child.js';
-import { putRefusedLaunch } from './refused-launch.js';
 
 export interface PeriodicJobsDeps extends WithAdmissions {
   readonly state: StateStore;
@@ -139,4 +141,16 @@ function assertLaunchable(reader: StateReader, key: JobKey): Job {
     'JOB_REQUEST_INVALID',
     `force launch for job ${name} failed: can't force run non-tracked job ${name} (${job.namespace})`,
   );
+}
+
+/**
+ * Records a refused launch as a failed evaluation of the periodic job, where the job's owner can read it. It replaces
+ * the record of the previous refusal, so that a frequent schedule does not fill the state.
+ */
+function putRefusedLaunch(tx: StateTransaction, parent: Job, details: NewEvaluation, reason: string): void {
+  for (const { id, triggeredBy, status } of Array.from(evaluationsOfJob(tx, parent))) {
+    if (triggeredBy === details.triggeredBy && status === 'failed') tx.delete(EVALUATIONS, id);
+  }
+  const statusDescription = `launch refused: ${reason}`;
+  tx.put(EVALUATIONS, { ...newEvaluation(parent, details), status: 'failed', statusDescription });
 }

@@ -1,11 +1,30 @@
-import type { Allocation, AllocReport, ClientStatus, Evaluation, NodeCredentials } from '@steppe/domain';
-import { isClientTerminal, isServerTerminal, newEvaluation } from '@steppe/domain';
+import {
+  isClientTerminal,
+  isServerTerminal,
+  isTerminalAllocation,
+  newEvaluation,
+  type Allocation,
+  type AllocReport,
+  type ClientStatus,
+  type Evaluation,
+  type EvaluationTrigger,
+  type Job,
+  type NodeCredentials,
+} from '@steppe/domain';
 import { hasDisconnectStop } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import { withHealth } from '@steppe/scheduler';
-import type { StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
+import { isReplaceable, withHealth } from '@steppe/scheduler';
+import { holdsSlot } from '@steppe/scheduler/internal';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  jobKey,
+  NODES,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
@@ -14,7 +33,6 @@ import { putEvaluations, putReportedAllocations } from '../scheduling/region-wri
 import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
 import { requireNodeSecret } from './node-secrets.js';
-import { triggerOf } from './report-trigger.js';
 
 export interface AllocReportsDeps {
   readonly state: StateStore;
@@ -183,3 +201,26 @@ function countHealth(tx: StateTransaction, before: Allocation, after: Allocation
 }
 
 const invalid = (message: string): SteppeError => new SteppeError({ code: 'ALLOC_REPORT_INVALID' }, message);
+
+/** The trigger of the evaluation that a node's report on an allocation requires; `undefined` if it requires none. */
+function triggerOf(reader: StateReader, before: Allocation, after: Allocation): EvaluationTrigger | undefined {
+  const job = readJob(reader, { namespace: after.namespace, id: after.jobId });
+  if (job === undefined) return isTerminalAllocation(after) ? undefined : 'job-deregister';
+  if (before.clientStatus === 'unknown' && after.clientStatus !== 'unknown') return 'reconnect';
+  if (isClientTerminal(before) || !isClientTerminal(after) || isServerTerminal(after)) return undefined;
+  return needsReplacement(reader, job, after) ? 'alloc-failure' : undefined;
+}
+
+function needsReplacement(reader: StateReader, job: Job, ended: Allocation): boolean {
+  if (job.type === 'system') {
+    const failsDeployment =
+      holdsSlot(ended, job) && reader.get(DEPLOYMENTS, ended.deploymentId)?.status !== 'successful';
+    return ended.clientStatus === 'failed' && !failsDeployment;
+  }
+  const groupIn = (version: Job | undefined) => version?.taskGroups.find(({ name }) => name === ended.taskGroup);
+  if (ended.clientStatus === 'failed')
+    return isReplaceable({ ...ended, nextAllocation: '' }, groupIn(job)?.reschedulePolicy);
+  // A node can apply `stop_on_client_after` in an outage that the servers do not notice. Earlier releases do not say so.
+  const mayStop = (groupIn(jobOfAllocation(reader, ended))?.disconnect?.stopOnClientAfterMs ?? 0) > 0;
+  return ended.clientStatus === 'lost' || (mayStop && job.type === 'service');
+}

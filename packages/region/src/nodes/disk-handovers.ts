@@ -1,18 +1,25 @@
-import type { Allocation, NodeCredentials } from '@steppe/domain';
-import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
-import { isTerminalAllocation } from '@steppe/domain';
+import {
+  wasSetUp,
+  type DiskDemand,
+  type DiskExport,
+  type DiskQuery,
+  type Predecessor,
+  type PredecessorsQuery,
+} from '@steppe/domain/internal';
+import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
-import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES, type StateReader, type StateStore } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { diskDemandOf } from './disk-needs.js';
 import { requireNodeSecret } from './node-secrets.js';
-import { predecessorsOf } from './predecessors.js';
 
 const MAX_WAIT_MS = 300_000;
 const STATE_TIMEOUT_MS = 5_000;
+
+/** Bounds the work and the response size for one allocation. */
+const MAX_PREDECESSORS = 1_024;
 
 export interface DiskHandoversDeps {
   readonly state: StateStore;
@@ -110,3 +117,47 @@ export class DiskHandovers {
 }
 
 const refused = (message: string): SteppeError => new SteppeError({ code: 'HANDOVER_REFUSED' }, message);
+
+/**
+ * Follows the chain of replacements backwards. Returns the allocations up to the newest one that was set up, which has
+ * the data, and older ones that still run; newest first.
+ */
+function predecessorsOf(reader: StateReader, successor: Allocation): readonly Predecessor[] {
+  const found: Predecessor[] = [];
+  let hasSource = false;
+  let id = successor.previousAllocation;
+  for (let steps = 0; id !== '' && steps < MAX_PREDECESSORS; steps += 1) {
+    const allocation = reader.get(ALLOCATIONS, id);
+    if (allocation === undefined || !precedes(allocation, successor)) break;
+    const predecessor = describe(reader, allocation);
+    if (!hasSource || predecessor.isRunning) found.push(predecessor);
+    hasSource ||= predecessor.wasSetUp;
+    id = allocation.previousAllocation;
+  }
+  return found;
+}
+
+function precedes(allocation: Allocation, { namespace, jobId, taskGroup, name }: Allocation): boolean {
+  // After a reconnect, the scheduler stops one of two allocations with the same name. With another name, both stay.
+  const staysBeside = !isTerminalAllocation(allocation) && allocation.name !== name;
+  return (
+    !staysBeside &&
+    allocation.namespace === namespace &&
+    allocation.jobId === jobId &&
+    allocation.taskGroup === taskGroup
+  );
+}
+
+function describe(reader: StateReader, allocation: Allocation): Predecessor {
+  const { id, nodeId, nodeName } = allocation;
+  const status = reader.get(NODES, nodeId)?.status;
+  const isReachable = status === 'ready' || status === 'initializing';
+  const isRunning = isReachable && hasLiveTasks(allocation);
+  return { id, nodeId, nodeName, isRunning, isReachable, wasSetUp: wasSetUp(allocation) };
+}
+
+function hasLiveTasks({ clientStatus, taskStates }: Allocation): boolean {
+  // An allocation fails with its first task, while the others and its poststop tasks still run.
+  if (clientStatus === 'failed') return Object.values(taskStates).some(({ state }) => state !== 'dead');
+  return clientStatus !== 'complete' && clientStatus !== 'lost';
+}

@@ -1,15 +1,36 @@
-import type { Allocation, DrainStrategy, Job, JobKey, Node, TaskGroup } from '@steppe/domain';
-import { isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
+import {
+  isClientTerminal,
+  isDrainForced,
+  isTerminalAllocation,
+  type Allocation,
+  type DrainStrategy,
+  type Job,
+  type JobKey,
+  type Node,
+  type TaskGroup,
+} from '@steppe/domain';
 import { drainDeadlineMs } from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
-import type { Some } from './group-by.js';
-import { groupBy } from './group-by.js';
-import { groupMigrations } from './group-migrations.js';
+import { groupBy, type Some } from './group-by.js';
+
+/** An allocation on a draining node that is not yet marked for migration. */
+interface Candidate {
+  readonly allocation: Allocation;
+  readonly isAvailable: boolean;
+}
+
+/** The state of a task group on all nodes. */
+interface GroupCapacity {
+  /** The desired count of the group. */
+  readonly desired: number;
+  /** Allocations that are available and not marked for migration. */
+  readonly available: number;
+  readonly maxParallel: number;
+}
 
 /** Next steps for all draining nodes. */
 export interface DrainPlan {
@@ -195,3 +216,25 @@ const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymentStatus
 /** Canaries take no live traffic before their promotion, so they cannot stand in for the others of their group. */
 const poolOf = (allocation: Allocation): string =>
   `${isCanary(allocation) ? 'canary' : 'live'} ${allocation.taskGroup}`;
+
+/** Chooses candidates so that at most `maxParallel` of the desired allocations are unavailable afterwards. */
+function groupMigrations(candidates: readonly Candidate[], capacity: GroupCapacity): readonly Allocation[] {
+  const { desired, available, maxParallel } = capacity;
+  let budget = available - (desired - maxParallel);
+  const chosen: Allocation[] = [];
+  for (const { allocation, isAvailable } of candidates.toSorted(leastUsefulFirst)) {
+    if (isAvailable) budget -= 1;
+    // An allocation that is still warming up or restarting is already missing from the budget, but may be serving.
+    if (budget >= 0 || isIdle(allocation)) chosen.push(allocation);
+  }
+  return chosen;
+}
+
+/** Whether the allocation is not serving and is not about to, so that migrating it costs no capacity. */
+const isIdle = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
+  clientStatus !== 'running' && !(clientStatus === 'pending' && deploymentStatus?.healthy === true);
+
+const usefulness = ({ allocation, isAvailable }: Candidate): number =>
+  (isAvailable ? 2 : 0) + (allocation.deploymentStatus?.healthy === true ? 1 : 0);
+
+const leastUsefulFirst = (a: Candidate, b: Candidate): number => usefulness(a) - usefulness(b);

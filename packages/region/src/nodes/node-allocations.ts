@@ -1,17 +1,18 @@
-import type {
-  Allocation,
-  AllocationIndexes,
-  AllocationsQuery,
-  AssignedAllocation,
-  IdentityQuery,
-  NodeCredentials,
-  SignedIdentity,
+import {
+  identitiesOf,
+  isClientTerminal,
+  type Allocation,
+  type AllocationIndexes,
+  type AllocationsQuery,
+  type AssignedAllocation,
+  type IdentityQuery,
+  type NodeCredentials,
+  type SignedIdentity,
+  type Task,
 } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
-import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateReader, type StateStore, type WatchTarget } from '@steppe/state';
 import { REGION_IDENTITY } from '@steppe/state/internal';
 import { regionIdentity, stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
@@ -19,7 +20,6 @@ import { knownSize, requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
-import { usesTokens } from '../workload/uses-tokens.js';
 import { isLive } from './live-allocations.js';
 import { requireNodeSecret } from './node-secrets.js';
 
@@ -223,3 +223,10 @@ function ofNode(reader: StateReader, nodeId: string, id: string): Omit<AssignedA
   const job = jobOfAllocation(reader, allocation);
   return job === undefined ? undefined : { allocation, job };
 }
+
+/** Whether a task gets a token, or its node needs one to log in to Vault or to read templates and secrets for it. */
+const usesTokens = (task: Task): boolean =>
+  task.vault !== undefined ||
+  task.templates.length > 0 ||
+  task.secrets.length > 0 ||
+  identitiesOf(task).some(({ env, file }) => env || file);

@@ -1,19 +1,13 @@
-import type { Allocation, NodeCredentials } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
-import type { SlotReply } from '@steppe/domain/internal';
-import { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '@steppe/domain/internal';
+import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
+import { restartLimit, SLOT_LEASE_MS, slotHoldMs, type SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { ListeningTime } from '@steppe/runtime/internal';
-import type { Leadership, StateReader, StateStore } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
-import type { RestartSlot } from '@steppe/state/internal';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import { ALLOCATIONS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
+import { RESTART_SLOTS, type RestartSlot } from '@steppe/state/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
-import { isSlotHeld } from './is-slot-held.js';
-import { SlotQueues } from './slot-queues.js';
 
 export interface RestartSlotsDeps {
   readonly state: StateStore;
@@ -26,6 +20,15 @@ const CHECK_MS = 1_000;
 const STOPPED_RETRY_MS = 5_000;
 /** Keeps a transaction small. */
 const MAX_EXPIRED = 64;
+
+/** Bounds the search for the latest replacement. */
+const MAX_REPLACEMENTS = 32;
+
+/** The poll interval of the allocations that are next. It grows with the place in the queue. */
+const MIN_RETRY_MS = 500;
+const MAX_RETRY_MS = 15_000;
+/** How late a poll may be before its allocation is removed from the queue. */
+const GRACE_MS = 3_000;
 
 /**
  * A semaphore for each group, which limits how many of its allocations restart at once. The slots are in the state.
@@ -173,3 +176,73 @@ export class RestartSlots implements Startable {
 const groupKey = ({ namespace, jobId, taskGroup }: Allocation): string => JSON.stringify([namespace, jobId, taskGroup]);
 
 const refused = (message: string): SteppeError => new SteppeError({ code: 'RESTART_SLOT_REFUSED' }, message);
+
+/** Whether a slot stays with its allocation. @param isRenewed - whether its lease has been renewed in time */
+function isSlotHeld(
+  reader: StateReader,
+  { allocId, deadlineAtMs }: RestartSlot,
+  { isRenewed, nowMs }: { readonly isRenewed: boolean; readonly nowMs: number },
+): boolean {
+  const allocation = reader.get(ALLOCATIONS, allocId);
+  if (allocation === undefined || nowMs >= deadlineAtMs) return false;
+  // Otherwise a secret that makes tasks crash would pass through the group as fast as they fail.
+  if (allocation.clientStatus === 'failed') return !hasHealthyReplacement(reader, allocation);
+  return isRenewed && !isTerminalAllocation(allocation);
+}
+
+function hasHealthyReplacement(reader: StateReader, failed: Allocation): boolean {
+  let next = reader.get(ALLOCATIONS, failed.nextAllocation);
+  for (let count = 0; next !== undefined && count < MAX_REPLACEMENTS; count += 1) {
+    if (next.clientStatus === 'running' && next.deploymentStatus?.healthy === true) return true;
+    next = reader.get(ALLOCATIONS, next.nextAllocation);
+  }
+  return false;
+}
+
+/**
+ * The allocations that wait for a restart slot, first come first served within each group. They poll, so that a large
+ * group holds no calls open on the leader.
+ */
+class SlotQueues {
+  /** By group and allocation: when the queue entry expires. */
+  readonly #groups = new Map<string, Map<string, number>>();
+
+  /**
+   * Adds an allocation to the queue, or keeps its place.
+   * @param limit - the number of slots of the group
+   * @returns how many wait before it, counted only as far as that matters, and when it has to poll again
+   */
+  poll(
+    group: string,
+    allocId: string,
+    { limit, nowMs }: { readonly limit: number; readonly nowMs: number },
+  ): { readonly ahead: number; readonly retryMs: number } {
+    const queue = this.#groups.get(group) ?? new Map<string, number>();
+    this.#groups.set(group, queue);
+    const maxAhead = limit * (MAX_RETRY_MS / MIN_RETRY_MS - 1);
+    let ahead = 0;
+    for (const id of queue.keys()) {
+      if (id === allocId || ahead >= maxAhead) break;
+      ahead += 1;
+    }
+    const retryMs = MIN_RETRY_MS * (1 + Math.floor(ahead / limit));
+    queue.set(allocId, nowMs + retryMs + GRACE_MS);
+    return { ahead, retryMs };
+  }
+
+  leave(group: string, allocId: string): void {
+    this.#groups.get(group)?.delete(allocId);
+  }
+
+  /** Removes the allocations that have stopped polling. */
+  prune(nowMs: number): void {
+    for (const [group, queue] of this.#groups) {
+      for (const [allocId, untilMs] of queue) if (nowMs > untilMs) queue.delete(allocId);
+      if (queue.size === 0) this.#groups.delete(group);
+    }
+  }
+
+  clear(): void {
+    this.#groups.clear();
+  }
+}

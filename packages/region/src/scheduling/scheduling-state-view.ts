@@ -1,8 +1,15 @@
-import type { Allocation, Deployment, Evaluation, Job, JobKey, Node, SchedulerConfiguration } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import {
+  DEFAULT_SCHEDULER_CONFIGURATION,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type JobKey,
+  type Node,
+  type SchedulerConfiguration,
+} from '@steppe/domain';
 import type { CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { CoreLookup } from '@steppe/scheduler/internal';
-import type { StateReader } from '@steppe/state';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -14,10 +21,10 @@ import {
   SCHEDULER_CONFIGURATION,
   SCHEDULER_CONFIGURATION_KEY,
   VOLUME_CLAIMS,
+  type StateReader,
 } from '@steppe/state';
 import { claimsOfJob } from '../volumes/volume-claims.js';
-import { coreLookup } from './core-lookup.js';
-import { allocationsOfJob, jobOfRow, jobVersion } from './job-rows.js';
+import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
 const PLACEMENT_TABLES = [NODES, ALLOCATIONS, HOST_VOLUMES, VOLUME_CLAIMS] as const;
@@ -133,3 +140,14 @@ export class SchedulingStateView implements SchedulingState, CoreState {
 export function schedulerConfiguration(reader: StateReader): SchedulerConfiguration {
   return reader.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY) ?? DEFAULT_SCHEDULER_CONFIGURATION;
 }
+
+/** Presents the indexes of the state to garbage collection. */
+const coreLookup = (reader: StateReader): CoreLookup => ({
+  job: (key) => readJob(reader, key),
+  allocation: (id) => reader.get(ALLOCATIONS, id),
+  evaluationsOfJob: (key) => evaluationsOfJob(reader, key),
+  allocationsOfJob: (key) => allocationsOfJob(reader, key),
+  deploymentsOfJob: (key) => deploymentsOfJob(reader, key),
+  allocationsOfEvaluation: (id) => reader.find(ALLOCATIONS, 'evaluation', id),
+  allocationsOfNode: (id) => reader.find(ALLOCATIONS, 'node', id),
+});

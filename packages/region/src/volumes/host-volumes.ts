@@ -1,12 +1,31 @@
-import type { Allocation, DynamicVolume, Node, StoredVolume, VolumeClaim } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, isClientTerminal, isUuid, volumeName } from '@steppe/domain';
+import {
+  ALL_NODE_POOL,
+  DEFAULT_NAMESPACE,
+  DYNAMIC_VOLUME_WIRE,
+  isClientTerminal,
+  isUuid,
+  volumeName,
+  type Allocation,
+  type DynamicVolume,
+  type Node,
+  type StoredVolume,
+  type VolumeClaim,
+} from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { ALLOCATIONS, HOST_VOLUMES, NAMESPACES, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import { ConditionCache, isReady, meets } from '@steppe/scheduler';
+import {
+  ALLOCATIONS,
+  HOST_VOLUMES,
+  NAMESPACES,
+  NODES,
+  VOLUME_CLAIMS,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+} from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
-import { nodeForVolume } from './place-volume.js';
 import { deleteVolume } from './volume-claims.js';
 import { updateProblem, volumeProblem } from './volume-problems.js';
 
@@ -198,3 +217,35 @@ const refused = (reason: string) => regionError('VOLUME_REFUSED', reason);
 
 /** @throws FIELD_INVALID */
 export const decodeVolume = (value: unknown): DynamicVolume => DYNAMIC_VOLUME_WIRE.decode(value, 'Volume');
+
+/** The node attribute that announces a volume plugin; its value is the plugin's version. */
+const pluginAttribute = (plugin: string): string => `plugins.host_volume.${plugin}.version`;
+
+/** Selects the node for a new volume. @throws VOLUME_REFUSED with the counts of filtered nodes */
+function nodeForVolume(reader: StateReader, volume: DynamicVolume): Pick<DynamicVolume, 'nodeId' | 'nodePool'> {
+  const { name, nodeId, nodePool, constraints, pluginId } = volume;
+  const cache = new ConditionCache();
+  const count = { existing: 0, infeasible: 0 };
+  for (const node of reader.rows(NODES)) {
+    if (!isReady(node) || (nodeId !== '' && node.id !== nodeId)) continue;
+    if (nodePool !== '' && nodePool !== ALL_NODE_POOL && node.nodePool !== nodePool) continue;
+    const hasPlugin = pluginId === '' || pluginAttribute(pluginId) in node.attributes;
+    if (!hasPlugin || !constraints.every((constraint) => meets(constraint, node, cache))) count.infeasible += 1;
+    else if (hasVolume(reader, node, name)) count.existing += 1;
+    else return { nodeId: node.id, nodePool: node.nodePool };
+  }
+  const reasons = [
+    `${count.existing} nodes had existing volume`,
+    '0 nodes filtered by node pool governance',
+    `${count.infeasible} nodes were infeasible`,
+  ];
+  throw regionError(
+    'VOLUME_REFUSED',
+    `could not place volume ${goQuote(name)}: no node meets constraints: ${reasons.join(', ')}`,
+  );
+}
+
+/** Names are unique on a node, including volumes from its configuration. */
+const hasVolume = (reader: StateReader, { id, hostVolumes = {} }: Node, name: string): boolean =>
+  (Object.hasOwn(hostVolumes, name) && hostVolumes[name]?.created === undefined) ||
+  [...reader.find(HOST_VOLUMES, 'node', id)].some((volume) => volume.name === name);

@@ -1,19 +1,31 @@
-import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
-import { signedTokenInvalid, tokenMalformed } from '@steppe/acl';
-import type { Allocation, Job, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { API_AUDIENCE, identitiesOf, isClientTerminal } from '@steppe/domain';
-import { DEFAULT_VAULT_IDENTITY } from '@steppe/domain/internal';
+import { signedTokenInvalid, tokenMalformed, type WorkloadIdentity, type WorkloadVerifier } from '@steppe/acl';
+import {
+  API_AUDIENCE,
+  identitiesOf,
+  isClientTerminal,
+  type Allocation,
+  type Job,
+  type SignedIdentity,
+  type Task,
+  type TaskIdentity,
+} from '@steppe/domain';
+import { DEFAULT_VAULT_IDENTITY, interpolateClaim, type ClaimVariables } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
-import type { JWTPayload } from 'jose';
-import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose';
+import { ALLOCATIONS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
+import { errorMessage, type Secret } from '@steppe/values';
+import { decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from './active-key.js';
 import { privateKeyOf, publicKeyOf } from './imported-keys.js';
-import { vaultClaims } from './vault-claims.js';
+
+interface Workload {
+  readonly region: string;
+  readonly allocation: Allocation;
+  readonly job: Job;
+  /** The value of the claim `nomad_job_id`. */
+  readonly jobId: string;
+  readonly task: Task;
+}
 
 export interface WorkloadTokensOptions {
   readonly region: string;
@@ -144,4 +156,42 @@ export class WorkloadTokens implements WorkloadVerifier {
       throw signedTokenInvalid(`invalid ${isClaim ? 'claims' : 'signature'}: ${errorMessage(error)}`);
     }
   }
+}
+
+/**
+ * The claims that only the identity for Vault has.
+ * @param extraClaims - from the server's configuration; a job has no say in them
+ */
+function vaultClaims(
+  reader: StateReader,
+  workload: Workload,
+  extraClaims: Readonly<Record<string, string>>,
+): Readonly<Record<string, unknown>> {
+  const role = workload.task.vault?.role ?? '';
+  const variables = variablesOf(reader, workload);
+  const extra = Object.entries(extraClaims).map(([name, text]) => [name, interpolateClaim(text, variables)] as const);
+  return {
+    ...(role !== '' && { vault_role: role }),
+    ...(extra.length > 0 && { extra_claims: Object.fromEntries(extra) }),
+  };
+}
+
+function variablesOf(reader: StateReader, { region, allocation, job, jobId, task }: Workload): ClaimVariables {
+  const node = reader.get(NODES, allocation.nodeId);
+  return {
+    'job.region': region,
+    'job.namespace': allocation.namespace,
+    'job.id': jobId,
+    'job.node_pool': job.nodePool,
+    'group.name': allocation.taskGroup,
+    'alloc.id': allocation.id,
+    'task.name': task.name,
+    'node.id': allocation.nodeId,
+    'node.datacenter': node?.datacenter ?? '',
+    'node.pool': node?.nodePool ?? '',
+    'node.class': node?.nodeClass ?? '',
+    'vault.cluster': task.vault?.cluster ?? '',
+    'vault.namespace': task.vault?.namespace ?? '',
+    'vault.role': task.vault?.role ?? '',
+  };
 }

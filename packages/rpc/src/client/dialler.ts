@@ -1,22 +1,20 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
-import type { Secret } from '@steppe/values';
-import type { Socket } from 'node:net';
-import { connect as connectTcp } from 'node:net';
+import { expiredOn } from '@steppe/runtime/tls/internal';
+import { errorMessage, type Secret } from '@steppe/values';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { RefusalReason, RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { rpcError, type RefusalReason, type RpcError } from '../errors.js';
 import { greetListener } from '../handshake/dialler-handshake.js';
-import { PeerRefusedUs } from '../handshake/handshake-channel.js';
+import { ConnectionEnded, PeerRefusedUs } from '../handshake/handshake-channel.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcIdentity, RpcPeerIdentity } from '../handshake/peer-identity.js';
-import { Refusal } from '../handshake/refusal.js';
-import type { ConnectionSecurity, RpcSecurity } from '../handshake/security.js';
-import { securityNow } from '../handshake/security.js';
+import { Refusal, RPC_ON_HTTP } from '../handshake/refusal.js';
+import { securityNow, type ConnectionSecurity, type RpcSecurity, type RpcTls } from '../handshake/security.js';
 import { ALPN, contextOptions, tlsReason } from '../handshake/tls.js';
 import type { CallMeter } from '../session/call-meter.js';
-import { splitAddress } from './address.js';
-import { dialAdvice } from './dial-advice.js';
+
+/** The other default ports of an agent. */
+const OTHER_PORTS: Readonly<Record<string, string>> = { '4646': 'the HTTP API', '4648': 'gossip', '4649': 'etcd' };
 
 export interface DiallerOptions {
   /** Timeout for connecting, including the handshake, in milliseconds. Nomad's `rpc.dial_timeout`. */
@@ -150,3 +148,34 @@ function refusalOf(error: unknown): { readonly reason: RefusalReason; readonly s
 
 const codeOf = (error: unknown): string =>
   typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
+
+/** @param address - `host:port`, with brackets around IPv6 addresses */
+function splitAddress(address: string): { readonly host: string; readonly port: number } {
+  const [, bracketed, plain, port = ''] = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(address) ?? [];
+  return { host: bracketed ?? plain ?? '', port: Number(port) };
+}
+
+/** What to change after a failed dial, to be appended to its reason; empty if the reason says it all. */
+function dialAdvice(address: string, error: unknown, tls: RpcTls | undefined, nowMs: number): string {
+  if (error instanceof PeerRefusedUs) return ownCertificate(error, tls, nowMs);
+  const reason = error instanceof Refusal ? error.message : tlsReason(error);
+  // The peer has proved to be an RPC port, or its port is named as the cause.
+  if (reason === RPC_ON_HTTP || (error instanceof Refusal && error.reason !== 'protocol')) return '';
+  const port = address.slice(address.lastIndexOf(':') + 1);
+  const other = OTHER_PORTS[port];
+  if (other !== undefined) return ` (${port} is the default port of ${other}; that of RPC is 4647)`;
+  const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+  // A TLS listener drops a plain connection without an answer.
+  if ((error instanceof ConnectionEnded || isReset) && tls === undefined) {
+    return ' (does it require tls.rpc? Then this agent needs a tls block too)';
+  }
+  return '';
+}
+
+/** Names the file that the peer has objected to. */
+function ownCertificate({ message }: PeerRefusedUs, tls: RpcTls | undefined, nowMs: number): string {
+  if (tls?.certFile === undefined || !/^TLS failed|^the certificate/.test(message)) return '';
+  // Servers of earlier releases send only a code.
+  const date = message.includes('expired on') ? undefined : expiredOn(tls.cert, nowMs);
+  return `; tls.cert_file is ${tls.certFile}${date === undefined ? '' : `, which expired on ${date}`}`;
+}

@@ -1,13 +1,20 @@
-import type { Allocation, AllocationStop, Job } from '@steppe/domain';
-import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
-import { usedBy } from '../resources/node-fit.js';
+import { isClientTerminal, isTerminalAllocation, type Allocation, type AllocationStop, type Job } from '@steppe/domain';
+import { usedBy, type Usage } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
-import type { NodeLoad } from './node-load.js';
-import { nodeLoad } from './node-load.js';
 import { OwnAllocations } from './own-allocations.js';
-import { PlannedPreemptions } from './planned-preemptions.js';
+
+/** The allocations that hold resources on a node. */
+interface NodeLoad {
+  readonly allocations: readonly Allocation[];
+  /** Total resources of these allocations. */
+  readonly used: Usage;
+}
+
+const cached = new WeakMap<readonly Allocation[], NodeLoad>();
+
+type OfGroup = Pick<Allocation, 'namespace' | 'jobId' | 'taskGroup'>;
 
 /** Allocations that a node would run with the plan applied. */
 export interface ProposedOnNode extends NodeLoad {
@@ -172,3 +179,49 @@ export function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);
 }
+
+/** Sums up the allocations of a node. Cached for as long as the state returns the same frozen array. */
+function nodeLoad(ofNode: readonly Allocation[]): NodeLoad {
+  const known = cached.get(ofNode);
+  if (known !== undefined) return known;
+  const allocations = ofNode.filter((each) => !isClientTerminal(each));
+  const load = { allocations, used: usedBy(allocations) };
+  if (Object.isFrozen(ofNode)) cached.set(ofNode, load);
+  return load;
+}
+
+/** Allocations of other jobs that a plan preempts. */
+class PlannedPreemptions {
+  readonly #byNode = new Map<string, AllocationStop[]>();
+  readonly #counts = new Map<string, number>();
+  readonly #evicted: Allocation[] = [];
+
+  /** @param preemptedBy - id of the preempting allocation */
+  add(preempted: Allocation, preemptedBy: string): void {
+    const stop = {
+      allocationId: preempted.id,
+      desiredDescription: `Preempted by alloc ID ${preemptedBy}`,
+      preemptedBy,
+    };
+    this.#byNode.set(preempted.nodeId, [...(this.#byNode.get(preempted.nodeId) ?? []), stop]);
+    this.#counts.set(groupKey(preempted), this.countOf(preempted) + 1);
+    this.#evicted.push(preempted);
+  }
+
+  /** The allocations as they are before the plan. */
+  get all(): readonly Allocation[] {
+    return this.#evicted;
+  }
+
+  /** Number of preempted allocations of a group. */
+  countOf(group: OfGroup): number {
+    return this.#counts.get(groupKey(group)) ?? 0;
+  }
+
+  /** By node id; `undefined` if there are none. */
+  get byNode(): Readonly<Record<string, readonly AllocationStop[]>> | undefined {
+    return this.#byNode.size === 0 ? undefined : Object.fromEntries(this.#byNode);
+  }
+}
+
+const groupKey = ({ namespace, jobId, taskGroup }: OfGroup): string => `${namespace}\0${jobId}\0${taskGroup}`;

@@ -1,7 +1,5 @@
-import type { AllocHookContext } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type AllocHookContext, type TaskHookContext } from '@steppe/client';
 import type { Clock, Timer } from '@steppe/runtime';
-import { runsOf } from './check-runs.js';
 import { withCheck } from './failing-check.js';
 import type { WatchedCheck } from './watched-check.js';
 
@@ -90,4 +88,26 @@ export class CheckRestarts {
         .find(({ name }) => name === task)
         ?.restartUnhealthy(cause);
   }
+}
+
+/**
+ * Identifies the current runs of the tasks behind a check; the string changes with each of their starts.
+ * @returns `undefined` while one of them has yet to start
+ */
+function runsOf(check: WatchedCheck, allocation: Pick<AllocHookContext, 'tasks'>): string | undefined {
+  const name = check.task ?? check.servedBy;
+  const tasks = allocation.tasks().filter((task) => (name === undefined ? isLongLived(task) : task.name === name));
+  const isAwaited = (task: TaskHookContext): boolean => {
+    const { state, startedAtMs } = task.state();
+    // A sidecar that waits for its restart must not protect a main task that hangs.
+    return state === 'pending' && (startedAtMs === 0 || name !== undefined || !isSidecar(task));
+  };
+  return tasks.some(isAwaited) ? undefined : tasks.map((task) => task.state().startedAtMs).join();
+}
+
+const isSidecar = (task: TaskHookContext): boolean => task.task().lifecycle?.sidecar === true;
+
+function isLongLived(task: TaskHookContext): boolean {
+  const { hook = '' } = task.task().lifecycle ?? {};
+  return hook === '' || (hook !== 'poststop' && isSidecar(task));
 }

@@ -11,7 +11,7 @@ export const TABLE_HEADER = fields({
   rows: count,
 });
 /** A table of a snapshot. */
-export interface TableHeader extends Infer<typeof TABLE_HEADER> {}
+interface TableHeader extends Infer<typeof TABLE_HEADER> {}
 
 /** The contents of a snapshot. */
 export interface SnapshotSummary {

@@ -5,9 +5,7 @@ import { storedRows } from '../store/state-image.js';
 import type { StateSnapshot } from '../store/state-snapshot.js';
 import { META_FILE, spool, STATE_FILE, SUMS_FILE, writeArchive } from './archive.js';
 import { encodeFrame, FILE_START } from './record-frames.js';
-import { METADATA_TYPE, recordTypeOf } from './record-types.js';
-import type { RowRecord, SnapshotHeader } from './snapshot-content.js';
-import { FORMAT, summaryOf } from './snapshot-content.js';
+import { FORMAT, summaryOf, type RowRecord, type SnapshotHeader } from './snapshot-content.js';
 import type { SnapshotOptions, SnapshotSummary } from './snapshot-summary.js';
 
 export const VERSION = 2;
@@ -15,6 +13,32 @@ export const VERSION = 2;
 const META_VERSION = 1;
 /** Records are batched into chunks of about this size, to reduce the overhead per write. */
 const PIECE_BYTES = 64 * 1_024;
+
+/**
+ * Record types by table, which Nomad's `operator snapshot inspect` uses to label the rows. Steppe ignores them on
+ * reading, because each row names its table.
+ */
+const OF_TABLES: Readonly<Record<string, number>> = {
+  nodes: 0,
+  jobs: 1,
+  evaluations: 3,
+  allocations: 4,
+  job_versions: 9,
+  acl_policies: 11,
+  acl_tokens: 12,
+  scheduler_configuration: 13,
+  scaling_events: 19,
+  acl_roles: 25,
+  acl_auth_methods: 26,
+  acl_binding_rules: 27,
+  node_pools: 28,
+  job_submissions: 29,
+  signing_keys: 30,
+  namespaces: 64,
+};
+
+/** Type of the header, and of rows that Nomad does not have: the metadata of the cluster. */
+const METADATA_TYPE = 14;
 
 /** Part of a state file: the rows of one table, or what precedes them. */
 interface Part {
@@ -97,3 +121,5 @@ const metaOf = (id: string, { index, term }: SnapshotHeader, bytes: number) => (
   ConfigurationIndex: 0,
   Size: bytes,
 });
+
+const recordTypeOf = (table: string): number => OF_TABLES[table] ?? METADATA_TYPE;

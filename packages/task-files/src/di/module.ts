@@ -1,10 +1,11 @@
+import { join, resolve } from 'node:path';
 import { AllocationHook, ConsulApi, Fingerprinter, TaskApi } from '@steppe/client/di';
 import { machineInterfaces, templateSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { SecretStore } from '@steppe/extension/internal';
 import { Clock, many, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, type Bind } from 'inversify';
 import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
 import { SecretPrograms } from '../secret-programs/secret-programs.js';
 import { SecretProviders } from '../secrets/secret-providers.js';
@@ -13,7 +14,6 @@ import { variablesProvider } from '../secrets/variables-provider.js';
 import { ApiSocketHook } from '../socket/api-socket-hook.js';
 import { DispatchPayloadHook } from '../payload/dispatch-payload-hook.js';
 import { TemplatesHook } from '../templates/templates-hook.js';
-import { bindSecretPrograms } from './secret-programs.js';
 
 /**
  * Binds the templates of tasks, with the settings of `client { template }`, their secrets, the payloads of dispatched
@@ -72,3 +72,17 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(bind(ApiSocketHook), { api: TaskApi }, ({ api }) => new ApiSocketHook(api));
   bind(AllocationHook).toService(ApiSocketHook);
 });
+
+function bindSecretPrograms(bind: Bind): void {
+  provide(
+    bind(SecretPrograms),
+    { config: AgentConfig, others: many(SecretProvider), clock: Clock, logger: namedLogger('client') },
+    ({ config: { client, dataDir }, others, ...deps }) => {
+      const plugins = client.commonPluginDir || (dataDir && join(dataDir, 'common_plugins'));
+      // Jobs mean the built-in provider by `vault`, also on a node without Vault.
+      const taken = ['vault', ...others.map(({ name }) => name)];
+      return new SecretPrograms({ directory: plugins === '' ? undefined : resolve(plugins, 'secrets'), taken }, deps);
+    },
+  );
+  bind(Fingerprinter).toService(SecretPrograms);
+}

@@ -3,13 +3,22 @@ import { LRUCache } from '../cache/lru-cache.js';
 import { errorMessage } from '../errors/steppe-error.js';
 import loadRe2 from './load-re2.cjs';
 import { patternSize } from './pattern-size.js';
-import { readTemplate } from './replacement-template.js';
 
 const MAX_LENGTH = 4096;
 /** Maximum number of steps in a pattern. At this size, compiling takes tens of milliseconds and little memory. */
 const MAX_SIZE = 10_000;
 /** Each pattern can grow to nine megabytes in the worst case. */
 const MAX_KEPT = 32;
+
+const REFERENCE = /\$(?:(\$)|\{([\p{L}\p{Nd}_]+)\}|([\p{L}\p{Nd}_]+))/gu;
+const NUMBER = /^(?:0|[1-9][0-9]{0,8})$/;
+
+/** The groups that a template can refer to. */
+interface Groups {
+  /** Number of groups in the pattern, without the match itself. */
+  readonly groups: number;
+  readonly names: Readonly<Record<string, number>>;
+}
 
 /** A pattern from an untrusted source. Safe for any string, because matching takes linear time. */
 export interface TextPattern {
@@ -107,4 +116,22 @@ class Re2Pattern implements CompiledPattern {
       end = match.end();
     }
   }
+}
+
+/**
+ * Parses a replacement template of Go's `regexp` into literal strings and group numbers. A dollar sign without a
+ * reference is literal, and an unknown group results in an empty string.
+ */
+function readTemplate(template: string, { groups, names }: Groups): readonly (string | number)[] {
+  const parts: (string | number)[] = [];
+  let end = 0;
+  for (const found of template.matchAll(REFERENCE)) {
+    parts.push(template.slice(end, found.index));
+    end = found.index + found[0].length;
+    const name = found[2] ?? found[3];
+    if (name === undefined) parts.push('$');
+    else if (!NUMBER.test(name)) parts.push((Object.hasOwn(names, name) ? names[name] : undefined) ?? '');
+    else if (Number(name) <= groups) parts.push(Number(name));
+  }
+  return [...parts, template.slice(end)];
 }

@@ -1,16 +1,14 @@
 import type { VaultSettings } from '@steppe/config';
 import { vaultUrl } from '@steppe/config/internal';
-import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';
-import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { AbortScope, FairSemaphore, REDACTION_MARK, redactValues } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
-import { apiPath } from './api-path.js';
-import { oneLine, refusalOf } from './refusal-text.js';
-import type { JsonObject, VaultApi, VaultRequest } from './vault-api.js';
-import { VaultRefusal } from './vault-api.js';
+import * as v from 'valibot';
+import { VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from './vault-api.js';
 import { readTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
@@ -22,10 +20,28 @@ const MAX_REQUESTS = [64, 32, 16];
 /** Exists only in the root namespace. */
 export const SEAL_STATUS = 'sys/seal-status';
 
+const MAX_LENGTH = 4_096;
+
+const MAX_ERRORS = 5;
+const MAX_ERROR_LENGTH = 500;
+/** Longer errors are dropped: cutting one before it is redacted could leave the start of a secret. */
+const MAX_SEARCHED_LENGTH = 65_536;
+/** Tokens of Vault, and JWTs. */
+const TOKEN = /\bhv[sbr]\.[\w.-]{20,}|\beyJ[\w.-]{20,}/g;
+
+const ERRORS = lenient.list(v.pipe(v.string(), v.maxLength(MAX_SEARCHED_LENGTH)));
+
 /** Where a request goes. */
 interface Target {
   readonly url: URL;
   readonly socketPath?: string;
+}
+
+interface ErrorResponse {
+  /** Without credentials. */
+  readonly url: string;
+  readonly status: number;
+  readonly errors: unknown;
 }
 
 /** Sends requests to the Vault of the configuration. */
@@ -126,4 +142,44 @@ async function readContent(response: IncomingMessage, url: URL, request: VaultRe
   if (status < 300) return content;
   if (status < 400) throw new Error(`it has status ${status}`);
   throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, errors: content['errors'] });
+}
+
+/**
+ * Encodes a path from a job, so that it stays below `/v1/` and adds no query.
+ * @throws VaultRefusal, because no retry can help
+ */
+function apiPath(path: string): string {
+  if (path.length > MAX_LENGTH) throw invalid(path, `it is longer than ${MAX_LENGTH} characters`);
+  if (/[\p{Cc}\p{Cs}]/u.test(path)) throw invalid(path, 'it contains a control character');
+  const segments = path.split('/').filter((segment) => segment !== '');
+  if (segments.length === 0) throw invalid(path, 'it is empty');
+  if (segments.some((segment) => segment === '.' || segment === '..')) throw invalid(path, 'it contains "." or ".."');
+  return `/v1/${segments.map(encodeURIComponent).join('/')}${path.endsWith('/') ? '/' : ''}`;
+}
+
+const invalid = (path: string, reason: string): VaultRefusal =>
+  new VaultRefusal(400, `invalid Vault path ${JSON.stringify(path.slice(0, 200))}: ${reason}`);
+
+/** The error for a response with an error status, with the message that Vault's own client gives. */
+function refusalOf(request: VaultRequest, { url, status, errors }: ErrorResponse): VaultRefusal {
+  const reasons = decodeValue(ERRORS, errors)
+    .slice(0, MAX_ERRORS)
+    .map((error) => oneLine(withoutSecrets(error, request)).slice(0, MAX_ERROR_LENGTH));
+  const list = reasons.map((reason) => `* ${reason}`).join('\n');
+  const message = `Error making API request.\n\nURL: ${request.method} ${url}\nCode: ${status}. Errors:\n\n${list}`;
+  const summary = `Vault responded with status ${status}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
+  return new VaultRefusal(status, message.trimEnd(), summary);
+}
+
+const oneLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+
+function withoutSecrets(text: string, { token = '', body = {}, publicKeys = [] }: VaultRequest): string {
+  const values = Object.entries(body).flatMap(([key, value]) => (publicKeys.includes(key) ? [] : textsIn(value)));
+  // Vault quotes values in some of its errors.
+  return redactValues(text, [token, ...values]).replaceAll(TOKEN, REDACTION_MARK);
+}
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }

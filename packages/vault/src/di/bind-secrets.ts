@@ -1,12 +1,33 @@
 import { templateSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
-import { SecretStore } from '@steppe/extension/internal';
+import { SecretStore, type StoredSecret, type StoreRequest, type StoreTask } from '@steppe/extension/internal';
 import { Clock, provide, Random, Startable, token } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { maxOutagePauseMs } from '../secrets/outage-pause.js';
+import type { VaultStoreDeps } from '../secrets/vault-store.js';
 import { TokensLoader } from './bind-tokens.js';
-import { StoreLoader } from './store-loader.js';
 import { VaultApi, VaultSessions } from './tokens.js';
+
+/** Loads the code for secrets when the agent starts. */
+class StoreLoader implements SecretStore {
+  readonly #deps: VaultStoreDeps;
+  #store: SecretStore | undefined;
+
+  constructor(deps: VaultStoreDeps) {
+    this.#deps = deps;
+  }
+
+  /** @throws an `Error` before {@link StoreLoader.load} has resolved */
+  open(request: StoreRequest, task: StoreTask): StoredSecret {
+    if (this.#store === undefined) throw new Error('the agent has not started yet');
+    return this.#store.open(request, task);
+  }
+
+  async load(): Promise<void> {
+    const { createVaultStore } = await import('../secrets/vault-store.js');
+    this.#store ??= createVaultStore(this.#deps);
+  }
+}
 
 /** `undefined` if Vault is not enabled. */
 const Loader = token<StoreLoader | undefined>('@steppe/vault/StoreLoader');

@@ -5,7 +5,34 @@ import { Clock, Metrics, namedLogger, provide, Random, Startable, token } from '
 import type { Bind } from 'inversify';
 import { VaultHook } from '../tokens/vault-hook.js';
 import { VaultApi, VaultSessions } from './tokens.js';
-import { VaultLoader } from './vault-loader.js';
+import type { VaultParts, VaultPartsDeps } from './vault-parts.js';
+
+/** Loads the code for Vault when the agent starts. */
+class VaultLoader {
+  readonly #deps: VaultPartsDeps;
+  #parts: VaultParts | undefined;
+  #loaded: Promise<void> | undefined;
+
+  constructor(deps: VaultPartsDeps) {
+    this.#deps = deps;
+  }
+
+  /** @throws an `Error` before {@link VaultLoader.load} has resolved */
+  get parts(): VaultParts {
+    if (this.#parts === undefined) throw new Error('the agent has not started yet');
+    return this.#parts;
+  }
+
+  load(): Promise<void> {
+    this.#loaded ??= this.#import();
+    return this.#loaded;
+  }
+
+  async #import(): Promise<void> {
+    const { createVaultParts } = await import('./vault-parts.js');
+    this.#parts = createVaultParts(this.#deps);
+  }
+}
 
 /** `undefined` if Vault is not enabled. */
 export const TokensLoader = token<VaultLoader | undefined>('@steppe/vault/Loader');

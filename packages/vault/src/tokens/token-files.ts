@@ -1,4 +1,3 @@
-import type { Directory } from '@steppe/client/files';
 import {
   isMountedFile,
   openBelow,
@@ -7,15 +6,15 @@ import {
   taskOwner,
   updateFile,
   using,
+  type Directory,
 } from '@steppe/client/files';
 import { PRIVATE_DIR } from '@steppe/client/internal';
 import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import { randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
-import { decrypt, encrypt, KEY_BYTES } from './record-cipher.js';
 import type { HeldToken } from './token-life.js';
 import { VALID_TOKEN } from './token-requests.js';
 
@@ -52,6 +51,11 @@ const RECORD = v.object({
   plan: v.picklist(['renew', 'replace', 'keep', 'invalid']),
   isChangePending: lenient.flag,
 });
+
+const KEY_BYTES = 32;
+const CIPHER = 'aes-256-gcm';
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
 
 /**
  * A token is only ever read from the record, which no job can write. The record is encrypted with a key in `private`, so
@@ -150,5 +154,25 @@ async function readIfPresent(open: () => Directory, name: string, maxBytes: numb
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
+  }
+}
+
+/** @returns the nonce, the tag and the ciphertext */
+function encrypt(text: string, key: Buffer): Buffer {
+  const nonce = randomBytes(NONCE_BYTES);
+  const cipher = createCipheriv(CIPHER, key, nonce);
+  const body = Buffer.concat([cipher.update(text), cipher.final()]);
+  return Buffer.concat([nonce, cipher.getAuthTag(), body]);
+}
+
+/** @returns `undefined` if the bytes are corrupt, or belong to another key */
+function decrypt(bytes: Buffer, key: Buffer): string | undefined {
+  const bodyAt = NONCE_BYTES + TAG_BYTES;
+  try {
+    const decipher = createDecipheriv(CIPHER, key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES });
+    decipher.setAuthTag(bytes.subarray(NONCE_BYTES, bodyAt));
+    return Buffer.concat([decipher.update(bytes.subarray(bodyAt)), decipher.final()]).toString();
+  } catch {
+    return undefined;
   }
 }

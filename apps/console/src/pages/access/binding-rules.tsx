@@ -1,6 +1,6 @@
 import type { ACLBindingRule, ACLBindingRuleListStub } from '@steppe/api';
 import { Link2 } from 'lucide-preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
@@ -18,7 +18,6 @@ import { accessLink, newAccessLink } from './access-link.js';
 import { NameLink } from './name-links.js';
 import { RuleForm } from './rule-form.js';
 import { SaveWarnings } from './save-warnings.js';
-import { useRuleDetails } from './use-rule-details.js';
 
 /** Each row takes a request. */
 const PAGE_SIZE = 50;
@@ -160,4 +159,23 @@ export function BindingRules({ isManager }: { readonly isManager: boolean }) {
       <Empty icon={Link2} title="Only a management token can see binding rules." />
     </Card>
   );
+}
+
+/** The list has neither selectors nor what rules grant. This reads them one by one, and again only after a change. */
+function useRuleDetails(stubs: readonly ACLBindingRuleListStub[]): ReadonlyMap<string, ACLBindingRule> {
+  const [rules, setRules] = useState<ReadonlyMap<string, ACLBindingRule>>(new Map());
+  useEffect(() => {
+    const leave = new AbortController();
+    const { signal } = leave;
+    const readAll = async (): Promise<void> => {
+      for (const { ID } of stubs.filter((stub) => rules.get(stub.ID)?.ModifyIndex !== stub.ModifyIndex)) {
+        const rule = await client.get('/v1/acl/binding-rule/{id}', { id: ID }, { signal }).catch(() => undefined);
+        if (signal.aborted) return;
+        if (rule !== undefined) setRules((known) => new Map(known).set(ID, rule));
+      }
+    };
+    void readAll();
+    return () => leave.abort();
+  }, [stubs.map(({ ID, ModifyIndex }) => `${ID}@${ModifyIndex}`).join()]);
+  return rules;
 }

@@ -3,10 +3,8 @@ import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { REDIRECT_URI } from '../../data/login/logins.js';
 import { Action } from '../../parts/action.js';
-import { ClientSecret } from './client-secret.js';
 import { Field, Flag, FormCard, Select } from './form-parts.js';
-import type { ConfigEdits } from './method-config.js';
-import { CONFIG_FIELDS, editedConfig, otherSettings } from './method-config.js';
+import { CONFIG_FIELDS, editedConfig, otherSettings, type ConfigEdits } from './method-config.js';
 
 type MethodType = keyof typeof CONFIG_FIELDS;
 
@@ -28,6 +26,13 @@ interface MethodFormProps {
   readonly latest?: ACLAuthMethod;
   readonly close: () => void;
   readonly onWarnings: (warnings: readonly string[]) => void;
+}
+
+interface ClientSecretProps {
+  /** `undefined` keeps the stored secret. */
+  readonly value: string | undefined;
+  readonly isStored: boolean;
+  readonly onChange: (value: string | undefined) => void;
 }
 
 /** Creates or changes an auth method. */
@@ -125,5 +130,37 @@ export function MethodForm({ latest, close, onWarnings }: MethodFormProps) {
         </button>
       </div>
     </FormCard>
+  );
+}
+
+/** A stored secret has no field until the user asks for one, so that a password manager cannot replace it. */
+function ClientSecret({ value, isStored, onChange }: ClientSecretProps) {
+  if (isStored && value === undefined) {
+    return (
+      <div class="access-secret">
+        <span class="quiet">The client secret is stored, and cannot be shown.</span>
+        <button type="button" onClick={() => onChange('')}>
+          Replace secret
+        </button>
+      </div>
+    );
+  }
+  return (
+    <div class="access-secret">
+      <label>
+        Client secret
+        <input
+          type="password"
+          autocomplete="new-password"
+          value={value ?? ''}
+          onInput={({ currentTarget }) => onChange(currentTarget.value)}
+        />
+      </label>
+      {isStored ? (
+        <button type="button" onClick={() => onChange(undefined)}>
+          Keep stored secret
+        </button>
+      ) : null}
+    </div>
   );
 }

@@ -1,17 +1,17 @@
-import type { AllocationListStub, TaskGroup } from '@steppe/api';
+import type { AllocationListStub, ScalingEvent, TaskGroup } from '@steppe/api';
 import { History, RotateCw, SquareTerminal } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
-import type { TaskAction } from '../../data/task-actions.js';
-import { actionsOf } from '../../data/task-actions.js';
+import { actionsOf, type TaskAction } from '../../data/task-actions.js';
 import { counted, formatBytes, formatMhz } from '../../data/units.js';
+import { useLive } from '../../data/use-live.js';
 import { Action } from '../../parts/action.js';
 import { IfAllowed } from '../../parts/if-allowed.js';
+import { Moment, msOf } from '../../parts/moment.js';
+import { Shown } from '../../parts/shown.js';
 import { Squares } from '../../parts/squares.js';
-import type { JobKey } from './job-key.js';
-import { pathOf } from './job-key.js';
-import { ScalingEvents } from './scaling-events.js';
+import { pathOf, type JobKey } from './job-key.js';
 
 interface GroupProps {
   readonly group: TaskGroup;
@@ -23,6 +23,12 @@ interface GroupRowProps extends GroupProps {
   readonly counts: string | undefined;
   readonly allocations: readonly AllocationListStub[];
   readonly hasSquares: boolean;
+}
+
+interface Props {
+  readonly of: JobKey;
+  /** Name of the group. */
+  readonly group: string;
 }
 
 /** Where an action runs: in a task of one allocation. The user starts it there. */
@@ -133,5 +139,30 @@ export function GroupRow({ group, of: key, counts, allocations, hasSquares }: Gr
         </div>
       ) : null}
     </li>
+  );
+}
+
+const changeOf = ({ PreviousCount, Count }: ScalingEvent): string =>
+  Count === null || Count === PreviousCount ? '' : `scaled from ${PreviousCount} to ${Count}`;
+
+/** Who has scaled a group, and when. */
+function ScalingEvents({ of: key, group }: Props) {
+  const scale = useLive('/v1/job/{id}/scale', key);
+  return (
+    <Shown live={scale}>
+      {({ TaskGroups }) => {
+        const events = TaskGroups[group]?.Events ?? [];
+        if (events.length === 0) return <p class="quiet">No scaling events.</p>;
+        return (
+          <ul class="plain">
+            {events.map((event) => (
+              <li key={event.Time} class={event.Error ? 'problem' : ''}>
+                <Moment at={msOf(event.Time)} /> {changeOf(event)} <span class="quiet">{event.Message}</span>
+              </li>
+            ))}
+          </ul>
+        );
+      }}
+    </Shown>
   );
 }

@@ -1,25 +1,27 @@
 import type { JobListStub } from '@steppe/api';
 import { CalendarClock } from 'lucide-preact';
+import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
+import { client } from '../../data/client.js';
 import { equals } from '../../data/filter.js';
 import { jobLink } from '../../data/job-link.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Card } from '../../parts/card.js';
-import type { Column } from '../../parts/data-table.js';
-import { DataTable } from '../../parts/data-table.js';
+import { DataTable, type Column } from '../../parts/data-table.js';
 import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
-import { formatDuration } from './duration.js';
+import { formatDuration, runTimeOf } from './duration.js';
 import { isParameterized } from './job-kind.js';
 import { resultOf } from './launch-result.js';
-import type { JobView } from './use-job.js';
-import { isTroubled, newestFirst } from './use-job.js';
-import { useRunTimes } from './use-run-times.js';
+import { isTroubled, newestFirst, type JobView } from './use-job.js';
 
 const PER_PAGE = 20;
+
+/** The allocations of larger jobs are too much to read for one number. */
+const MAX_ALLOCATIONS = 100;
 
 /** The jobs that a periodic or parameterized job has launched, with their results. */
 export function Launches({ view: { of, job, health } }: { readonly view: JobView }) {
@@ -95,4 +97,27 @@ export function Launches({ view: { of, job, health } }: { readonly view: JobView
       <Paging next={children.nextToken} />
     </>
   );
+}
+
+const sizeOf = ({ JobSummary }: JobListStub): number =>
+  Object.values(JobSummary.Summary).reduce((sum, { Complete, Failed, Lost }) => sum + Complete + Failed + Lost, 0);
+
+/** A job that is started again has another run time. */
+const runOf = ({ ID, ModifyIndex }: JobListStub): string => `${ModifyIndex} ${ID}`;
+
+/** How long ended jobs have run, in milliseconds. Each is read once, one after another. */
+function useRunTimes(jobs: readonly JobListStub[]): (job: JobListStub) => number | undefined {
+  const [times, setTimes] = useState<ReadonlyMap<string, number | undefined>>(new Map());
+  const unread = jobs.find((job) => job.Status === 'dead' && sizeOf(job) <= MAX_ALLOCATIONS && !times.has(runOf(job)));
+  useEffect(() => {
+    if (unread === undefined) return;
+    const leave = new AbortController();
+    const { signal } = leave;
+    void client
+      .get('/v1/job/{id}/allocations', { id: unread.ID, namespace: unread.Namespace }, { signal })
+      .then(runTimeOf, () => undefined)
+      .then((ms) => signal.aborted || setTimes((before) => new Map(before).set(runOf(unread), ms)));
+    return () => leave.abort();
+  }, [unread && runOf(unread)]);
+  return (job) => times.get(runOf(job));
 }

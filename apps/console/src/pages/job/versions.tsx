@@ -1,18 +1,25 @@
-import type { Job } from '@steppe/api';
+import type { Job, JobVersionTag } from '@steppe/api';
 import { Tag, Undo2 } from 'lucide-preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
+import { IfAllowed } from '../../parts/if-allowed.js';
 import { JobDifference } from '../../parts/job-difference.js';
 import { Label } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
 import { Bounded } from './bounded.js';
-import { pathOf } from './job-key.js';
+import { pathOf, type JobKey } from './job-key.js';
 import type { JobView } from './use-job.js';
-import { VersionTag } from './version-tag.js';
+
+interface Props {
+  readonly of: JobKey;
+  readonly version: number;
+  readonly tag: JobVersionTag | null;
+}
 
 function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
   const { Version, SubmitTime, Stable, VersionTag: tag } = version;
@@ -93,5 +100,51 @@ export function Versions({ view }: { readonly view: JobView }) {
         )}
       </Shown>
     </Card>
+  );
+}
+
+/** Adds or removes the tag of a version. Tagged versions are never garbage collected. */
+function VersionTag({ of: key, version, tag }: Props) {
+  const [name, setName] = useState<string>();
+  const field = useRef<HTMLInputElement>(null);
+  useEffect(() => field.current?.focus(), [name === undefined]);
+  const needs = `NsOpAnyOf ${key.namespace} submit-job tag-job-version` as const;
+  if (tag !== null) {
+    const remove = async (): Promise<string> => {
+      await client.delete('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: tag.Name });
+      return 'Removed the tag.';
+    };
+    return (
+      <Action needs={needs} run={remove}>
+        Remove tag
+      </Action>
+    );
+  }
+  const save = async (): Promise<string> => {
+    await client.put('/v1/job/{id}/versions/{tag}/tag', { ...key, tag: name ?? '' }, { Version: version });
+    setName(undefined);
+    return `Tagged version ${version}.`;
+  };
+  return (
+    <IfAllowed needs={needs}>
+      {name === undefined ? (
+        <button onClick={() => setName('')}>
+          <Tag />
+          Tag
+        </button>
+      ) : (
+        <form class="actions" onSubmit={(event) => event.preventDefault()}>
+          <label>
+            Name <input ref={field} value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
+          </label>
+          <Action isDisabled={name === ''} run={save}>
+            Save
+          </Action>
+          <button type="button" onClick={() => setName(undefined)}>
+            Cancel
+          </button>
+        </form>
+      )}
+    </IfAllowed>
   );
 }

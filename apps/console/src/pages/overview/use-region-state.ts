@@ -1,21 +1,29 @@
-import type { JobCount } from '@steppe/api';
+import type { JobCount, Page } from '@steppe/api';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { refreshAll } from '../../data/live-query.js';
+import { client } from '../../data/client.js';
+import { refreshAll, type Live } from '../../data/live-query.js';
 import { homeRegion, region } from '../../data/region.js';
 import { token } from '../../data/session.js';
 import { hasAcl } from '../../data/use-allowed.js';
-import type { Live } from '../../data/live-query.js';
 import { useLive, useWatch } from '../../data/use-live.js';
 import { useMembers } from '../../data/use-members.js';
 import { useOutage } from '../../data/use-outage.js';
-import { TROUBLED } from './job-problems.js';
-import type { Kind, Problem } from './problem.js';
-import { shownOf, toneOfProblem } from './problem.js';
-import type { Found } from './read-problems.js';
-import { nodeProblemReader, readJobProblems } from './read-problems.js';
+import { jobProblem, NOT_LAUNCHED, TROUBLED } from './job-problems.js';
+import { LOST_NODES, nodeProblem, TROUBLED_NODES, type NodeDetails } from './node-problems.js';
+import { MAX_SHOWN, shownOf, toneOfProblem, worstFirst, type Kind, type Problem } from './problem.js';
 import { serverProblems, serversOf } from './server-problems.js';
-import type { Verdict } from './verdict.js';
-import { verdictOf } from './verdict.js';
+import { verdictOf, type Verdict } from './verdict.js';
+
+/** The worst problems of one kind. */
+interface Found {
+  readonly problems: readonly Problem[];
+  readonly isComplete: boolean;
+}
+
+type Change = { readonly index?: number; readonly wait?: string };
+type Read = (change: Change, signal: AbortSignal) => Promise<Page<Found>>;
+
+const PAGE_SIZE = 50;
 
 export type Counts = readonly JobCount[];
 
@@ -121,5 +129,57 @@ export function useRegionState(): RegionState {
     counts: { job: jobCounts, node: nodeCounts, server },
     failureTolerance: hasOutage || autopilot.problem !== undefined ? undefined : autopilot.value?.FailureTolerance,
     hasOutage,
+  };
+}
+
+/** Lists are in the order of their IDs, so the worst may be beyond the first page. Then they are read by themselves. */
+async function withWorst<T>(
+  page: Page<readonly T[]>,
+  reads: readonly (() => Promise<readonly T[]>)[],
+): Promise<readonly T[]> {
+  const worst = page.nextToken === undefined ? [] : await Promise.all(reads.map((read) => read()));
+  return [...worst.flat(), ...page.value];
+}
+
+const foundIn = (page: Page, problems: readonly Problem[]): Page<Found> => ({
+  ...page,
+  value: { problems, isComplete: page.nextToken === undefined },
+});
+
+const distinct = (problems: readonly Problem[]): readonly Problem[] => [
+  ...new Map(problems.map((each) => [each.key, each])).values(),
+];
+
+const readJobProblems: Read = async (change, signal) => {
+  const all = { namespace: '*', filter: NOT_LAUNCHED };
+  const query = { ...all, ...change, status: TROUBLED.join(), per_page: PAGE_SIZE };
+  const page = await client.page('/v1/jobs/health', query, { signal });
+  const only = (status: string) => () =>
+    client.get('/v1/jobs/health', { ...all, status, per_page: MAX_SHOWN }, { signal });
+  const jobs = await withWorst(page, [only('failing'), only('blocked')]);
+  return foundIn(page, distinct(jobs.flatMap((job) => jobProblem(job) ?? [])));
+};
+
+/** The list lacks deadlines and times, so the nodes that may get a row are read too, once for each of their changes. */
+function nodeProblemReader(): Read {
+  let known = new Map<string, NodeDetails | undefined>();
+  return async (change, signal) => {
+    const page = await client.page('/v1/nodes', { ...change, filter: TROUBLED_NODES, per_page: PAGE_SIZE }, { signal });
+    const lost = () => client.get('/v1/nodes', { filter: LOST_NODES, per_page: MAX_SHOWN }, { signal });
+    const nodes = new Map((await withWorst(page, [lost])).map((node) => [node.ID, node]));
+    const problems = worstFirst([...nodes.values()].flatMap((node) => nodeProblem(node) ?? []));
+    const details = new Map<string, NodeDetails | undefined>();
+    const detailed = problems.slice(0, MAX_SHOWN).map(async (problem) => {
+      const node = nodes.get(problem.key);
+      if (node === undefined) return problem;
+      const version = `${node.ID} ${node.ModifyIndex}`;
+      const read = () => client.get('/v1/node/{id}', { id: node.ID }, { signal }).catch(() => undefined);
+      details.set(version, known.get(version) ?? (await read()));
+      return nodeProblem(node, details.get(version)) ?? problem;
+    });
+    const first = await Promise.all(detailed);
+    signal.throwIfAborted();
+    known = details;
+    return foundIn(page, [...first, ...problems.slice(MAX_SHOWN)]);
   };
 }

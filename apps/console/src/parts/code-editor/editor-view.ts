@@ -1,19 +1,30 @@
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
 import { bracketMatching, indentOnInput, StreamLanguage, syntaxHighlighting } from '@codemirror/language';
-import { nextDiagnostic } from '@codemirror/lint';
-import { Annotation, EditorState } from '@codemirror/state';
+import { nextDiagnostic, setDiagnostics, type Diagnostic } from '@codemirror/lint';
 import {
+  Annotation,
+  EditorState,
+  RangeSet,
+  StateEffect,
+  StateField,
+  type Text,
+  type TransactionSpec,
+} from '@codemirror/state';
+import {
+  Decoration,
   EditorView,
+  gutterLineClass,
+  GutterMarker,
   highlightActiveLine,
   highlightActiveLineGutter,
   highlightSpecialChars,
   keymap,
   lineNumbers,
+  type DecorationSet,
 } from '@codemirror/view';
 import { tagHighlighter, tags } from '@lezer/highlight';
 import type { CodeProblem, Position } from './code-problem.js';
 import { HCL_SYNTAX } from './hcl-syntax.js';
-import { markProblems, offsetOf, problemLines } from './problem-marks.js';
 
 interface EditorOptions {
   readonly text: string;
@@ -83,6 +94,27 @@ const TYPE_OVER_SELECTION = EditorView.domEventHandlers({
   },
 });
 
+class WrongLineNumber extends GutterMarker {
+  override elementClass = 'wrong-line';
+}
+const WRONG_NUMBER = new WrongLineNumber();
+
+const setLines = StateEffect.define<DecorationSet>();
+
+/** Colours the lines with errors, and their numbers. The icons of the lint gutter are `data:` URLs, which the CSP blocks. */
+const problemLines = StateField.define<DecorationSet>({
+  create: () => Decoration.none,
+  update: (lines, { effects, changes }) => effects.find((each) => each.is(setLines))?.value ?? lines.map(changes),
+  provide: (field) => [
+    EditorView.decorations.from(field),
+    gutterLineClass.from(field, (lines) => {
+      const numbers = [];
+      for (const line = lines.iter(); line.value !== null; line.next()) numbers.push(WRONG_NUMBER.range(line.from));
+      return RangeSet.of(numbers);
+    }),
+  ],
+});
+
 /** Puts CodeMirror into an element. */
 export function createEditor(parent: HTMLElement, { text, attributes, onChange }: EditorOptions): Editor {
   const view = new EditorView({
@@ -135,4 +167,28 @@ export function createEditor(parent: HTMLElement, { text, attributes, onChange }
     },
     destroy: () => view.destroy(),
   };
+}
+
+/** The offset of a position, or of the nearest one in the text. */
+function offsetOf(doc: Text, { line, column }: Position): number {
+  const { from, to } = doc.line(Math.max(1, Math.min(line, doc.lines)));
+  return Math.min(from + Math.max(0, column - 1), to);
+}
+
+/** Replaces the marks of errors. They move with the text until the next call. */
+function markProblems(state: EditorState, problems: readonly CodeProblem[]): readonly TransactionSpec[] {
+  const diagnostics: Diagnostic[] = [];
+  const summaries = new Map<number, string>();
+  for (const { summary, detail, from, to } of problems) {
+    if (from === undefined) continue;
+    const start = offsetOf(state.doc, from);
+    const line = state.doc.lineAt(start);
+    const end = to === undefined ? line.to : Math.max(start, offsetOf(state.doc, to));
+    diagnostics.push({ from: start, to: end, severity: 'error', message: detail || summary });
+    if (!summaries.has(line.from)) summaries.set(line.from, summary);
+  }
+  const lines = [...summaries].map(([from, summary]) =>
+    Decoration.line({ class: 'wrong-line', attributes: { 'data-problem': summary } }).range(from),
+  );
+  return [setDiagnostics(state, diagnostics), { effects: setLines.of(Decoration.set(lines, true)) }];
 }

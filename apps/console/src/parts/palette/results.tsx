@@ -6,16 +6,16 @@ import { RECENT_KEY } from '../../data/session.js';
 import { counted } from '../../data/units.js';
 import { shownRegion } from '../../data/use-regions.js';
 import { enterOutcome } from './enter-outcome.js';
-import type { Item } from './item.js';
-import { keyOf } from './item.js';
+import { keyOf, type Item } from './item.js';
 import { Option } from './option.js';
 import { pageItems } from './page-items.js';
-import { pressAfter } from './press-after.js';
-import type { Group } from './rank.js';
-import { groupsOf, RANK, rankOf } from './rank.js';
+import { groupsOf, RANK, rankOf, type Group } from './rank.js';
 import { recentIn, withRecent } from './recent.js';
 import { useCommands } from './use-commands.js';
 import { useSearch } from './use-search.js';
+
+/** Time for a page to load its data and the user's permissions. */
+const PATIENCE_MS = 10_000;
 
 interface ResultsProps {
   readonly text: string;
@@ -148,4 +148,29 @@ export function Results({ text, field, isEntered, onDeclined, onActive, close }:
       </div>
     </>
   );
+}
+
+const buttonNamed = (name: string): HTMLElement | undefined =>
+  Array.from(document.querySelectorAll<HTMLElement>('.page-head button')).find(
+    (button) => button.textContent.trim() === name && button.closest('dialog') === null,
+  );
+
+/** Navigates, and presses a button in the header of the new page once it appears. */
+function pressAfter(navigate: () => void, name: string): void {
+  const [from, before] = [location.pathname, buttonNamed(name)];
+  navigate();
+  const to = location.pathname;
+  // The old page stays for a moment, and its button is for another object.
+  const old = from === to ? undefined : before;
+  const attempt = (): void => {
+    if (location.pathname !== to) return observer.disconnect();
+    const button = buttonNamed(name);
+    if (button === undefined || button === old) return;
+    observer.disconnect();
+    button.click();
+  };
+  const observer = new MutationObserver(attempt);
+  observer.observe(document.body, { childList: true, subtree: true });
+  setTimeout(() => observer.disconnect(), PATIENCE_MS);
+  attempt();
 }

@@ -1,13 +1,22 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { X } from 'lucide-preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import { BUILT_IN } from '../../navigation.js';
-import { Help } from './help.js';
 import { intentOf } from './keys.js';
-import type { Overlay } from './open.js';
-import { hasPlainKeys, onOverlay } from './open.js';
+import { Modal } from './modal.js';
+import { hasPlainKeys, onOverlay, PALETTE_KEYS, setPlainKeys, type Overlay } from './open.js';
 import { Palette } from './palette.js';
 
 const FIELDS = 'input:not([type=checkbox], [type=radio]), textarea, select, [role=textbox]';
+
+type Shortcut = readonly [meaning: string, keys: readonly string[]];
+
+const GENERAL: readonly Shortcut[] = [
+  ['Command palette', PALETTE_KEYS],
+  ['Search', ['/']],
+  ['List the shortcuts', ['?']],
+  ['Close a dialog', ['Esc']],
+];
 
 function isTyping(event: KeyboardEvent): boolean {
   // An editor may be in a shadow root, which hides the real target.
@@ -50,4 +59,47 @@ export function Shortcuts() {
   useLayoutEffect(() => setOverlay(undefined), [path]);
   const close = (): void => setOverlay((shown) => (shown === overlay ? undefined : shown));
   return overlay === 'palette' ? <Palette onClose={close} /> : overlay === 'help' ? <Help onClose={close} /> : null;
+}
+
+const List = ({ of: shortcuts }: { readonly of: readonly Shortcut[] }) => (
+  <dl>
+    {shortcuts.map(([meaning, keys]) => (
+      <div key={meaning}>
+        <dt>{meaning}</dt>
+        <dd>
+          {keys.map((key) => (
+            <kbd key={key}>{key}</kbd>
+          ))}
+        </dd>
+      </div>
+    ))}
+  </dl>
+);
+
+/** The list of keyboard shortcuts. */
+function Help({ onClose }: { readonly onClose: () => void }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  return (
+    <Modal dialog={dialog} name="Keyboard shortcuts" class="help" onClose={onClose}>
+      <div>
+        <div class="card-head">
+          <h2>Keyboard shortcuts</h2>
+          <button aria-label="Close" onClick={onClose}>
+            <X />
+          </button>
+        </div>
+        <List of={GENERAL} />
+        <h3>Go to</h3>
+        <List of={BUILT_IN.flatMap(({ title, key }) => (key === undefined ? [] : [[title, ['g', key]] as const]))} />
+        <label>
+          <input
+            type="checkbox"
+            defaultChecked={hasPlainKeys()}
+            onChange={({ currentTarget }) => setPlainKeys(currentTarget.checked)}
+          />{' '}
+          Enable the shortcuts without {PALETTE_KEYS[0]}
+        </label>
+      </div>
+    </Modal>
+  );
 }

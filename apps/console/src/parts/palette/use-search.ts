@@ -1,12 +1,30 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { hasAcl } from '../../data/use-allowed.js';
 import { problemOf } from '../../data/problem-of.js';
-import { actions } from './action-source.js';
-import { ACL_SOURCES, CLUSTER_SOURCES } from './cluster-sources.js';
+import { ACL_SOURCES, CLUSTER_SOURCES, nodes } from './cluster-sources.js';
 import type { Item } from './item.js';
-import type { Query, Source } from './source.js';
-import { hasStatus } from './source.js';
-import { WORK_SOURCES } from './work-sources.js';
+import { hasStatus, type Query, type Source } from './source.js';
+import { jobs, WORK_SOURCES } from './work-sources.js';
+
+/** The buttons that begin a command, each with the objects on whose page it is. */
+const VERBS: readonly (readonly [button: string, objects: Source])[] = [
+  ['Stop', jobs],
+  ['Drain', nodes],
+];
+
+/** Finds actions on other pages, such as `stop web`. A verb alone offers the first objects. */
+const actions: Source = async (query) => {
+  const [, verb = '', name = ''] = /^(\S+)\s*(.*)/.exec(query.text) ?? [];
+  const [button, objects] = VERBS.find(([each]) => each.toLowerCase() === verb.toLowerCase()) ?? [];
+  if (button === undefined || objects === undefined) return [];
+  const found = await objects({ ...query, text: name });
+  return found
+    .filter(({ isPast }) => isPast !== true)
+    .map(({ title, details = [], status, href = '' }): Item => {
+      const isDestructive = button === 'Stop';
+      return { kind: 'Actions', title: `${button} ${title}`, details, status, href, button, isDestructive };
+    });
+};
 
 const SOURCES = [actions, ...WORK_SOURCES, ...CLUSTER_SOURCES, ...(hasAcl ? ACL_SOURCES : [])];
 const MIN_LENGTH = 2;

@@ -1,17 +1,29 @@
-import type { ClientRuntime } from '@steppe/client';
-import type { CheckResult } from '@steppe/domain';
-import { CHECK_RESULT_WIRE } from '@steppe/domain';
-import type { HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { defineRoute, json } from '@steppe/http';
-import { checkedLater } from '@steppe/http/internal';
-import { INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
+import type { ClientRuntime, TaskRestart, TaskSignal } from '@steppe/client';
+import { CHECK_RESULT_WIRE, flag, text, wireSchema, type CheckResult } from '@steppe/domain';
+import { defineRoute, json, jsonBody, type HttpRouteContribution, type PathParameters, type Query } from '@steppe/http';
+import { checkedLater, decodedBody } from '@steppe/http/internal';
+import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
+import { agentError } from '../errors.js';
 import { ALLOCATION_USAGE, encodeAllocationUsage } from '../schemas/allocation-usage.js';
-import { RESTART_BODY, SIGNAL_BODY } from './allocation-requests.js';
 import { ALLOCATION_NODE, allocationPermission, allocationTarget, READ_JOB } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
 
 const LIFECYCLE = allocationPermission('alloc-lifecycle');
 const COLLECT = allocationPermission('submit-job', 'gc-allocation');
+
+const RESTART_BODY = decodedBody(
+  objectOf({}, { AllTasks: FLAG, TaskName: { ...TEXT, description: 'Default: all running tasks.' } }),
+  decodeRestart,
+  { isOptional: true },
+);
+const SIGNAL_BODY = decodedBody(
+  objectOf({ Signal: TEXT }, { Task: { ...TEXT, description: 'Default: all running tasks.' } }),
+  decodeSignal,
+);
+
+const RESTART_WIRE = wireSchema({ task: text('TaskName'), allTasks: flag('AllTasks') });
+
+const SIGNAL_WIRE = wireSchema({ task: text('Task'), signal: text('Signal') });
 
 /** `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. Handled by the node of the allocation. */
 export class ClientAllocationRoutes implements HttpRouteContribution {
@@ -119,3 +131,24 @@ const encodeCheck = (result: CheckResult): object =>
   Object.fromEntries(
     Object.entries(CHECK_RESULT_WIRE.encode(result)).filter(([, value]) => value !== '' && value !== 0),
   );
+
+/**
+ * Decodes the body of `/v1/client/allocation/:id/restart`; an empty one restarts every running task.
+ * @throws BODY_INVALID, FIELD_INVALID, ALLOC_RESTART_CONFLICT
+ */
+function decodeRestart(body: Buffer): TaskRestart {
+  if (body.length === 0) return RESTART_WIRE.empty;
+  const restart = RESTART_WIRE.decode(jsonBody(body), 'Request');
+  if (restart.allTasks && restart.task !== '') throw agentError('ALLOC_RESTART_CONFLICT', restart.task);
+  return restart;
+}
+
+/**
+ * Decodes the body of `/v1/client/allocation/:id/signal`.
+ * @throws BODY_EMPTY, BODY_INVALID, FIELD_INVALID, ALLOC_SIGNAL_MISSING
+ */
+function decodeSignal(body: Buffer): TaskSignal {
+  const request = SIGNAL_WIRE.decode(jsonBody(body), 'Request');
+  if (request.signal === '') throw agentError('ALLOC_SIGNAL_MISSING');
+  return request;
+}

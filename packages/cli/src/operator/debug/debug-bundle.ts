@@ -1,15 +1,18 @@
+import { StringDecoder } from 'node:string_decoder';
 import { compareBytes, encodeJson, errorMessage } from '@steppe/values';
 import { escapeHtml } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdir, open, stat, writeFile } from 'node:fs/promises';
+import { mkdir, open, stat, writeFile, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Redactor } from './redactor.js';
-import { RedactedTextFile } from './redacted-text-file.js';
 
 const MODE = 0o600;
 /** Larger than any profile. Data that unpacks to more cannot be checked for secrets, so it is dropped. */
 const MAX_UNPACKED_BYTES = 256 * 1_024 * 1_024;
+
+/** Longer lines are split. */
+const MAX_LINE = 64 * 1_024;
 
 interface Failure {
   readonly what: string;
@@ -124,4 +127,32 @@ ${problems.join('\n')}
 </ul>
 </html>
 `;
+}
+
+/** A text file that grows by whole lines, which are redacted before they are written. */
+class RedactedTextFile {
+  readonly #handle: FileHandle;
+  readonly #clean: (text: string) => string;
+  readonly #decoder = new StringDecoder('utf8');
+  #rest = '';
+
+  constructor(handle: FileHandle, clean: (text: string) => string) {
+    this.#handle = handle;
+    this.#clean = clean;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    this.#rest += this.#decoder.write(bytes);
+    const end = this.#rest.length > MAX_LINE ? this.#rest.length : this.#rest.lastIndexOf('\n') + 1;
+    if (end === 0) return;
+    const lines = this.#rest.slice(0, end);
+    this.#rest = this.#rest.slice(end);
+    await this.#handle.write(this.#clean(lines));
+  }
+
+  async close(): Promise<void> {
+    const rest = this.#rest + this.#decoder.end();
+    if (rest !== '') await this.#handle.write(this.#clean(rest));
+    await this.#handle.close();
+  }
 }

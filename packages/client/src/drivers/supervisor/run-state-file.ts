@@ -1,10 +1,10 @@
+import type { ProcessId } from '@steppe/runtime';
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { existsSync, linkSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { Directory, using } from '../../alloc-fs/directory.js';
 import { readRegularSync } from '../../alloc-fs/regular-file.js';
 import type { TaskExit } from '../task-driver.js';
-import { decodeRunRecord, decodeTaskExit } from './stored-run.js';
 import type { RunRecord } from './supervised-command.js';
 
 export const RECORD = 'run.json';
@@ -16,6 +16,10 @@ const RESERVED_BYTES = 32;
 const MAX_SIGNAL = 64;
 /** Shells report death by signal as this number plus the signal number. */
 const SIGNAL_BASE = 128;
+
+// Without schemas, because the supervisor would have to load them and has to stay small.
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * The state of a task's latest run, kept among the agent's records for as long as its allocation exists. The exit
@@ -116,3 +120,33 @@ export function exitOfShell(exitCode: number): TaskExit {
 
 /** Exit status of a process killed by a signal. */
 export const exitOfSignal = (signal: number): TaskExit => exitOfShell(SIGNAL_BASE + signal);
+
+const objectOrEmpty = (value: unknown): Fields => Object(value) as Fields;
+
+const hasTypes = (value: unknown, types: Readonly<Record<string, string>>): boolean =>
+  Object.entries(types).every(([key, type]) => typeof objectOrEmpty(value)[key] === type);
+
+/** Signals for a pid below 1 would go to other processes. */
+const isProcess = (value: unknown): value is ProcessId =>
+  hasTypes(value, { pid: 'number', start: 'string' }) && Number(objectOrEmpty(value)['pid']) > 0;
+
+/** Decodes `run.json`; `undefined` if it is invalid. */
+function decodeRunRecord(value: unknown): RunRecord | undefined {
+  const { run, supervisor, logs, user, cgroup, heartbeatMs = 0 } = objectOrEmpty(value);
+  const isValid =
+    isProcess(value) &&
+    isProcess(supervisor) &&
+    typeof run === 'string' &&
+    typeof heartbeatMs === 'number' &&
+    hasTypes(logs, { folder: 'string', task: 'string', maxFiles: 'number', maxBytes: 'number' }) &&
+    (user === undefined || hasTypes(user, { uid: 'number', gid: 'number' })) &&
+    (cgroup === undefined || Array.isArray(objectOrEmpty(cgroup)['folders']));
+  return isValid ? ({ ...value, heartbeatMs } as RunRecord) : undefined;
+}
+
+/** Decodes `exit.json`; `undefined` if it is invalid. */
+function decodeTaskExit(value: unknown): TaskExit | undefined {
+  const exit = { signal: 0, oomKilled: false, reason: '', ...objectOrEmpty(value) };
+  const isValid = hasTypes(exit, { exitCode: 'number', signal: 'number', oomKilled: 'boolean', reason: 'string' });
+  return isValid ? (exit as TaskExit) : undefined;
+}

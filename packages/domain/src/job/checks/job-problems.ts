@@ -1,11 +1,9 @@
 import type { Job } from '../job.js';
-import { editionProblems } from './editions.js';
 import { integrationProblems } from './integrations.js';
 import { ownProblems } from './job.js';
 import { meshProblems } from './mesh.js';
 import { abridged } from './problem-text.js';
-import type { JobContext } from './job-context.js';
-import { jobContextProblems } from './job-context.js';
+import { jobContextProblems, type JobContext } from './job-context.js';
 
 /** Requirements of a server for its jobs. */
 export interface JobLimits {
@@ -38,4 +36,15 @@ export function jobProblems(job: Job, limits: JobLimits): readonly string[] {
     ...(job.payload === undefined || job.dispatched ? [] : ["job can't be submitted with a payload, only dispatched"]),
     ...editionProblems(job),
   ]);
+}
+
+/** Rejects features that only the enterprise edition of Nomad has. */
+function editionProblems({ multiregion, taskGroups }: Job): readonly string[] {
+  const tasks = taskGroups.flatMap((group) => group.tasks);
+  const usesNuma = tasks.some(({ resources }) => (resources?.numa?.affinity ?? 'none') !== 'none');
+  return [
+    ...((multiregion?.regions.length ?? 0) > 0 ? ['Multiregion jobs are unlicensed.'] : []),
+    ...(usesNuma ? ['numa scheduling requires Nomad Enterprise'] : []),
+    ...(tasks.some(({ schedule }) => schedule !== undefined) ? ['task schedules requires Nomad Enterprise'] : []),
+  ];
 }

@@ -3,11 +3,15 @@ import { JOB_WIRE } from '../job.js';
 import { SECRET_WIRE, VAULT_WIRE } from '../secrets.js';
 import { TASK_GROUP_WIRE } from '../task-group.js';
 import { TASK_WIRE } from '../task.js';
-import type { BlockDocument, Report } from './block-documents.js';
-import { BlockDocuments } from './block-documents.js';
-import type { Inherited } from './inherited-blocks.js';
-import { inherit, nearest } from './inherited-blocks.js';
+import { BlockDocuments, type BlockDocument, type Report } from './block-documents.js';
 import { JOB_COMPLETIONS } from './job-completions.js';
+
+/** Blocks of a job or a group that apply to all of its tasks. */
+interface Inherited {
+  readonly vault: BlockDocument | undefined;
+  /** Innermost first. */
+  readonly secrets: readonly BlockDocument[];
+}
 
 /** Creates the JSON of a job from its block. */
 export function jobDocumentOfBlock(given: GivenBlock, report: Report): BlockDocument {
@@ -47,3 +51,21 @@ function groupOf(task: BlockDocument, documents: BlockDocuments, block: GivenBlo
   const empty = { ...block, content: { values: new Map(), blocks: [] } };
   return { ...documents.of(TASK_GROUP_WIRE, empty), Name: task['Name'], Tasks: [task] };
 }
+
+/**
+ * Adds the inherited `vault` block and secrets to a task. The task's own `vault` block takes precedence, and so does
+ * the innermost secret of each name. Duplicate names within the task are kept for the checks to report.
+ */
+function inherit(task: BlockDocument, outer: Inherited): void {
+  task['Vault'] ??= outer.vault ?? null;
+  const own = (task['Secrets'] ?? []) as readonly BlockDocument[];
+  const names = new Set(own.map((secret) => secret['Name']));
+  const inherited = outer.secrets.filter(({ Name }) => !names.has(Name) && names.add(Name));
+  if (own.length + inherited.length > 0) task['Secrets'] = [...own, ...inherited];
+}
+
+/** Combines inherited blocks, inner ones first. */
+const nearest = (inner: Inherited, outer: Inherited): Inherited => ({
+  vault: inner.vault ?? outer.vault,
+  secrets: [...inner.secrets, ...outer.secrets],
+});

@@ -1,17 +1,31 @@
-import type { Allocation, DesiredUpdates, Evaluation, Job, JobDiff } from '@steppe/domain';
-import { jobDiffSteps, newEvaluation } from '@steppe/domain';
-import type { Clock, Random } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
-import type { SchedulerContribution } from '@steppe/scheduler';
-import { desiredUpdates } from '@steppe/scheduler';
+import {
+  jobDiffSteps,
+  newEvaluation,
+  type Allocation,
+  type DesiredUpdates,
+  type Evaluation,
+  type FieldDiff,
+  type Job,
+  type JobDiff,
+  type TaskDiff,
+  type TaskGroupDiff,
+} from '@steppe/domain';
+import { TimeSlicer, type Clock, type Random } from '@steppe/runtime';
+import {
+  desiredUpdates,
+  type DraftPlan,
+  type Planner,
+  type PlanOutcome,
+  type SchedulerContribution,
+  type SchedulingState,
+} from '@steppe/scheduler';
 import { missingNodes } from '@steppe/scheduler/internal';
-import type { StateReader, StateStore } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateReader, type StateStore } from '@steppe/state';
 import { holdWarnings } from '../../import/job-holds.js';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
-import type { WithAdmissions } from '../admission/job-admissions.js';
-import { withReview } from '../admission/job-admissions.js';
+import { SchedulingStateView } from '../../scheduling/scheduling-state-view.js';
+import { withReview, type WithAdmissions } from '../admission/job-admissions.js';
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
@@ -19,9 +33,18 @@ import { isStalled } from '../is-stalled.js';
 import type { JobSettings } from '../job-settings.js';
 import type { JobAuthor } from '../store-job.js';
 import { isOnEveryNode } from '../health/group-tally.js';
-import { annotatedDiff } from './annotated-diff.js';
-import { PlannedView } from './planned-view.js';
-import { RecordingPlanner } from './recording-planner.js';
+
+/** Names of the updates in the output of `nomad job plan`. */
+const UPDATE_NAMES: readonly (readonly [field: keyof DesiredUpdates, name: string])[] = [
+  ['Ignore', 'ignore'],
+  ['Place', 'create'],
+  ['Migrate', 'migrate'],
+  ['Stop', 'destroy'],
+  ['InPlaceUpdate', 'in-place update'],
+  ['DestructiveUpdate', 'create/destroy update'],
+  ['Canary', 'canary'],
+  ['Preemptions', 'preemptions'],
+];
 
 export interface JobPlansDeps extends WithAdmissions {
   readonly state: StateStore;
@@ -139,4 +162,91 @@ function plannedJob(job: Job, existing: Job | undefined, reader: StateReader): J
   if (isUnchanged(existing, job) && !isStalled(reader, existing)) return existing;
   const version = existing.version + 1;
   return { ...job, version, createIndex: existing.createIndex, modifyIndex: index, jobModifyIndex: index };
+}
+
+/** Annotates a job diff with the resulting allocation updates. */
+function annotatedDiff(diff: JobDiff, updates: Readonly<Record<string, Readonly<DesiredUpdates>>>): JobDiff {
+  const groups = diff.TaskGroups?.map((group) => annotatedGroup(group, updates[group.Name])) ?? null;
+  return { ...diff, TaskGroups: groups };
+}
+
+function annotatedGroup(group: TaskGroupDiff, updates: Readonly<DesiredUpdates> | undefined): TaskGroupDiff {
+  if (updates === undefined) return group;
+  const counts = UPDATE_NAMES.filter(([field]) => updates[field] > 0).map(([field, name]) => [name, updates[field]]);
+  return {
+    ...group,
+    Fields: group.Fields?.map((field) => (field.Name === 'Count' ? annotatedCount(field) : field)) ?? null,
+    Tasks: group.Tasks?.map((task) => annotatedTask(task, group, updates)) ?? null,
+    Updates: counts.length === 0 ? null : Object.fromEntries(counts),
+  };
+}
+
+function annotatedCount(field: FieldDiff): FieldDiff {
+  const change = Number(field.New) - Number(field.Old);
+  return change === 0 ? field : { ...field, Annotations: [change > 0 ? 'forces create' : 'forces destroy'] };
+}
+
+function annotatedTask(task: TaskDiff, group: TaskGroupDiff, updates: Readonly<DesiredUpdates>): TaskDiff {
+  if (task.Type === 'None') return task;
+  const forces = (what: string): TaskDiff => ({ ...task, Annotations: [`forces ${what}`] });
+  if (group.Type === 'Added') return forces('create');
+  if (group.Type === 'Deleted') return forces('destroy');
+  if (updates.DestructiveUpdate > 0) return forces('create/destroy update');
+  return updates.InPlaceUpdate > 0 ? forces('in-place update') : task;
+}
+
+/** The region's state as it would be after registering a job. */
+class PlannedView extends SchedulingStateView {
+  readonly #planned: Job;
+
+  constructor(reader: StateReader, planned: Job) {
+    super(reader);
+    this.#planned = planned;
+  }
+
+  override job(namespace: string, id: string): Job | undefined {
+    return this.#isPlanned(namespace, id) ? this.#planned : super.job(namespace, id);
+  }
+
+  override jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined {
+    const isPlanned = this.#isPlanned(namespace, id) && jobModifyIndex === this.#planned.jobModifyIndex;
+    return isPlanned ? this.#planned : super.jobVersion(namespace, id, jobModifyIndex);
+  }
+
+  #isPlanned(namespace: string, id: string): boolean {
+    return namespace === this.#planned.namespace && id === this.#planned.id;
+  }
+}
+
+/** Records a scheduler's plans and reports them as successful without writing anything. */
+class RecordingPlanner implements Planner {
+  readonly state: SchedulingState;
+  readonly drafts: DraftPlan[] = [];
+  readonly created: Evaluation[] = [];
+  /** The evaluation as the scheduler left it. */
+  evaluation: Evaluation;
+
+  constructor(state: SchedulingState, evaluation: Evaluation) {
+    this.state = state;
+    this.evaluation = evaluation;
+  }
+
+  async submitPlan(draft: DraftPlan): Promise<PlanOutcome> {
+    this.drafts.push(draft);
+    const { nodeUpdate, nodeAllocation } = draft;
+    const result = { nodeUpdate, nodeAllocation, rejectedNodes: [], refreshIndex: 0, allocIndex: this.state.index + 1 };
+    return { result, newState: undefined };
+  }
+
+  async updateEval(evaluation: Evaluation): Promise<void> {
+    this.evaluation = evaluation;
+  }
+
+  async createEval(evaluation: Evaluation): Promise<void> {
+    this.created.push(evaluation);
+  }
+
+  async reblockEval(evaluation: Evaluation): Promise<void> {
+    this.evaluation = evaluation;
+  }
 }

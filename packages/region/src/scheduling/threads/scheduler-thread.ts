@@ -1,18 +1,19 @@
+import { inspect, types } from 'node:util';
 import type { Evaluation } from '@steppe/domain';
-import type { Clock, Random } from '@steppe/runtime';
-import type {
-  DraftPlan,
-  Planner,
-  PlanOutcome,
-  SchedulerContribution,
-  SchedulerDeps,
-  SchedulingState,
+import type { Clock, LogFields, Logger, Random, RecordLevel } from '@steppe/runtime';
+import {
+  BUILT_IN_SCHEDULERS,
+  builtInScheduler,
+  type DraftPlan,
+  type Planner,
+  type PlanOutcome,
+  type SchedulerContribution,
+  type SchedulerDeps,
+  type SchedulingState,
 } from '@steppe/scheduler';
-import { BUILT_IN_SCHEDULERS, builtInScheduler } from '@steppe/scheduler';
 import { errorMessage } from '@steppe/values';
 import type { loadThreadRules } from './load-thread-rules.js';
 import { fullResult } from './omitted-fields.js';
-import { threadLogger } from './thread-logger.js';
 import type {
   FromThread,
   JobState,
@@ -175,3 +176,31 @@ function freezeAll(value: unknown): void {
 
 const schedulersWith = (deps: SchedulerDeps): Schedulers =>
   new Map(BUILT_IN_SCHEDULERS.map((type) => [type, builtInScheduler(type, deps)]));
+
+/** Makes records for the server, whose logger filters them by level. */
+function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: LogFields = {}): Logger {
+  const at =
+    (level: RecordLevel) =>
+    (message: string, fields?: LogFields): void => {
+      const entries = Object.entries({ ...shared, ...fields }).map(([key, value]) => [key, cloneable(value)] as const);
+      send({ level, name, message, fields: Object.fromEntries(entries) });
+    };
+  return {
+    name,
+    trace: at('trace'),
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    isEnabled: () => true,
+    named: (child) => threadLogger(send, name === '' ? child : `${name}.${child}`, shared),
+    with: (fields) => threadLogger(send, name, { ...shared, ...fields }),
+  };
+}
+
+/** Objects become text here, because a copy would lose the class that redacts a secret. */
+function cloneable(value: unknown): unknown {
+  if (types.isNativeError(value)) return value.message;
+  const isPlain = value === null || !['object', 'function', 'symbol'].includes(typeof value);
+  return isPlain ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY });
+}

@@ -1,5 +1,4 @@
 import { MAX_DEPENDENCIES } from '../render/render-messages.js';
-import { Quota } from './quota.js';
 
 const MIB = 1_024 * 1_024;
 
@@ -11,6 +10,15 @@ const LIMITS = {
 
 /** Usage of each allocation that counts against neither its job nor the node. */
 const GUARANTEED = { bytes: MIB, dependencies: 32 } as const;
+
+interface QuotaOptions {
+  readonly limit: number;
+  /** The error message for exceeding the limit. */
+  readonly exceeded: string;
+  readonly parent?: Quota | undefined;
+  /** Usage that does not count against the parent, so that small users never fail because of large ones. Default 0. */
+  readonly guaranteed?: number;
+}
 
 /** Limits for what templates keep in the agent's memory. */
 export interface TemplateQuotas {
@@ -36,4 +44,26 @@ export function templateQuotas(level: keyof typeof LIMITS, parent?: TemplateQuot
       guaranteed: guaranteed.dependencies,
     }),
   };
+}
+
+/** Limits the use of a resource, within the limit of its parent. */
+class Quota {
+  readonly #options: QuotaOptions;
+  readonly #amounts = new Map<object, number>();
+  #used = 0;
+
+  constructor(options: QuotaOptions) {
+    this.#options = options;
+  }
+
+  /** Sets the amount that a holder uses; 0 releases it. @throws an `Error` that names the limit, and changes nothing */
+  set(holder: object, amount: number): void {
+    const { exceeded, guaranteed = 0, limit, parent } = this.#options;
+    const used = this.#used - (this.#amounts.get(holder) ?? 0) + amount;
+    if (used > limit) throw new Error(exceeded);
+    parent?.set(this, Math.max(0, used - guaranteed));
+    this.#used = used;
+    if (amount === 0) this.#amounts.delete(holder);
+    else this.#amounts.set(holder, amount);
+  }
 }

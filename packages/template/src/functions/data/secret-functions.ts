@@ -1,9 +1,11 @@
+import { isObject } from '@steppe/values/internal';
 import type { TemplateData } from '../../data/data-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import { textList } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoList, GoMap, GoObject, textList, textMap, type GoValue } from '../../values/go-value.js';
+import { withJsonNumbers } from '../../values/json-number.js';
 import { knownValue } from './known-value.js';
-import { certificateFrom, secretFrom } from './secret-objects.js';
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /** Functions for Vault secrets. */
 export const secretFunctions = (data: TemplateData): GoFunctions => ({
@@ -40,3 +42,82 @@ function valuesOf(pairs: readonly string[]): Readonly<Record<string, string>> {
   });
   return Object.fromEntries(entries.toSorted(([a], [b]) => Number(a > b) - Number(a < b)));
 }
+
+/** Converts a response of Vault; nil until there is one, and for a write that has returned nothing. */
+function secretFrom(response: unknown): GoValue {
+  const fields = objectOrUndefined(response);
+  if (fields === undefined || Object.keys(fields).length === 0) return null;
+  const [data, auth, wrap] = [fields['data'], fields['auth'], fields['wrap_info']].map(objectOrUndefined);
+  const warnings = textsOf(fields['warnings']);
+  const members = {
+    RequestID: stringOrEmpty(fields['request_id']),
+    LeaseID: stringOrEmpty(fields['lease_id']),
+    LeaseDuration: integerOf(fields['lease_duration']),
+    Renewable: fields['renewable'] === true,
+    Data: withJsonNumbers(data ?? {}),
+    Warnings: textList(warnings),
+    Auth: auth === undefined ? null : authFrom(auth),
+    WrapInfo: wrap === undefined ? null : wrapFrom(wrap),
+  };
+  return struct('*dependency.Secret', members, ['Data', 'Warnings']);
+}
+
+/** Converts the response that has issued a certificate; nil until there is one. */
+function certificateFrom(response: unknown): GoValue {
+  const data = objectOrUndefined(objectOrUndefined(response)?.['data']);
+  if (data === undefined) return null;
+  const fields = {
+    Cert: pemOf(data['certificate']),
+    Key: pemOf(data['private_key']),
+    CA: pemOf(data['issuing_ca']),
+    CAChain: textList(textsOf(data['ca_chain']).map(pemOf)),
+  };
+  // Older templates read `.Data.Cert`.
+  const certificate: GoObject = new GoObject('dependency.PemEncoded', fields, {
+    methods: { Data: goFunction([], () => certificate) },
+  });
+  return certificate;
+}
+
+function authFrom(auth: Fields): GoObject {
+  const metadata = Object.entries(objectOrUndefined(auth['metadata']) ?? {});
+  const members = {
+    ClientToken: stringOrEmpty(auth['client_token']),
+    Accessor: stringOrEmpty(auth['accessor']),
+    Policies: textList(textsOf(auth['policies'])),
+    Metadata: textMap(metadata.map(([key, value]) => [key, stringOrEmpty(value)])),
+    LeaseDuration: integerOf(auth['lease_duration']),
+    Renewable: auth['renewable'] === true,
+  };
+  return struct('*dependency.SecretAuth', members, ['Policies', 'Metadata']);
+}
+
+const wrapFrom = (wrap: Fields): GoObject =>
+  new GoObject('*dependency.SecretWrapInfo', {
+    Token: stringOrEmpty(wrap['token']),
+    TTL: integerOf(wrap['ttl']),
+    CreationTime: stringOrEmpty(wrap['creation_time']),
+    WrappedAccessor: stringOrEmpty(wrap['wrapped_accessor']),
+  });
+
+/** @param nilIfEmpty - maps and lists that can be read when they are nil, but are encoded as `null` */
+function struct(type: string, fields: Readonly<Record<string, GoValue>>, nilIfEmpty: readonly string[]): GoObject {
+  const encoded = Object.entries(fields).map(
+    ([name, value]) => [name, nilIfEmpty.includes(name) && isEmpty(value) ? null : value] as const,
+  );
+  return new GoObject(type, fields, { json: new GoObject(type, Object.fromEntries(encoded)) });
+}
+
+const isEmpty = (value: GoValue): boolean =>
+  (value instanceof GoList && value.items.length === 0) || (value instanceof GoMap && value.entries.size === 0);
+
+const objectOrUndefined = (value: unknown): Fields | undefined => (isObject(value) ? { ...value } : undefined);
+
+const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+const textsOf = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(stringOrEmpty) : []);
+
+const integerOf = (value: unknown): bigint => (Number.isSafeInteger(value) ? BigInt(Number(value)) : 0n);
+
+/** Ends with a line break, so that blocks can be concatenated. */
+const pemOf = (value: unknown): string => (stringOrEmpty(value) === '' ? '' : `${stringOrEmpty(value).trimEnd()}\n`);

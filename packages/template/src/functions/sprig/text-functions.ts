@@ -1,15 +1,11 @@
 import { capitalize, goQuote, lowerCase, trimCharacters, trimSpace, upperCase } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import type { GoFunction } from '../../values/go-value.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { anyList, textList, textMap } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { anyList, textList, textMap, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { joinTexts, repeatText, replaceText, splitText, withoutPrefix, withoutSuffix } from '../texts.js';
 import { indexFrom, textFrom, textsFrom } from './casts.js';
 import { pascalCase, separateWords } from './letter-styles.js';
-import { wrapText } from './wrap-text.js';
 
 const convert = (work: (text: string) => string): GoFunction => goFunction(['string'], work);
 const compare = (work: (text: string, part: string) => boolean): GoFunction =>
@@ -135,3 +131,36 @@ export const SPRIG_TEXTS: GoFunctions = {
   ),
   join: goFunction(['string', 'interface {}'], (separator, list) => joinTexts(textsFrom(list), separator)),
 };
+
+/**
+ * Wraps text at spaces.
+ * @param options - `breaksWords`: also breaks words that are longer than a line
+ */
+function wrapText(
+  text: string,
+  width: number,
+  lineEnd: string,
+  { breaksWords }: { readonly breaksWords: boolean },
+): string {
+  const size = Math.max(width, 1);
+  const lines: string[] = [];
+  let at = 0;
+  while (text.length - at > size) {
+    if (text[at] === ' ') {
+      at += 1;
+      continue;
+    }
+    const blank = text.slice(at, at + size + 1).lastIndexOf(' ');
+    const next = blank === -1 && !breaksWords ? text.indexOf(' ', at + size) : at + blank;
+    if (blank === -1 && breaksWords) {
+      lines.push(text.slice(at, at + size));
+      at += size;
+    } else if (next === -1) {
+      break;
+    } else {
+      lines.push(text.slice(at, next));
+      at = next + 1;
+    }
+  }
+  return joinTexts([...lines, text.slice(at)], lineEnd);
+}

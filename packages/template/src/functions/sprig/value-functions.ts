@@ -1,17 +1,15 @@
 import { decodeBase64, formatGoDuration, parseGoDuration } from '@steppe/values';
 import { jsonText } from '../../formats/json-text.js';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import type { GoFunction } from '../../values/go-value.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoInteger, GoList, GoMap, GoObject, typeName } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoInteger, GoList, GoMap, GoObject, typeName, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { JsonNumber } from '../../values/json-number.js';
 import { fromJson } from '../../values/json-value.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
-import { decodeBase32, encodeBase32 } from './base32.js';
 import { integerFrom } from './casts.js';
+
+const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const json = (style: Parameters<typeof jsonText>[1] = {}): GoFunction =>
   goFunction(['interface {}'], (value) => jsonText(value, style));
@@ -95,3 +93,32 @@ export const SPRIG_VALUES: GoFunctions = {
     roughDuration(typeof duration === 'string' ? durationFrom(duration) : integerFrom(duration)),
   ),
 };
+
+/** Encodes bytes in base32 with padding. */
+function encodeBase32(bytes: Uint8Array): string {
+  const digits: string[] = [];
+  let [bits, count] = [0, 0];
+  for (const byte of bytes) {
+    bits = ((bits << 8) | byte) & 0xfff;
+    count += 8;
+    for (; count >= 5; count -= 5) digits.push(DIGITS.charAt((bits >> (count - 5)) & 31));
+  }
+  if (count > 0) digits.push(DIGITS.charAt((bits << (5 - count)) & 31));
+  return digits.join('').padEnd(Math.ceil(bytes.length / 5) * 8, '=');
+}
+
+/** Decodes base32 with padding; `undefined` for any other string. */
+function decodeBase32(text: string): Uint8Array | undefined {
+  if (text.length % 8 !== 0 || !/^[A-Z2-7]*(?:={6}|={4}|={3}|=)?$/.test(text)) return undefined;
+  const bytes: number[] = [];
+  let [bits, count] = [0, 0];
+  for (const digit of text.replace(/(?<!=)=+$/, '')) {
+    bits = ((bits << 5) | DIGITS.indexOf(digit)) & 0xfff;
+    count += 5;
+    if (count >= 8) {
+      count -= 8;
+      bytes.push((bits >> count) & 255);
+    }
+  }
+  return Uint8Array.from(bytes);
+}
