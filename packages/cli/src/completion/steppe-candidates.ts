@@ -2,7 +2,7 @@ import type { TypedLine } from '@steppe/command-line';
 import { commandCandidates, PROGRAM_FLAGS } from '@steppe/command-line';
 import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
-import { loadCommandTable } from '../dispatch/commands-for.js';
+import { loadCommandTable } from '../dispatch/load-command-table.js';
 
 /** Completions for the word at the cursor of a `steppe` command line. */
 export async function findSteppeCandidates(

@@ -5,7 +5,7 @@ import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { ALIASES, type CommandTable } from './command-table.js';
-import { loadCommandTable } from './commands-for.js';
+import { loadCommandTable } from './load-command-table.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { unknownCommand } from './unknown-command.js';
 

@@ -6,7 +6,7 @@ import { isSteppeError } from '@steppe/values';
 import { revertToVersion } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putDeployments, readDeployment } from './deployment-rows.js';
 

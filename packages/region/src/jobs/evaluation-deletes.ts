@@ -11,7 +11,7 @@ import {
   SCHEDULER_CONFIGURATION_KEY,
 } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { refreshJobStatus } from '../scheduling/job-rows.js';
 
 /** Maximum number of evaluations named in one request. */

@@ -17,7 +17,7 @@ import { ALLOCATIONS } from '@steppe/state';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';

@@ -2,7 +2,7 @@ import type { Evaluation, JobKey } from '@steppe/domain';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
-import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
 import { claimsOfJob, purgeClaim } from '../volumes/volume-claims.js';

@@ -12,7 +12,7 @@ import {
 } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { normalizeStoredJob } from '../jobs/admit-job.js';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { jobOfRow, readJob } from '../scheduling/job-rows.js';
 import { beginSchedule, dueTime, isScheduled } from './launch-times.js';
 import type { PeriodicJobs } from './periodic-jobs.js';

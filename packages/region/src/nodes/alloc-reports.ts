@@ -27,7 +27,7 @@ import {
 } from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
-import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';

@@ -11,7 +11,7 @@ import {
   type StateTransaction,
 } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { confirmMigrations, planDrains } from './drain-plan.js';

@@ -3,7 +3,7 @@ import { isJobOver } from '@steppe/scheduler/internal';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { storeStoppedJob } from '../jobs/store-job.js';
 import { deleteAllocations } from './allocation-deletes.js';
-import { batchSizeOf, writeInBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { allocationsOfJob, deleteJob, readJob } from './job-rows.js';
 
 /** A job with more allocations is not deleted in one transaction. */

@@ -4,7 +4,7 @@ import { obsoletedBy } from '@steppe/scheduler/internal';
 import type { Indexed, PreparedRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
-import { batchSizeOf, writeInBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { waitingEvaluations } from './job-activity.js';
 import { refreshJobStatus } from './job-rows.js';
 

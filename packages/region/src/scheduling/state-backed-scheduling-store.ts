@@ -19,7 +19,7 @@ import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
 import { collectJobs } from './collect-jobs.js';
-import { batchSizeOf, writeInBatches } from './in-batches.js';
+import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
 import { deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';

@@ -1,6 +1,6 @@
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state';
-import { batchSizeOf, writeInBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { touchInstance } from './service-writes.js';
 
 /**

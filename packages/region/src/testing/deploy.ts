@@ -1,7 +1,7 @@
 import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
 import { allocationName, DEPLOYMENT_TEXTS, DEPLOYMENT_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
-import { writeInBatches } from '../scheduling/in-batches.js';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 import type { RegionFixture } from './region-fixture.js';
 
 export interface DeployOptions {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SteppeError } from '@steppe/values';
-import { writeInBatches } from './in-batches.js';
+import { writeInBatches } from './write-in-batches.js';
 
 const tooLarge = (size: number, limit: number): SteppeError =>
   new SteppeError({ code: 'STATE_TRANSACTION_TOO_LARGE', size, limit } as { code: string }, 'too large');
