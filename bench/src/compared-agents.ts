@@ -2,8 +2,7 @@ import { eventually, killProcessesIn } from '@steppe/testing';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { cpuMsOf } from './process-tree.js';
-import type { Product } from './products.js';
-import { createComparedCluster } from './products.js';
+import { createComparedCluster, type Product } from './products.js';
 
 /** An agent that is server and client, with its data on disk. */
 export interface ComparedAgent {

@@ -4,12 +4,9 @@ import { ContainerEngine, eventually } from '@steppe/testing';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { ComparedValue } from './comparison-table.js';
-import { comparisonTable } from './comparison-table.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { comparisonTable, type ComparedValue } from './comparison-table.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median } from './statistics.js';
 
 const SINGLE_ROUNDS = 7;

@@ -5,10 +5,8 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median, table } from './statistics.js';
 
 interface Case {

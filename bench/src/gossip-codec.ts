@@ -1,12 +1,13 @@
 // Measures encoding and decoding of messages, compared with general MessagePack libraries on the same values.
 import { decode as decodeMsgpack, encode as encodeMsgpack } from '@msgpack/msgpack';
-import type { PacketMessage, StreamMessage } from '@steppe/gossip';
 import {
   decodePacketMessage,
   encodePacketMessage,
   encodeStreamMessage,
   NOMAD_VERSIONS,
   StreamCodec,
+  type PacketMessage,
+  type StreamMessage,
 } from '@steppe/gossip';
 import { Packr } from 'msgpackr';
 import { table } from './statistics.js';

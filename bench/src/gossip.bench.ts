@@ -1,6 +1,5 @@
 // Measures joins, failures and departures on loopback, in pools of Steppe's members and in pools of real serf agents.
-import type { SerfEvent } from '@steppe/gossip';
-import { LAN_TIMING, NetTransport, Serf } from '@steppe/gossip';
+import { LAN_TIMING, NetTransport, Serf, type SerfEvent } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { GOSSIP_PORT, hasSerf, ownLoopbackHost, SerfAgent } from '@steppe/testing';
 import { codecTable } from './gossip-codec.js';

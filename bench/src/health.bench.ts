@@ -1,4 +1,3 @@
-import type { HealthCosts, HealthRegionSize } from './fleet/health-runs.js';
 import {
   JOB_SIZE,
   JOBS_PER_BLOCKED,
@@ -7,6 +6,8 @@ import {
   QUERIES,
   WINDOW_MS,
   WINDOWS,
+  type HealthCosts,
+  type HealthRegionSize,
 } from './fleet/health-runs.js';
 import { table } from './statistics.js';
 

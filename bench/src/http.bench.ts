@@ -1,10 +1,8 @@
 // Measures what requests to the HTTP API cost: small replies and lists of 100 rows compared with a bare `node:http` server that sends
 // the same bytes, and small replies and lists of 10,000 rows compared with Nomad.
-import type { ListServer } from './list-servers.js';
-import { register, restore, snapshotWith, startServer } from './list-servers.js';
+import { register, restore, snapshotWith, startServer, type ListServer } from './list-servers.js';
 import { hasNomad } from './products.js';
-import type { Load, Target } from './request-load.js';
-import { compare, measure } from './request-load.js';
+import { compare, measure, type Load, type Target } from './request-load.js';
 import { startBareServer } from './start-bare-server.js';
 import { budgetCell, table } from './statistics.js';
 

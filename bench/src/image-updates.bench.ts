@@ -2,12 +2,9 @@
 // in turn on one engine. A client requests the service all the time, so the times do not depend on what the agents report.
 import { ContainerEngine, eventually, ImageRegistry, ownLoopbackHost } from '@steppe/testing';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { ComparedValue } from './comparison-table.js';
-import { comparisonTable } from './comparison-table.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { comparisonTable, type ComparedValue } from './comparison-table.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median } from './statistics.js';
 
 interface Update {

@@ -3,8 +3,7 @@ import { steppePath } from '@steppe/test/kit';
 import { eventually, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import PQueue from 'p-queue';
-import type { ListServer } from './list-servers.js';
-import { register, startServer } from './list-servers.js';
+import { register, startServer, type ListServer } from './list-servers.js';
 import { hasNomad } from './products.js';
 import { table } from './statistics.js';
 

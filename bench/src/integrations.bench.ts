@@ -3,8 +3,7 @@ import { hasVault } from '@steppe/testing';
 import { loginCosts } from './integrations/logins.js';
 import { pushCosts } from './integrations/statsd-push.js';
 import { vaultTaskCosts } from './integrations/vault-tasks.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { table } from './statistics.js';
 
 type Costs = (product: Product, sizes: readonly number[]) => Promise<readonly number[]>;

@@ -1,6 +1,5 @@
 // A large region that is half full, for the benchmarks of placement.
-import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
 
 export const NODES = 5_000;
 export const ALLOCATIONS = 10_000;

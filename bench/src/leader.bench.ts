@@ -2,8 +2,7 @@
 // the death of the leader's machine until another server has completed a write.
 import { HAS_ETCD } from '@steppe/state/testing';
 import type { BuiltAgent } from '@steppe/test/kit';
-import type { Product } from './products.js';
-import { createComparedCluster, hasNomad, NO_NOMAD } from './products.js';
+import { createComparedCluster, hasNomad, NO_NOMAD, type Product } from './products.js';
 import { agreedLeader, pause, startServers, writeNamespace } from './server-regions.js';
 import { budgetCell, median, table } from './statistics.js';
 

@@ -15,8 +15,7 @@ import { createWriteStream, readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import { join } from 'node:path';
 import { node } from './large-region.js';
-import type { Product } from './products.js';
-import { createComparedCluster } from './products.js';
+import { createComparedCluster, type Product } from './products.js';
 
 /** A server that is measured. */
 export interface ListServer {

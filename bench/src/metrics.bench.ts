@@ -1,11 +1,9 @@
 // Measures how many requests for metrics a server answers per second, empty and with many jobs, compared with Nomad.
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@steppe/testing';
-import type { ListServer } from './list-servers.js';
-import { register, restore, snapshotWith, startServer } from './list-servers.js';
+import { register, restore, snapshotWith, startServer, type ListServer } from './list-servers.js';
 import { hasNomad } from './products.js';
-import type { Load } from './request-load.js';
-import { compare } from './request-load.js';
+import { compare, type Load } from './request-load.js';
 import { budgetCell, table } from './statistics.js';
 
 const JOBS = 10_000;

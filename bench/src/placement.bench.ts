@@ -15,8 +15,7 @@ import { createWriteStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { allocation, ALLOCATIONS, node, NODES } from './large-region.js';
 import { createSteppeCluster } from './products.js';
-import type { ResponseTimes } from './response-times.js';
-import { responseTimesDuring } from './response-times.js';
+import { responseTimesDuring, type ResponseTimes } from './response-times.js';
 import { budgetCell, table } from './statistics.js';
 
 const JOBS = 60;

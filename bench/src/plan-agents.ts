@@ -1,9 +1,7 @@
 import { ApiClient } from '@steppe/test/kit';
 import { createTempDirectory, jobSpec, removeDirectory } from '@steppe/testing';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { Product } from './products.js';
-import { hasNomad } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { hasNomad, type Product } from './products.js';
 import { budgetCell, median, table } from './statistics.js';
 
 const ROUNDS = 5;

@@ -1,5 +1,4 @@
-import type { ClusterOptions } from '@steppe/test/kit';
-import { Cluster } from '@steppe/test/kit';
+import { Cluster, type ClusterOptions } from '@steppe/test/kit';
 import { createTempDirectory, programOnPath } from '@steppe/testing';
 
 export type Product = 'Steppe' | 'Nomad';

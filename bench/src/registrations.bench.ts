@@ -2,12 +2,10 @@
 // The jobs have a count of 0, so each is evaluated once and needs no node.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { removeDirectory } from '@steppe/testing';
-import type { ComparedValue } from './comparison-table.js';
-import { comparisonTable } from './comparison-table.js';
+import { comparisonTable, type ComparedValue } from './comparison-table.js';
 import { JobRegistrar } from './job-registrar.js';
 import { cpuMsOf } from './process-tree.js';
-import type { Product } from './products.js';
-import { createComparedCluster, hasNomad, NO_NOMAD } from './products.js';
+import { createComparedCluster, hasNomad, NO_NOMAD, type Product } from './products.js';
 import { pause, startServers } from './server-regions.js';
 import { median } from './statistics.js';
 

@@ -1,6 +1,5 @@
 // Loads servers with GET requests, and measures what these cost.
-import autocannon from 'autocannon';
-import type { Request } from 'autocannon';
+import autocannon, { type Request } from 'autocannon';
 import { cpuUs } from './cpu-time.js';
 import { median } from './statistics.js';
 

@@ -3,10 +3,8 @@ import { createTempDirectory, eventually, jobSpec, removeDirectory, ServiceLoad 
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { table } from './statistics.js';
 import { ask, WITHIN_MS } from './task-jobs.js';
 

@@ -2,8 +2,7 @@
 // both ports over IPC.
 import { defineRpcMethod, defineRpcStream, rpcEndpoint, rpcStreamEndpoint, RpcServer } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import { createServer } from 'node:http2';
-import type { ServerHttp2Stream } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 const callers = ['server', 'client'] as const;

@@ -1,4 +1,3 @@
-import type { RegionCosts, RegionSize } from './fleet/fleet-runs.js';
 import {
   JOB_SIZE,
   measureCosts,
@@ -6,6 +5,8 @@ import {
   measureWatchedFill,
   QUERIES,
   STREAMS,
+  type RegionCosts,
+  type RegionSize,
 } from './fleet/fleet-runs.js';
 import { budgetCell, table } from './statistics.js';
 

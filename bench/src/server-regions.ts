@@ -1,5 +1,4 @@
-import type { BuiltAgent, Cluster } from '@steppe/test/kit';
-import { CLUSTER_KEY } from '@steppe/test/kit';
+import { CLUSTER_KEY, type BuiltAgent, type Cluster } from '@steppe/test/kit';
 import { ownLoopbackHost } from '@steppe/testing';
 
 const ASK_AGAIN_MS = 20;

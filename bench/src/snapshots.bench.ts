@@ -1,7 +1,14 @@
 // Measures how long a server with much state takes to save and restore it, to start with it, and to delete it, and how fast the
 // server responds meanwhile.
-import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
-import { canonicalJob, JOB_WIRE, newEvaluation } from '@steppe/domain';
+import {
+  canonicalJob,
+  JOB_WIRE,
+  newEvaluation,
+  type Allocation,
+  type Evaluation,
+  type Job,
+  type Node,
+} from '@steppe/domain';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import {
   ALLOCATIONS,
@@ -21,8 +28,7 @@ import { join } from 'node:path';
 import { allocation, node } from './large-region.js';
 import { cpuTicks } from './process-tree.js';
 import { createSteppeCluster } from './products.js';
-import type { ResponseTimes } from './response-times.js';
-import { responseTimesDuring } from './response-times.js';
+import { responseTimesDuring, type ResponseTimes } from './response-times.js';
 import { budgetCell, table } from './statistics.js';
 
 /** Rows of each kind. */

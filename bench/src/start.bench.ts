@@ -5,10 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startComparedAgent } from './compared-agents.js';
-import type { ComparedValue } from './comparison-table.js';
-import { comparisonTable } from './comparison-table.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { comparisonTable, type ComparedValue } from './comparison-table.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median } from './statistics.js';
 
 const ROUNDS = 5;

@@ -4,8 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { startComparedAgent } from './compared-agents.js';
 import { type ComparedValue, comparisonTable } from './comparison-table.js';
 import { memoryOf, processTree } from './process-tree.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { ask, reached, register, WITHIN_MS } from './task-jobs.js';
 
 const TASKS = 50;

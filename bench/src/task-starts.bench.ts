@@ -3,8 +3,7 @@ import { steppePath } from '@steppe/test/kit';
 import { createTempDirectory, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
 import { median, table } from './statistics.js';
 import { runBatch, WITHIN_MS } from './task-jobs.js';
 

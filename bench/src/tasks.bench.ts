@@ -3,15 +3,11 @@ import { createTempDirectory, eventually, removeDirectory } from '@steppe/testin
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ComparedAgent } from './compared-agents.js';
-import { startComparedAgent } from './compared-agents.js';
-import type { ComparedValue } from './comparison-table.js';
-import { comparisonTable } from './comparison-table.js';
-import type { Product } from './products.js';
-import { hasNomad, NO_NOMAD } from './products.js';
+import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
+import { comparisonTable, type ComparedValue } from './comparison-table.js';
+import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median } from './statistics.js';
-import type { Batch } from './task-jobs.js';
-import { ask, CALM_MS, reached, register, runBatch, WITHIN_MS } from './task-jobs.js';
+import { ask, CALM_MS, reached, register, runBatch, WITHIN_MS, type Batch } from './task-jobs.js';
 
 const SINGLE_ROUNDS = 7;
 const BATCH_ROUNDS = 2;

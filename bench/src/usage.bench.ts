@@ -1,5 +1,4 @@
-import type { RegionSize } from './fleet/fleet-runs.js';
-import { measureUsageReports } from './fleet/fleet-runs.js';
+import { measureUsageReports, type RegionSize } from './fleet/fleet-runs.js';
 import { table } from './statistics.js';
 
 const SIZES: readonly RegionSize[] = [

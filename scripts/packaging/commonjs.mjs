@@ -82,7 +82,8 @@ function namesImported(module, library) {
   const text = readFileSync(module, 'utf8');
   return [...text.matchAll(/\b(?:import|export) \{([^}]*)\} from '([^']+)'/g)]
     .filter(([, , from]) => from === library)
-    .flatMap(([, names]) => names.split(',').map((name) => name.split(' as ')[0].trim()));
+    .flatMap(([, names]) => names.split(',').map((name) => name.split(' as ')[0].trim()))
+    .filter((name) => name !== '');
 }
 
 function isOnlyEsModule(library, importer) {

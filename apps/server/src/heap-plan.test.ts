@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ProcessStart } from './heap-plan.js';
-import { largerHeapMib } from './heap-plan.js';
+import { largerHeapMib, type ProcessStart } from './heap-plan.js';
 
 const GIB = 2 ** 30;
 const LARGE: ProcessStart = { args: ['agent'], hasOwnLimit: false, memoryBytes: 64 * GIB, limitBytes: 4 * GIB };

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { AgentConfig, Layer } from '@steppe/config';
-import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+import { defaultAgentConfig, resolveAddresses, withSettings, type AgentConfig, type Layer } from '@steppe/config';
 import { ContainerModule } from 'inversify';
 import { Clock } from '@steppe/runtime/di';
 import { createWorkerAgent } from './create-worker-agent.js';

@@ -1,5 +1,4 @@
-import type { IncomingMessage } from 'node:http';
-import { Agent, get } from 'node:http';
+import { Agent, get, type IncomingMessage } from 'node:http';
 import { finished } from 'node:stream/promises';
 import type { FleetRegion } from './fleet-region.js';
 

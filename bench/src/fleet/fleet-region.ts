@@ -1,5 +1,4 @@
-import type { BuiltAgent, Cluster } from '@steppe/test/kit';
-import { CLIENT_KEY, steppePath } from '@steppe/test/kit';
+import { CLIENT_KEY, steppePath, type BuiltAgent, type Cluster } from '@steppe/test/kit';
 import { eventually, removeDirectory } from '@steppe/testing';
 import { createSteppeCluster } from '../products.js';
 import { addServers } from '../server-regions.js';

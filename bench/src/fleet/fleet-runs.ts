@@ -5,8 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { cpuMsOf } from '../process-tree.js';
 import { ApiWatchers } from './api-watchers.js';
 import { placeJobs } from './fleet-jobs.js';
-import type { FleetRegionOptions } from './fleet-region.js';
-import { FleetRegion } from './fleet-region.js';
+import { FleetRegion, type FleetRegionOptions } from './fleet-region.js';
 
 export interface RegionSize {
   readonly nodes: number;

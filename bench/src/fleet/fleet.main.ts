@@ -1,10 +1,8 @@
 // The process of a `Fleet`. Its argument is the settings as JSON.
-import type { LogFields, Logger } from '@steppe/runtime';
-import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, SystemRandom, type LogFields, type Logger } from '@steppe/runtime';
 import { Secret } from '@steppe/values';
 import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
-import type { FleetNode } from './fleet-node.js';
-import { startFleetNode } from './fleet-node.js';
+import { startFleetNode, type FleetNode } from './fleet-node.js';
 
 /** Nodes that connect at the same time. */
 const MAX_CONNECTING = 50;

@@ -1,9 +1,6 @@
-import type { UntimedEvent } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type UntimedEvent } from '@steppe/client';
 import type { AllocReporter, NodeSessionDeps } from '@steppe/client/internal';
-import type { TaskEvent } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
-import type { AllocReport, AssignedAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type AllocReport, type AssignedAllocation, type TaskEvent } from '@steppe/domain';
 
 /** Progress counters of a fleet. */
 export interface AllocationCounts {

@@ -1,5 +1,13 @@
-import type { BlockShape } from '@steppe/hcl';
-import { DURATION, explainDiagnostic, integerOfBits, listOf, ofType, readHcl, TEXT } from '@steppe/hcl';
+import {
+  DURATION,
+  explainDiagnostic,
+  integerOfBits,
+  listOf,
+  ofType,
+  readHcl,
+  TEXT,
+  type BlockShape,
+} from '@steppe/hcl';
 
 const bucket: BlockShape = {
   attributes: { tags: ofType(listOf(TEXT)), copies: integerOfBits(32), keep: { ...DURATION, isRequired: true } },

@@ -1,5 +1,4 @@
-import type { HealthCheck as HealthCheckType, HealthResult } from '@steppe/agent';
-import { HEALTHY } from '@steppe/agent';
+import { HEALTHY, type HealthCheck as HealthCheckType, type HealthResult } from '@steppe/agent';
 import { HealthCheck } from '@steppe/agent/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,4 @@
-import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
-import { defineRoute, json, shapes } from '@steppe/agent';
+import { defineRoute, json, shapes, type HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { Agent } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
+import { nodeHost, type Agent } from '@steppe/agent';
 import { HealthCheck, HttpRouteContribution, TargetResolver } from '@steppe/agent/di';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
 import type { RunningTask, TaskStart } from '@steppe/client';

@@ -1,8 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
 import { PlacementRule } from '@steppe/extension';
 import { Clock, Logger, many, provide, Random } from '@steppe/runtime/di';
-import type { Planner, SchedulerContribution, SchedulerDeps } from '@steppe/scheduler';
-import { builtInScheduler } from '@steppe/scheduler';
+import { builtInScheduler, type Planner, type SchedulerContribution, type SchedulerDeps } from '@steppe/scheduler';
 import { BatchScheduler } from '@steppe/scheduler/di';
 import { ContainerModule } from 'inversify';
 

@@ -1,6 +1,5 @@
 import type { Agent } from '@steppe/agent';
-import express from 'express';
-import type { Express } from 'express';
+import express, { type Express } from 'express';
 
 /** An application that serves the agent's API below `/cluster`, alongside its own routes. */
 export function expressApp(agent: Agent): Express {

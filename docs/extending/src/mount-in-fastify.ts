@@ -1,6 +1,5 @@
 import type { Agent } from '@steppe/agent';
-import { fastify } from 'fastify';
-import type { FastifyInstance } from 'fastify';
+import { fastify, type FastifyInstance } from 'fastify';
 
 /** An application that serves the agent's API below `/cluster`, alongside its own routes. */
 export function fastifyApp(agent: Agent): FastifyInstance {

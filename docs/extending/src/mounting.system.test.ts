@@ -1,8 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { Agent } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
-import type { Layer } from '@steppe/config';
-import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+import { nodeHost, type Agent } from '@steppe/agent';
+import { defaultAgentConfig, resolveAddresses, withSettings, type Layer } from '@steppe/config';
 import { ExpressContribution } from '@steppe/agent/di';
 import { createServerAgent } from '@steppe/server';
 import { eventually, MockServer } from '@steppe/testing';

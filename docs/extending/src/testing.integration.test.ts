@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { TestAgent } from '@steppe/server';
-import { startTestAgent } from '@steppe/server';
+import { startTestAgent, type TestAgent } from '@steppe/server';
 import greeting from './greeting-extension.js';
 
 let agent: TestAgent;

@@ -1,9 +1,7 @@
 import { AGENT_ERRORS } from '@steppe/agent-core/internal';
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory, TableErrorMapper as PipelineErrorMapper } from '@steppe/http';
+import { errorFactory, TableErrorMapper as PipelineErrorMapper, type ErrorTable } from '@steppe/http';
 import { HTTP_ERRORS } from '@steppe/http/internal';
-import type { RegionErrorCode } from '@steppe/region';
-import { REGION_ERRORS } from '@steppe/region';
+import { REGION_ERRORS, type RegionErrorCode } from '@steppe/region';
 import { RESOURCE_CONTRACTS } from '@steppe/region-api/contracts';
 import type { SteppeError } from '@steppe/values';
 

@@ -1,5 +1,9 @@
-import type { Agent, AgentHost } from '@steppe/agent-core';
-import { nodeHost as plainNodeHost, runAgentCommand as runPlainAgentCommand } from '@steppe/agent-core';
+import {
+  nodeHost as plainNodeHost,
+  runAgentCommand as runPlainAgentCommand,
+  type Agent,
+  type AgentHost,
+} from '@steppe/agent-core';
 import type { AgentConfig } from '@steppe/config';
 import { spawnParserThread, spawnSchedulerThread } from '@steppe/region';
 import type { ServerHost } from '@steppe/region-api';

@@ -3,12 +3,10 @@ import { fetchTransport } from './fetch-transport.js';
 import { readJsonValues } from './json-values.js';
 import type { BodyAt, Given, InputAt, ItemAt, ParametersAt, PathFor, ReplyAt, StreamAt } from './operation-types.js';
 import type { Page } from './page.js';
-import type { RequestParameters } from './request-path.js';
-import { requestPath } from './request-path.js';
+import { requestPath, type RequestParameters } from './request-path.js';
 import { withRetries } from './retry.js';
 import type { ApiRequest, ApiResponse, MessageSocket, RequestContent, Transport } from './transport.js';
-import type { WatchOptions } from './watch.js';
-import { watchValue } from './watch.js';
+import { watchValue, type WatchOptions } from './watch.js';
 
 export interface ApiClientOptions {
   /** URL of the agent. Default: the origin of the page, or `http://127.0.0.1:4646`. */

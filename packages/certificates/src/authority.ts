@@ -1,11 +1,9 @@
-import type { KeyObject, X509Certificate } from 'node:crypto';
-import { createPrivateKey, randomBytes } from 'node:crypto';
+import { createPrivateKey, randomBytes, type KeyObject, type X509Certificate } from 'node:crypto';
 import { certificatesIn } from './bundle.js';
 import { certificateError } from './errors.js';
 import { ACCEPTED_KEYS, createKey, isAcceptedKey } from './keys.js';
 import { loadX509 } from './load-x509.js';
-import type { Lifetime } from './validity.js';
-import { validityOf } from './validity.js';
+import { validityOf, type Lifetime } from './validity.js';
 
 const SERIAL_BYTES = 16;
 

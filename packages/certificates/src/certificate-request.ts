@@ -1,5 +1,4 @@
-import type { KeyObject } from 'node:crypto';
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { certificateError } from './errors.js';
 import { ACCEPTED_KEYS, isAcceptedKey } from './keys.js';
 import { loadX509 } from './load-x509.js';

@@ -1,10 +1,8 @@
-import type { CertificateAuthority } from './authority.js';
-import { newSerialNumber, openCa } from './authority.js';
+import { newSerialNumber, openCa, type CertificateAuthority } from './authority.js';
 import { readRequestedKey } from './certificate-request.js';
 import { certificateError } from './errors.js';
 import { loadX509 } from './load-x509.js';
-import type { Lifetime } from './validity.js';
-import { validityOf } from './validity.js';
+import { validityOf, type Lifetime } from './validity.js';
 
 export interface CertificateOrder extends Lifetime {
   /** A certificate request in PEM. Only its public key is used. */

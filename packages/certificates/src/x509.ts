@@ -16,12 +16,10 @@ import {
   SubjectKeyIdentifierExtension,
   X509Certificate,
   X509CertificateGenerator,
+  type JsonNameParams,
 } from '@peculiar/x509';
-import type { JsonNameParams } from '@peculiar/x509';
-import { der, readDer } from '@steppe/values';
-import type { DerValue } from '@steppe/values';
-import type { KeyObject, webcrypto } from 'node:crypto';
-import { createHash, createPublicKey } from 'node:crypto';
+import { der, readDer, type DerValue } from '@steppe/values';
+import { createHash, createPublicKey, type KeyObject, type webcrypto } from 'node:crypto';
 
 export { normalizeIp } from './ip-address.js';
 

@@ -2,21 +2,21 @@ import type { TaskExit } from '@steppe/client';
 import type { Clock, Logger } from '@steppe/runtime';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { ContainerDriver } from './container-driver.js';
-import type { ContainerDriverOptions } from './container-driver.js';
-import type { SocketContext } from './engine/default-socket.js';
-import { dockerSocket } from './engine/default-socket.js';
-import type { EndpointSettings } from './engine/endpoint.js';
-import { engineEndpoint } from './engine/endpoint.js';
-import type { Container } from './engine/engine.js';
-import { Engine } from './engine/engine.js';
+import { ContainerDriver, type ContainerDriverOptions } from './container-driver.js';
+import { dockerSocket, type SocketContext } from './engine/default-socket.js';
+import { engineEndpoint, type EndpointSettings } from './engine/endpoint.js';
+import { Engine, type Container } from './engine/engine.js';
 import { EngineClient } from './engine/engine-client.js';
 import { engineAbilities } from './fingerprint/engine-abilities.js';
-import type { EngineFacts, HealthTexts } from './fingerprint/engine-health.js';
-import { bridgeAddress, EngineHealth, runtimes } from './fingerprint/engine-health.js';
+import {
+  bridgeAddress,
+  EngineHealth,
+  runtimes,
+  type EngineFacts,
+  type HealthTexts,
+} from './fingerprint/engine-health.js';
 import { createHelperRunner } from './images/helper-program.js';
-import type { PluginSettings } from './settings/plugin-settings.js';
-import { readPluginSettings } from './settings/plugin-settings.js';
+import { readPluginSettings, type PluginSettings } from './settings/plugin-settings.js';
 import { readTaskSettings } from './settings/task-settings.js';
 import { agentCores } from './tasks/agent-cores.js';
 

@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { RunningTask, TaskExit, TaskStart, AllocContext } from '@steppe/client';
-import type { AllocatedPort } from '@steppe/domain';
-import { TASK_RESOURCES_WIRE } from '@steppe/domain';
+import { TASK_RESOURCES_WIRE, type AllocatedPort } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, RecordingLogger } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';

@@ -3,8 +3,7 @@ import type { Question } from 'dns-packet';
 import { DNS_METRICS } from './metrics.js';
 import type { Forwarder } from './tasks/forwarder.js';
 import type { Client } from './transport/listener.js';
-import type { Query, Resolution } from './transport/messages.js';
-import { decodeQuery, encodeReply } from './transport/messages.js';
+import { decodeQuery, encodeReply, type Query, type Resolution } from './transport/messages.js';
 import type { Zone } from './zone/zone.js';
 
 export interface ResponderDeps {

@@ -1,7 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import type { CreateMemberOptions } from './create-member.js';
-import { createMember } from './create-member.js';
+import { createMember, type CreateMemberOptions } from './create-member.js';
 import type { PoolMember } from './membership/pool-member.js';
 
 const keyOf = (byte: number): string => Buffer.alloc(32, byte).toString('base64');

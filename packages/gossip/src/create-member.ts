@@ -1,15 +1,20 @@
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { Secret } from '@steppe/values';
-import { decodeBase64 } from '@steppe/values';
+import {
+  noMetrics,
+  silentLogger,
+  SystemClock,
+  SystemRandom,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Random,
+} from '@steppe/runtime';
+import { decodeBase64, type Secret } from '@steppe/values';
 import { checkOptions } from '@steppe/values/internal';
 import { hostname } from 'node:os';
 import { gossipError } from './errors.js';
 import { LocalKeyring } from './keyring/local-keyring.js';
-import type { MemberlistTiming } from './memberlist/options.js';
-import { LAN_TIMING } from './memberlist/options.js';
-import type { PoolMember } from './membership/pool-member.js';
-import { PoolMemberImpl } from './membership/pool-member.js';
+import { LAN_TIMING, type MemberlistTiming } from './memberlist/options.js';
+import { PoolMemberImpl, type PoolMember } from './membership/pool-member.js';
 import { Serf } from './serf/serf.js';
 import { NetTransport } from './transport/net-transport.js';
 

@@ -41,7 +41,7 @@ export type {
 export { permissionsOf } from './access/route-permissions.js';
 export { apiError } from './errors/api-error.js';
 export type { HttpErrorMapper, HttpFailure } from './errors/error-mapper.js';
-export type { ErrorTable } from './errors/error-table.js';
+export type { ErrorTable, ErrorFactory, ErrorRow, StatusError } from './errors/error-table.js';
 export type { ExpressContribution } from './hosting/express-host.js';
 export type { RequestHandler } from './hosting/request-handler.js';
 export type { ApiDocument } from './openapi/api-document.js';
@@ -65,4 +65,3 @@ export type { Destination } from './routing/destination.js';
 export { defineRoute } from './routing/route.js';
 export type { TargetQuery, TargetResolver } from './routing/target-resolver.js';
 export type { UpgradeHandler } from './socket/upgrade-handler.js';
-export type { ErrorFactory, ErrorRow, StatusError } from './errors/error-table.js';

@@ -2,10 +2,8 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { eventually, MockServer } from '@steppe/testing';
 import express from 'express';
 import { once } from 'node:events';
-import type { IncomingMessage, RequestListener } from 'node:http';
-import { get } from 'node:http';
-import type { LogStream, LogStreamOptions } from './create-log-stream.js';
-import { createLogStream } from './create-log-stream.js';
+import { get, type IncomingMessage, type RequestListener } from 'node:http';
+import { createLogStream, type LogStream, type LogStreamOptions } from './create-log-stream.js';
 
 const serve = async (listener: RequestListener): Promise<string> => (await MockServer.start(listener)).url;
 

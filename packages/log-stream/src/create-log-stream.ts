@@ -1,7 +1,19 @@
-import type { Clock, Logger, LogLevel, Metrics } from '@steppe/runtime';
-import { LOG_LEVELS, noMetrics, SystemClock } from '@steppe/runtime';
-import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
-import { createHttpHandler, HttpRefusal, Operations } from '@steppe/runtime/internal';
+import {
+  LOG_LEVELS,
+  noMetrics,
+  SystemClock,
+  type Clock,
+  type Logger,
+  type LogLevel,
+  type Metrics,
+} from '@steppe/runtime';
+import {
+  createHttpHandler,
+  HttpRefusal,
+  Operations,
+  type HttpHandler,
+  type HttpHandlerOptions,
+} from '@steppe/runtime/internal';
 import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { MemoryRing } from './history/memory-ring.js';

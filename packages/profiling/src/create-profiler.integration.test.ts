@@ -2,8 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { eventually, MockServer, RecordingLogger } from '@steppe/testing';
 import express from 'express';
 import type { RequestListener } from 'node:http';
-import type { StandaloneProfiler } from './create-profiler.js';
-import { createProfiler } from './create-profiler.js';
+import { createProfiler, type StandaloneProfiler } from './create-profiler.js';
 import { decodePprof } from './stack/pprof-decoder.js';
 
 const serve = async (listener: RequestListener): Promise<string> => (await MockServer.start(listener)).url;

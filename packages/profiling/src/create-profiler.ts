@@ -1,7 +1,5 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { silentLogger, SystemClock } from '@steppe/runtime';
-import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
-import { createHttpHandler, Operations } from '@steppe/runtime/internal';
+import { silentLogger, SystemClock, type Clock, type Logger } from '@steppe/runtime';
+import { createHttpHandler, Operations, type HttpHandler, type HttpHandlerOptions } from '@steppe/runtime/internal';
 import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { profilingError } from './errors.js';
@@ -11,10 +9,8 @@ import { serveProfile } from './http/serve-profile.js';
 import { factsOf } from './profiler/process-facts.js';
 import type { ProfileContribution } from './profiler/profile-contribution.js';
 import type { Profiler } from './profiler/profiler.js';
-import type { ProfilerOptions } from './profiler/profiler-impl.js';
-import { MAX_SECONDS, ProfilerImpl } from './profiler/profiler-impl.js';
-import type { SourcePositionsOptions } from './stack/source-positions.js';
-import { SourcePositions } from './stack/source-positions.js';
+import { MAX_SECONDS, ProfilerImpl, type ProfilerOptions } from './profiler/profiler-impl.js';
+import { SourcePositions, type SourcePositionsOptions } from './stack/source-positions.js';
 
 export interface CreateProfilerOptions extends ProfilerOptions, SourcePositionsOptions {
   /** Named profiles besides `heap` and `allocs`. */

@@ -2,10 +2,8 @@ import { signedTokenInvalid } from '@steppe/acl';
 import { API_AUDIENCE } from '@steppe/domain';
 import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
-import type { JWTVerifyGetKey } from 'jose';
-import { createLocalJWKSet, errors, jwtVerify } from 'jose';
+import { errorMessage, type Secret } from '@steppe/values';
+import { createLocalJWKSet, errors, jwtVerify, type JWTVerifyGetKey } from 'jose';
 import * as v from 'valibot';
 
 /** `jose` validates each key when it is used. */

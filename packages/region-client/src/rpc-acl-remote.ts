@@ -1,10 +1,14 @@
-import type { AclRemote, WorkloadRights } from '@steppe/acl';
-import { permissionDenied, serversUnreachable } from '@steppe/acl';
-import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
+import { permissionDenied, serversUnreachable, type AclRemote, type WorkloadRights } from '@steppe/acl';
+import {
+  decodeAclPolicy,
+  decodeAclRole,
+  decodeAclToken,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+} from '@steppe/domain';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
-import type { Secret } from '@steppe/values';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from './acl-methods.js';
 
 export interface RpcAclRemoteDeps {

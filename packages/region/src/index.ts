@@ -11,7 +11,7 @@ export { AclTokens, withRoleNames } from './acl/acl-tokens.js';
 export { FreshTokenResolver } from './acl/fresh-token-resolver.js';
 export { OneTimeTokens } from './acl/one-time-tokens.js';
 export { ownPolicyNames, ownRoleIds } from './acl/own-rights.js';
-export { RpcAclRemote } from '@steppe/region-client';
+export { RpcAclRemote, EventFilter } from '@steppe/region-client';
 export { StateAclSource } from './acl/state-acl-source.js';
 export { asKeptToday, LeaderLink, NodeWork, StateRegionStore } from './deprecated-names.js';
 export { latestDeployment } from './deployments/deployment-rows.js';
@@ -21,7 +21,6 @@ export type { DeploymentWrite, ReportedHealth } from './deployments/deployments.
 export { StateBackedDeploymentStore } from './deployments/state-backed-deployment-store.js';
 export { REGION_ERRORS, regionError } from './errors.js';
 export type { RegionError, RegionErrorCode, RegionErrorDetail } from './errors.js';
-export { EventFilter } from '@steppe/region-client';
 export { EventStream } from './events/event-stream.js';
 export { tableEvents } from './events/event-source.js';
 export type { EventSource } from './events/event-source.js';

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { deriveClientKey, parseClientKey } from './handshake/client-key.js';
 import { HandshakeChannel } from './handshake/handshake-channel.js';
 import { encodeHello } from './handshake/hello.js';

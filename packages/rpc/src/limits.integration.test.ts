@@ -1,10 +1,8 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { once } from 'node:events';
-import type { ClientHttp2Stream } from 'node:http2';
-import { constants } from 'node:http2';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { constants, type ClientHttp2Stream } from 'node:http2';
+import { connect, type Socket } from 'node:net';
 import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';

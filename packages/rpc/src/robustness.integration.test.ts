@@ -9,8 +9,7 @@ import { RPC_METRICS } from './metrics.js';
 import { openServingSession } from './session/session-settings.js';
 import { addressOf, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
-import type { AddressInfo, Server, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 const anyone = { callers: ['server', 'client'] } as const;
 const Ping = defineRpcMethod<null, string>('Test.Ping', anyone);

@@ -1,14 +1,12 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
-import type { AddressInfo, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { Dialler } from './client/dialler.js';
 import { greetDialler } from './handshake/listener-handshake.js';
 import { nodeKeyOf } from './handshake/node-proof.js';
-import type { RpcSecurity } from './handshake/security.js';
-import { securityNow } from './handshake/security.js';
+import { securityNow, type RpcSecurity } from './handshake/security.js';
 import { endpointTable } from './method/endpoint-table.js';
 import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';

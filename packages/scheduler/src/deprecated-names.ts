@@ -1,7 +1,6 @@
 import { BrokerEvalSource } from './broker/broker-eval-source.js';
 import type { SchedulingStore } from './leader/scheduling-store.js';
-import type { WorkerRequestHandlerDeps } from './leader/worker-request-handler.js';
-import { WorkerRequestHandler } from './leader/worker-request-handler.js';
+import { WorkerRequestHandler, type WorkerRequestHandlerDeps } from './leader/worker-request-handler.js';
 import type { PlannerBackend } from './worker/planner.js';
 
 /** @deprecated Use {@link BrokerEvalSource}. */

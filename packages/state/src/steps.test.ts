@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Steps } from './steps.js';
-import { runSync, runYielding, partsOf } from './steps.js';
+import { partsOf, runSync, runYielding, type Steps } from './steps.js';
 
 function* counting(log: string[]): Steps<string> {
   for (let i = 1; i <= 3; i += 1) {

@@ -20,9 +20,8 @@ export type { CatalogRequest } from './data/catalog-request.js';
 export { requestName } from './data/request-name.js';
 export { bytesFromText, textFromBytes } from './values/bytes.js';
 export type { GoFunctions } from './values/go-function.js';
-export type { GoFunction } from './values/go-value.js';
+export type { GoFunction, GoValue } from './values/go-value.js';
 export { goFunction, goVariadic } from './values/go-function.js';
-export type { GoValue } from './values/go-value.js';
 export { fromJson } from './values/json-value.js';
 export type {
   DataAnswer,

@@ -1,8 +1,6 @@
-import { Evaluator } from './evaluation/evaluator.js';
-import type { RenderOptions } from './evaluation/evaluator.js';
+import { Evaluator, type RenderOptions } from './evaluation/evaluator.js';
 import { BUILT_IN_FUNCTIONS } from './functions/built-in.js';
-import type { ParsedTemplates } from './syntax/parser.js';
-import { parseTemplate } from './syntax/parser.js';
+import { parseTemplate, type ParsedTemplates } from './syntax/parser.js';
 import type { Delimiters } from './syntax/scanner.js';
 import { tooLarge } from './syntax/template-error.js';
 

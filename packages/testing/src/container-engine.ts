@@ -1,12 +1,10 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFile } from 'node:child_process';
+import { execFile, type ChildProcess } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { deferCleanup } from './cleanup.js';
-import type { EngineProgram, ProgramSettings } from './engine-programs.js';
-import { docker, podman, rootlessPodman } from './engine-programs.js';
+import { docker, podman, rootlessPodman, type EngineProgram, type ProgramSettings } from './engine-programs.js';
 import { eventually } from './eventually.js';
 import { killProcessesIn } from './processes.js';
 import { programOnPath } from './program-on-path.js';

@@ -1,5 +1,4 @@
-import type { KeyPairKeyObjectResult } from 'node:crypto';
-import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { createPrivateKey, createPublicKey, type KeyPairKeyObjectResult } from 'node:crypto';
 
 /**
  * Copies a result of `generateKeyPairSync`. Its keys share a mutex with the job that generated them, so Node.js 20 deadlocks

@@ -5,8 +5,7 @@ import type { Configuration, Provider } from 'oidc-provider';
 import { detachKeyPair } from './key-pair.js';
 import { ownLoopbackHost } from './loopback-host.js';
 import { MockServer } from './mock-server.js';
-import type { OidcCallback } from './oidc-browser.js';
-import { followAuthUrl } from './oidc-browser.js';
+import { followAuthUrl, type OidcCallback } from './oidc-browser.js';
 import { LOGIN_PAGE, serveLoginPage } from './oidc-login-page.js';
 import { OidcStorage } from './oidc-storage.js';
 

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent, type TestAgent } from '../kit/test-agent.js';
 
 const TOKENS = {
   ...SPEC_TOKENS,

@@ -1,8 +1,7 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { createAcl } from '@steppe/acl';
 import { MockServer } from '@steppe/testing';
-import type { Request } from 'express';
-import express from 'express';
+import express, { type Request } from 'express';
 import type { IncomingMessage, RequestListener } from 'node:http';
 
 const acl = createAcl({ invoice: { capabilities: ['view', 'approve'] } });

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, SPEC_TOKENS, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 let north: TestAgent;
 let south: TestAgent;

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { HOUR_MS, ObservedClock } from '../kit/observed-clock.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, SPEC_TOKENS, startDevAgent, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, SPEC_TOKENS, startDevAgent, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const UNKNOWN_ID = '11111111-2222-3333-4444-555555555555';
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;

@@ -7,10 +7,8 @@ import { ContainerModule } from 'inversify';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
-import type { RunningAlloc } from './running-job.js';
-import { runJob, shellTask } from './running-job.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { runJob, shellTask, type RunningAlloc } from './running-job.js';
 import { sampleJob } from './scheduling-agent.js';
 
 /** Downloads with the built program, because only this process compiles sources on the fly. */

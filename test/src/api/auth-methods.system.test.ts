@@ -10,8 +10,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { finished, steppe } from '../kit/programs.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, SPEC_TOKENS, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const SECRET = 'open sesame';
 const PEM_KEY = generateKeyPairSync('rsa', { modulusLength: 1_024 })

@@ -3,8 +3,7 @@ import { apiError, defineRoute, json, shapes } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { JOB_WIRE } from '@steppe/domain';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const rule = shapes.named('Rule', { ...shapes.objectOf({ Max: shapes.INTEGER }), additionalProperties: false });
 const body = shapes.objectOf(

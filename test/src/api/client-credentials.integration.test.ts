@@ -4,8 +4,7 @@ import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 const [KEY, NEXT_KEY] = [1, 2].map((byte) => new Secret(Buffer.alloc(32, byte).toString('base64'))) as [Secret, Secret];

@@ -3,8 +3,7 @@ import { createTempDirectory } from '@steppe/testing';
 import { appendFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
 import { runJob, shellTask } from './running-job.js';
 

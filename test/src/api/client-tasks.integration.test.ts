@@ -4,10 +4,8 @@ import { existsSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
-import type { RunningAlloc } from './running-job.js';
-import { runJob, shellTask } from './running-job.js';
+import { secretOf, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
+import { runJob, shellTask, type RunningAlloc } from './running-job.js';
 
 const TOKENS = {
   keeper: 'namespace "default" { capabilities = ["alloc-lifecycle", "read-job", "read-logs"] }',

@@ -4,8 +4,7 @@ import { Clock } from '@steppe/runtime/di';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { runInMemory } from '../../../packages/cli/src/testing/scripted-agent.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const HOUR = 3_600_000;
 /** The same, give or take a slow round trip. */

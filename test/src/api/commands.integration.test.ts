@@ -4,10 +4,8 @@ import { on, once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent } from '../kit/test-agent.js';
-import type { RunningAlloc } from './running-job.js';
-import { runJob, shellTask } from './running-job.js';
+import { secretOf, startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { runJob, shellTask, type RunningAlloc } from './running-job.js';
 
 interface Frame {
   readonly stdout?: { readonly data?: string; readonly close?: boolean };

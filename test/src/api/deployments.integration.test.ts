@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Deployment, GroupDeployment } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, type Deployment, type GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',

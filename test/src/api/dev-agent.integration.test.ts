@@ -3,8 +3,7 @@ import { createHash } from 'node:crypto';
 import { Agent as ConnectionPool, request } from 'node:http';
 import { closedPort, eventually } from '@steppe/testing';
 import { ObservedClock } from '../kit/observed-clock.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { firstFormat, readRecords } from './snapshot-text.js';
 
 const clock = new ObservedClock();

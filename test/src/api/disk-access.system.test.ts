@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { eventually } from '@steppe/testing';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 let server: TestAgent;

@@ -1,16 +1,13 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { Acl } from '@steppe/acl';
-import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, type Acl } from '@steppe/acl';
 import { DefaultTokenResolver, TokenResolver } from '@steppe/acl/di';
-import type { AnyHttpRoute } from '@steppe/agent';
-import { permissionsOf } from '@steppe/agent';
+import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
 import { provide } from '@steppe/runtime/di';
 import { closedPort, eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { randomUUID } from 'node:crypto';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
 import { sampleJob } from './scheduling-agent.js';
 

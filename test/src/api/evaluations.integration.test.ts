@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ALLOCATION_WIRE, DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
 import { EVALUATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 let agent: SchedulingAgent;
 beforeAll(async () => {

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { NODES } from '@steppe/state';
-import type { OpenStream } from './open-stream.js';
-import { openStream } from './open-stream.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { openStream, type OpenStream } from './open-stream.js';
+import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',

@@ -5,11 +5,9 @@ import { MockServer } from '@steppe/testing';
 import express from 'express';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
-import type { IncomingMessage, RequestListener, RequestOptions } from 'node:http';
-import { request } from 'node:http';
+import { request, type IncomingMessage, type RequestListener, type RequestOptions } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

@@ -4,8 +4,7 @@ import type { Layer } from '@steppe/config';
 import type { RpcSecurity } from '@steppe/rpc';
 import { readFileSync } from 'node:fs';
 import { tlsFixture } from '../kit/agent-config.js';
-import type { TestAgent, TestAgentOptions } from '../kit/test-agent.js';
-import { startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { startServerAgent, startWorkerAgent, type TestAgent, type TestAgentOptions } from '../kit/test-agent.js';
 
 /** The regions in the certificates of the fixtures. */
 export const NORTH = 'global';

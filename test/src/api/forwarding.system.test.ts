@@ -9,10 +9,8 @@ import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { madeUpNode } from '../e2e/made-up-node.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startServerAgent } from '../kit/test-agent.js';
-import type { TwoRegions } from './forwarding-cluster.js';
-import { NORTH, rpcSecurity, startTwoRegions } from './forwarding-cluster.js';
+import { SPEC_TOKENS, startServerAgent, type TestAgent } from '../kit/test-agent.js';
+import { NORTH, rpcSecurity, startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
 import { openStream } from './open-stream.js';
 import { readRecords } from './snapshot-text.js';
 

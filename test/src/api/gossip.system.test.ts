@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const running: TestAgent[] = [];
 afterEach(async () => {

@@ -4,8 +4,7 @@ import { ConsoleEntry } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
 import { sampleJob, uuidOf } from './scheduling-agent.js';
 

@@ -1,11 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Reply } from '@steppe/agent';
-import { bytes, defineRoute, empty, json } from '@steppe/agent';
+import { bytes, defineRoute, empty, json, type Reply } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { ContainerModule } from 'inversify';
 import { startServerAgent } from '../kit/test-agent.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, type SchedulingAgent } from './scheduling-agent.js';
 
 const INVALID = { 'X-Name': 'задача' };
 const UNWRITABLE: Readonly<Record<string, Reply>> = {

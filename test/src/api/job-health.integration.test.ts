@@ -1,8 +1,14 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { nodeOf, SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import {
+  nodeOf,
+  SAMPLE_GROUP,
+  sampleJob,
+  startSchedulingAgent,
+  uuidOf,
+  type SchedulingAgent,
+} from './scheduling-agent.js';
 
 interface Row {
   readonly ID: string;

@@ -1,8 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ALLOCATION_WIRE } from '@steppe/domain';
 import { NODES } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { nodeOf, SAMPLE_TASK, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import {
+  nodeOf,
+  SAMPLE_TASK,
+  sampleJob,
+  startSchedulingAgent,
+  uuidOf,
+  type SchedulingAgent,
+} from './scheduling-agent.js';
 
 interface Plan {
   readonly Annotations: {

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { GroupDeployment } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { SAMPLE_GROUP, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { SAMPLE_GROUP, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const WRITER = 'namespace "*" { policy = "write" }';
 const TOKENS = { writer: WRITER, mounter: `${WRITER} host_volume "private" { policy = "write" }` };

@@ -1,9 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { JobDiff } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION, JOB_WIRE } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, JOB_WIRE, type JobDiff } from '@steppe/domain';
 import { JOB_VERSIONS, JOBS, SCHEDULER_CONFIGURATION } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { SAMPLE_GROUP, SAMPLE_TASK, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import {
+  SAMPLE_GROUP,
+  SAMPLE_TASK,
+  sampleJob,
+  startSchedulingAgent,
+  uuidOf,
+  type SchedulingAgent,
+} from './scheduling-agent.js';
 
 interface Written {
   readonly EvalID: string;

@@ -1,14 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { ApiRequest, Reply } from '@steppe/agent';
-import { defineRoute, empty, json, plainText, stream } from '@steppe/agent';
+import { defineRoute, empty, json, plainText, stream, type ApiRequest, type Reply } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { ACL_POLICIES, ACL_TOKENS } from '@steppe/state';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { secretOf } from '../kit/test-agent.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const SECRET = json('secret');
 const DENIED = plainText(403, 'denied');

@@ -2,8 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
 import { startDevAgent } from '../kit/test-agent.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, type SchedulingAgent } from './scheduling-agent.js';
 import { shellTask } from './running-job.js';
 
 interface Stub {

@@ -7,10 +7,8 @@ import { ContainerModule } from 'inversify';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ObservedClock } from '../kit/observed-clock.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
-import type { OpenStream } from './open-stream.js';
-import { openStream } from './open-stream.js';
+import { SPEC_TOKENS, startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { openStream, type OpenStream } from './open-stream.js';
 
 const directory = createTempDirectory();
 

@@ -4,15 +4,11 @@ import type { LogHub as LogHubType } from '@steppe/log-stream';
 import { DefaultLogHub } from '@steppe/log-stream/di';
 import { ContainerModule } from 'inversify';
 import { writeFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
-import { get as httpGet } from 'node:http';
+import { get as httpGet, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
-import type { TwoRegions } from './forwarding-cluster.js';
-import { startTwoRegions } from './forwarding-cluster.js';
-import type { OpenStream } from './open-stream.js';
-import { openStream } from './open-stream.js';
+import { SPEC_TOKENS, startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
+import { openStream, type OpenStream } from './open-stream.js';
 
 /** Disables the ring, so that records a reader misses are lost instead of read from it. */
 const NO_RING = { logRing: { enabled: false } };

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
 import { sampleJob } from './scheduling-agent.js';
 

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" } plugin { policy = "read" }',

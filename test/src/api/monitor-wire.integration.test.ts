@@ -6,10 +6,8 @@ import { ContainerModule } from 'inversify';
 import { request as httpRequest } from 'node:http';
 import { constants, gunzipSync, inflateRawSync } from 'node:zlib';
 import { ObservedClock } from '../kit/observed-clock.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
-import type { OpenStream } from './open-stream.js';
-import { openStream } from './open-stream.js';
+import { secretOf, SPEC_TOKENS, startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { openStream, type OpenStream } from './open-stream.js';
 
 const HEARTBEAT_MS = 1_000;
 const FLUSH_MS = 200;

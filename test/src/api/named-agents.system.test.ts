@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AnyHttpRoute } from '@steppe/agent';
 import type { TestAgent } from '../kit/test-agent.js';
-import type { TwoRegions } from './forwarding-cluster.js';
-import { startTwoRegions } from './forwarding-cluster.js';
+import { startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
 
 const TOKENS = { 'agent-write': 'agent { policy = "write" }', 'node-read': 'node { policy = "read" }' };
 const STRANGER = '0b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a71';

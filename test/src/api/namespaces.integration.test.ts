@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { EVALUATIONS, JOBS, NODES } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { nodeOf, SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import {
+  nodeOf,
+  SAMPLE_GROUP,
+  sampleJob,
+  startSchedulingAgent,
+  uuidOf,
+  type SchedulingAgent,
+} from './scheduling-agent.js';
 
 let agent: SchedulingAgent;
 beforeAll(async () => {

@@ -8,8 +8,7 @@ import { defineTable } from '@steppe/state';
 import { StateStore, StateTable } from '@steppe/state/di';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const RACK_ERRORS = { RACK_UNKNOWN: { status: 404, text: (name: string) => `no rack ${name}` } } as const;
 const RACK = { path: '/v1/rack/:name', commonParameters: true, answeredBy: LEADER_OF_REGION, acl: MANAGEMENT } as const;

@@ -3,8 +3,7 @@ import { createTempDirectory, eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startDevAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 const TOKEN_PATH = '/v1/acl/identity/client-introduction-token';

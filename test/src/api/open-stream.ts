@@ -1,5 +1,4 @@
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf } from '../kit/test-agent.js';
+import { secretOf, type TestAgent } from '../kit/test-agent.js';
 
 export interface OpenStream {
   readonly response: Response;

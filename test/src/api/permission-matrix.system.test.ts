@@ -1,11 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { closedPort, eventually } from '@steppe/testing';
-import type { AclCheck } from '@steppe/acl';
-import { allows, compileAcl, parsePolicy } from '@steppe/acl';
-import type { AnyHttpRoute, Requirement } from '@steppe/agent';
-import { Query, requirementOf } from '@steppe/agent';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { allows, compileAcl, parsePolicy, type AclCheck } from '@steppe/acl';
+import { Query, requirementOf, type AnyHttpRoute, type Requirement } from '@steppe/agent';
+import { secretOf, startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 /** The policies of each token, by its name. */
 const POLICIES = {

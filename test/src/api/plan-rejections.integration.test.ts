@@ -7,8 +7,7 @@ import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { ObservedClock } from '../kit/observed-clock.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const NODE = uuidOf(1);
 

@@ -2,8 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { decodePprof } from '@steppe/profiling';
 import { eventually } from '@steppe/testing';
 import { fileURLToPath } from 'node:url';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent;
 

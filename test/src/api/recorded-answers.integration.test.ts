@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
-import type { RecordedStep } from '../timelines/recorded-timeline.js';
-import { readTimeline } from '../timelines/recorded-timeline.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { readTimeline, type RecordedStep } from '../timelines/recorded-timeline.js';
+import { startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 /** Steppe has always taken the job from the path alone. */
 const namesNoJob = ({ request, body = {} }: RecordedStep): boolean =>

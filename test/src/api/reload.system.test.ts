@@ -1,11 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { AgentConfig, Layer } from '@steppe/config';
-import { withSettings } from '@steppe/config';
+import { withSettings, type AgentConfig, type Layer } from '@steppe/config';
 import { request as httpsRequest } from 'node:https';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent | undefined;
 afterEach(async () => {

@@ -1,11 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import type { ClientRequest } from 'node:http';
-import { request } from 'node:http';
+import { request, type ClientRequest } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { TestAgent } from '../kit/test-agent.js';
-import type { TwoRegions } from './forwarding-cluster.js';
-import { startTwoRegions } from './forwarding-cluster.js';
+import { startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
 
 const PART = Buffer.alloc(1_000_000, ' ');
 const open: ClientRequest[] = [];

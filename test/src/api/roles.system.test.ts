@@ -3,8 +3,7 @@ import { RPC_HOLD_MS } from '@steppe/region';
 import { closedPort, eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
 import { ObservedClock } from '../kit/observed-clock.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const running: TestAgent[] = [];
 const started = async (agent: Promise<TestAgent>): Promise<TestAgent> => {

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 interface RootKey {
   readonly KeyID: string;

@@ -7,8 +7,7 @@ import { StateStore } from '@steppe/state/di';
 import { eventually } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 // These tests run over the method table of a server, so they cover each new method.

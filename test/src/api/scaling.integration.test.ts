@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 interface Policy {
   readonly ID: string;

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 interface Eval {
   readonly ID: string;

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Layer } from '@steppe/config';
 import { eventually } from '@steppe/testing';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, startSchedulingAgent } from './scheduling-agent.js';
+import { SPEC_TOKENS, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
+import { sampleJob, startSchedulingAgent, type SchedulingAgent } from './scheduling-agent.js';
 
 interface Listed {
   readonly server_id: string;

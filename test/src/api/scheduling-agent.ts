@@ -1,11 +1,8 @@
-import type { Allocation, Evaluation, Node } from '@steppe/domain';
 import type { Layer } from '@steppe/config';
-import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain';
-import type { StateStore, Unindexed } from '@steppe/state';
-import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { ALLOCATION_WIRE, EVALUATION_WIRE, type Allocation, type Evaluation, type Node } from '@steppe/domain';
+import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS, type StateStore, type Unindexed } from '@steppe/state';
 import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
-import type { TestAgent, TestAgentOptions } from '../kit/test-agent.js';
-import { startServerAgent } from '../kit/test-agent.js';
+import { startServerAgent, type TestAgent, type TestAgentOptions } from '../kit/test-agent.js';
 
 export interface SchedulingAgent extends TestAgent {
   /** The state of the region, for writing the results of schedulers and nodes. */

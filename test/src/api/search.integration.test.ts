@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE, DYNAMIC_VOLUME_WIRE, SCALING_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
 import { DEPLOYMENTS, HOST_VOLUMES, NODES, SCALING_POLICIES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const TOKENS = {
   reader: 'namespace "default" { policy = "read" }',

@@ -1,14 +1,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { FrameReader } from '@steppe/log-stream';
-import type { Logger as LoggerType } from '@steppe/runtime';
-import { silentLogger } from '@steppe/runtime';
+import { silentLogger, type Logger as LoggerType } from '@steppe/runtime';
 import { Logger } from '@steppe/runtime/di';
 import { createTempDirectory } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestAgent } from '../kit/test-agent.js';
-import { SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
+import { SPEC_TOKENS, startDevAgent, type TestAgent } from '../kit/test-agent.js';
 
 let logger: LoggerType;
 /** Gives the tests the agent's own logger, so that they can write to its log. */

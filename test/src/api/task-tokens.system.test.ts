@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 import { runJob, shellTask } from './running-job.js';
 
 /** Runs a task that presents tokens to its socket. @returns its own token, and the status for each one */

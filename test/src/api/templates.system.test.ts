@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
-import type { RunningAlloc } from './running-job.js';
-import { runJob, shellTask } from './running-job.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
+import { runJob, shellTask, type RunningAlloc } from './running-job.js';
 import { sampleJob } from './scheduling-agent.js';
 
 let agent: TestAgent;

@@ -1,5 +1,4 @@
-import type { RpcEndpoint, RpcSecurity } from '@steppe/rpc';
-import { Http2RpcClient, ReverseLink } from '@steppe/rpc';
+import { Http2RpcClient, ReverseLink, type RpcEndpoint, type RpcSecurity } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';

@@ -4,8 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { secretOf } from '../kit/test-agent.js';
 import { openStream } from './open-stream.js';
-import type { SchedulingAgent } from './scheduling-agent.js';
-import { startSchedulingAgent } from './scheduling-agent.js';
+import { startSchedulingAgent, type SchedulingAgent } from './scheduling-agent.js';
 import { readRecords } from './snapshot-text.js';
 
 const TOKENS = {

@@ -2,8 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, type TestAgent } from '../kit/test-agent.js';
 
 interface Volume {
   readonly ID: string;

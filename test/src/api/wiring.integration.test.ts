@@ -9,8 +9,7 @@ import { StateStore } from '@steppe/state/di';
 import { eventually, SimClock } from '@steppe/testing';
 import { createWorkerAgent } from '@steppe/worker';
 import express from 'express';
-import type { ContainerModuleLoadOptions } from 'inversify';
-import { ContainerModule, postConstruct, preDestroy } from 'inversify';
+import { ContainerModule, postConstruct, preDestroy, type ContainerModuleLoadOptions } from 'inversify';
 import { existsSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 

@@ -1,5 +1,10 @@
-import type { CertificateAuthority } from '@steppe/certificates';
-import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
+import {
+  createCa,
+  createCertificateRequest,
+  createKey,
+  issueCertificate,
+  type CertificateAuthority,
+} from '@steppe/certificates';
 import { agentNames } from '@steppe/certificates/internal';
 import { createTempDirectory, eventually, ownLoopbackHost } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
@@ -9,8 +14,13 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import type { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent, StartOptions } from '../kit/configured-agent.js';
-import { embedAgent, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
+import {
+  embedAgent,
+  embedWorker,
+  SERVER_ROLE,
+  type ConfiguredAgent,
+  type StartOptions,
+} from '../kit/configured-agent.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
 
 export const newCa = (): Promise<CertificateAuthority> =>

@@ -9,8 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
-import type { Machine } from './issuing-agents.js';
-import { newCa, startIssuer, startNode } from './issuing-agents.js';
+import { newCa, startIssuer, startNode, type Machine } from './issuing-agents.js';
 
 const GOSSIP_KEY = Buffer.alloc(32, 7).toString('base64');
 const STATE_SECRET = 'state secret '.repeat(3).trim();

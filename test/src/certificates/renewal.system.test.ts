@@ -10,8 +10,7 @@ import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { Cluster } from '../kit/cluster.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
-import type { Machine } from './issuing-agents.js';
-import { newCa, startIssuer, startNode } from './issuing-agents.js';
+import { newCa, startIssuer, startNode, type Machine } from './issuing-agents.js';
 
 const cluster = new Cluster();
 const authority = await newCa();

@@ -1,8 +1,6 @@
-import type { SeededRandom } from '@steppe/testing';
 import { EtcdCluster } from '@steppe/state/testing';
-import { ownLoopbackNetwork, TcpProxy } from '@steppe/testing';
-import type { Fault } from './faults.js';
-import { cutOff } from './faults.js';
+import { ownLoopbackNetwork, TcpProxy, type SeededRandom } from '@steppe/testing';
+import { cutOff, type Fault } from './faults.js';
 import type { ChaosRegion, Member } from './region.js';
 import type { RegionStorage } from './region-storage.js';
 

@@ -1,5 +1,4 @@
-import type { NetworkFault, SeededRandom, TcpProxy } from '@steppe/testing';
-import { listProcesses, signalAll } from '@steppe/testing';
+import { listProcesses, signalAll, type NetworkFault, type SeededRandom, type TcpProxy } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
 import type { ChaosRegion, Member } from './region.js';

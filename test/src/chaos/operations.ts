@@ -1,5 +1,4 @@
-import type { SeededRandom } from '@steppe/testing';
-import { eventually } from '@steppe/testing';
+import { eventually, type SeededRandom } from '@steppe/testing';
 import { DiskCounter } from './disk-counter.js';
 import type { JobWriter } from './job-writer.js';
 import type { LeaderWatch } from './leader-watch.js';

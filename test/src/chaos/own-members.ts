@@ -1,11 +1,9 @@
-import type { SeededRandom } from '@steppe/testing';
-import { listProcesses, ownLoopbackHost, signalAll, TcpProxy } from '@steppe/testing';
+import { listProcesses, ownLoopbackHost, signalAll, TcpProxy, type SeededRandom } from '@steppe/testing';
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { get, getJson } from '../kit/requests.js';
-import type { Fault } from './faults.js';
-import { cutOff } from './faults.js';
+import { cutOff, type Fault } from './faults.js';
 import type { ChaosRegion, Member } from './region.js';
 import type { RegionStorage } from './region-storage.js';
 

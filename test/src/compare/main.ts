@@ -9,8 +9,7 @@ import { steppePath } from '../kit/programs.js';
 import { CALLS } from './calls.js';
 import { commonMistakes, describedCommands } from './common-mistakes.js';
 import { comparableText, differentLines } from './comparable-text.js';
-import type { Answer } from './compared-program.js';
-import { ComparedProgram } from './compared-program.js';
+import { ComparedProgram, type Answer } from './compared-program.js';
 import { unexplained } from './known-differences.js';
 
 const { values, positionals } = parseArgs({

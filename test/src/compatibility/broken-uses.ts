@@ -1,8 +1,7 @@
 import { createTempDirectory, Program } from '@steppe/testing';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { userProgram } from './user-program.js';
-import type { UserProgram } from './user-program.js';
+import { userProgram, type UserProgram } from './user-program.js';
 
 /** The compiler writes such destructuring into declarations, but rejects it in other files. */
 const RENAMED_PARAMETER = 'error TS2842';

@@ -1,5 +1,4 @@
-import { parseSync } from '@swc/core';
-import type { Declaration, ModuleItem, Span } from '@swc/core';
+import { parseSync, type Declaration, type ModuleItem, type Span } from '@swc/core';
 
 export interface SyntaxNode {
   readonly type: string;

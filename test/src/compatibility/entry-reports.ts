@@ -1,8 +1,6 @@
 import { isAbsolute } from 'node:path';
-import { ApiReport, keyOf } from './api-report.js';
-import type { PublicName } from './api-report.js';
-import { DeclarationGraph } from './declaration-graph.js';
-import type { Origin } from './declaration-graph.js';
+import { ApiReport, keyOf, type PublicName } from './api-report.js';
+import { DeclarationGraph, type Origin } from './declaration-graph.js';
 import { readEntries, exportsOf } from './surface.js';
 
 /** Entries that the compatibility promise does not cover. */

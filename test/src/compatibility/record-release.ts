@@ -3,8 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryReports, isPrivate } from './entry-reports.js';
-import type { Surface } from './surface.js';
-import { collectSurface } from './surface.js';
+import { collectSurface, type Surface } from './surface.js';
 
 const output = fileURLToPath(new URL('../../compatibility', import.meta.url));
 

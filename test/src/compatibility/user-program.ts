@@ -1,6 +1,5 @@
 import type { Declaration, TsTypeParameterDeclaration } from '@swc/core';
-import { DeclarationFile } from './declaration-file.js';
-import type { SyntaxNode } from './declaration-file.js';
+import { DeclarationFile, type SyntaxNode } from './declaration-file.js';
 
 export interface UserProgram {
   readonly source: string;

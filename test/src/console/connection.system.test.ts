@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { StateStore } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateStore } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { BrowserContext, Page, Request } from 'playwright-core';
-import type { SchedulingAgent } from '../api/scheduling-agent.js';
-import { sampleJob, startSchedulingAgent } from '../api/scheduling-agent.js';
+import { sampleJob, startSchedulingAgent, type SchedulingAgent } from '../api/scheduling-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { ConsoleBrowser } from './console-page.js';

@@ -1,12 +1,10 @@
 // `node modules-of-another-copy.js SERVER`: runs an agent of a bundled `@steppe/server`, with a configuration and modules
 // that come from the installed packages. Prints what worked.
-import type { Agent } from '@steppe/agent';
-import { apiError, defineRoute, json } from '@steppe/agent';
+import { apiError, defineRoute, json, nodeHost, type Agent } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
 import { encodeJson, JsonSnapshot, Secret } from '@steppe/domain';
 import { LogSink } from '@steppe/log-stream/di';
-import { nodeHost } from '@steppe/agent';
 import { NODES } from '@steppe/state';
 import { StateStore } from '@steppe/state/di';
 import type { ServerAgentOptions } from '@steppe/server';

@@ -1,5 +1,4 @@
-import type { AnyHttpRoute } from '@steppe/agent';
-import { permissionsOf } from '@steppe/agent';
+import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
 import { answeredBy, methodsOf } from './permissions.js';
 
 /** The parts of a schema that the tables show. */

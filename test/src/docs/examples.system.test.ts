@@ -2,8 +2,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE, jobProblems, parseJobHcl, sameSpecification } from '@steppe/domain';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 

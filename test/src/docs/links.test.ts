@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
-import type { Document } from './documents.js';
-import { DOCUMENTS } from './documents.js';
+import { DOCUMENTS, type Document } from './documents.js';
 
 const localLinks = ({ path, links }: Document) =>
   links

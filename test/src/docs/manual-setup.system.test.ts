@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { ADDRESSES, PageReader } from './page-reader.js';
-import type { Step } from './page-steps.js';
-import { readSteps } from './page-steps.js';
+import { readSteps, type Step } from './page-steps.js';
 import { TestHosts, whyNoHosts } from './test-hosts.js';
 
 const reason = whyNoHosts();

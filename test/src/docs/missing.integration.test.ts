@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { isTaskFunction } from '@steppe/template';
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { isPlaceholder, MISSING_FUNCTIONS, missingTables } from './missing.js';
 
 const FILE = new URL('../../../docs/reference/missing.md', import.meta.url);

@@ -1,7 +1,6 @@
 import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import type { Command, Step } from './page-steps.js';
-import { stableLines } from './page-steps.js';
+import { stableLines, type Command, type Step } from './page-steps.js';
 import type { Host, TestHosts } from './test-hosts.js';
 
 /** The machines of the tutorial. */

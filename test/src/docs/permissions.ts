@@ -1,5 +1,4 @@
-import type { AnyHttpRoute } from '@steppe/agent';
-import { permissionsOf } from '@steppe/agent';
+import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
 
 export const methodsOf = ({ methods }: AnyHttpRoute): string => (methods === 'any' ? 'any' : methods.join(', '));
 

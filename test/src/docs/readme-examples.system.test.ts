@@ -4,8 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { DOCUMENTS } from './documents.js';
-import type { ReadmeExample } from './readme-examples.js';
-import { README_EXAMPLES } from './readme-examples.js';
+import { README_EXAMPLES, type ReadmeExample } from './readme-examples.js';
 
 const COMPILER_OPTIONS = { strict: true, skipLibCheck: true, target: 'ES2023', module: 'NodeNext', types: ['node'] };
 

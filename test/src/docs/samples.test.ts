@@ -2,8 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parsePolicy } from '@steppe/acl';
 import { readSources } from '@steppe/config';
 import { canonicalJob, jobProblems, parseJobHcl } from '@steppe/domain';
-import { parseBody, SourceText } from '@steppe/hcl';
-import { parseHcl1 } from '@steppe/hcl';
+import { parseBody, parseHcl1, SourceText } from '@steppe/hcl';
 import { DOCUMENTS } from './documents.js';
 
 const samplesIn = (wanted: string) =>

@@ -1,14 +1,18 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
-import type { NetworkFault } from '@steppe/testing';
-import { eventually, ownLoopbackHost, ownLoopbackNetwork, skipUnless, TcpProxy } from '@steppe/testing';
+import {
+  eventually,
+  ownLoopbackHost,
+  ownLoopbackNetwork,
+  skipUnless,
+  TcpProxy,
+  type NetworkFault,
+} from '@steppe/testing';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished } from '../kit/programs.js';
-import type { PlainReply } from '../kit/requests.js';
-import { get, getJson } from '../kit/requests.js';
-import type { Attempt } from './node-writer.js';
-import { NodeWriter } from './node-writer.js';
+import { get, getJson, type PlainReply } from '../kit/requests.js';
+import { NodeWriter, type Attempt } from './node-writer.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const LEASE_SECONDS = 6;

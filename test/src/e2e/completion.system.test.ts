@@ -4,8 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeWith } from '../interop/describe-with-program.js';
 import { finished, steppePath, workerPath } from '../kit/programs.js';
-import type { ShellName } from './terminal-shell.js';
-import { showLine, TerminalShell } from './terminal-shell.js';
+import { showLine, TerminalShell, type ShellName } from './terminal-shell.js';
 
 const START_UP: Readonly<Record<ShellName, string>> = {
   bash: '.bashrc',

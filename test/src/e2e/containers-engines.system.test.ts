@@ -1,15 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RunningTask } from '@steppe/client';
-import type { ContainerEngine } from '@steppe/testing';
-import { createTempDirectory, eventually } from '@steppe/testing';
+import { createTempDirectory, eventually, type ContainerEngine } from '@steppe/testing';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import type { EngineKind } from './containers-engines.js';
-import { describeEngines, relay } from './containers-engines.js';
+import { describeEngines, relay, type EngineKind } from './containers-engines.js';
 import { ScriptTask } from './containers-task.js';
 
 const TLS_PORT = 2_376;

@@ -2,8 +2,7 @@ import { describe, test } from '@jest/globals';
 import { ContainerEngine } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 
 type EngineOptions = NonNullable<Parameters<typeof ContainerEngine.start>[0]>;
 export type EngineKind = NonNullable<EngineOptions['kind']>;

@@ -1,12 +1,10 @@
 import { expect } from '@jest/globals';
 import type { RunningTask, TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
-import type { ContainerDriver } from '@steppe/containers';
-import { dockerDriver } from '@steppe/containers';
+import { dockerDriver, type ContainerDriver } from '@steppe/containers';
 import { TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
-import type { ContainerEngine } from '@steppe/testing';
-import { eventually, RecordingLogger } from '@steppe/testing';
+import { eventually, RecordingLogger, type ContainerEngine } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
-import { eventually, jobSpec, ownLoopbackHost } from '@steppe/testing';
+import { eventually, jobSpec, ownLoopbackHost, type Program } from '@steppe/testing';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../kit/api-client.js';

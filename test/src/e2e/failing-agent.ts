@@ -1,5 +1,9 @@
-import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
-import { defineRoute, json, runAgentCommand } from '@steppe/agent';
+import {
+  defineRoute,
+  json,
+  runAgentCommand,
+  type HttpRouteContribution as HttpRouteContributionType,
+} from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { SystemClock } from '@steppe/runtime';
 import { createServerAgent } from '@steppe/server';

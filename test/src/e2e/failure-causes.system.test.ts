@@ -3,8 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runJob, shellTask } from '../api/running-job.js';
 import { finished, steppe } from '../kit/programs.js';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startDevAgent, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 describe('a denied request', () => {
   let agent: TestAgent;

@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
+import { eventually, ownLoopbackHost, SerfAgent, type Program } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWithSerf } from '../interop/describe-with-serf.js';

@@ -1,12 +1,10 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { Deferred } from '@steppe/runtime';
-import type { ContainerEngine } from '@steppe/testing';
-import { eventually, ImageRegistry, ownLoopbackHost } from '@steppe/testing';
+import { eventually, ImageRegistry, ownLoopbackHost, type ContainerEngine } from '@steppe/testing';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { getJson, request } from '../kit/requests.js';
-import type { EngineKind } from './containers-engines.js';
-import { describeEngines } from './containers-engines.js';
+import { describeEngines, type EngineKind } from './containers-engines.js';
 
 interface TaskEvent {
   readonly Type: string;

@@ -6,11 +6,9 @@ import { closedPort, createTempDirectory, eventually, MockServer, TcpProxy } fro
 import { ContainerModule } from 'inversify';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TwoRegions } from '../api/forwarding-cluster.js';
-import { startTwoRegions } from '../api/forwarding-cluster.js';
+import { startTwoRegions, type TwoRegions } from '../api/forwarding-cluster.js';
 import { finished, steppe } from '../kit/programs.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 
 const directory = createTempDirectory();
 const logFile = join(directory, 'agent.log');

@@ -1,7 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
-import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { eventually, ownLoopbackHost, skipUnless, type Program } from '@steppe/testing';
 import { execFile, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { fileURLToPath } from 'node:url';

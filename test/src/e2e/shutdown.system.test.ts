@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { eventually, ownLoopbackHost, type Program } from '@steppe/testing';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';

@@ -1,11 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { AclRule } from '@steppe/agent';
-import { defineRoute, json } from '@steppe/agent';
+import { defineRoute, json, type AclRule } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { AclResource, defineAclResource } from '@steppe/extension';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startServerAgent, startWorkerAgent } from '../kit/test-agent.js';
+import { startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const invoice = defineAclResource({ name: 'invoice', capabilities: ['view', 'approve'] });
 

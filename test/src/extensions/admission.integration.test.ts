@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import type { AdmissionRequest } from '@steppe/extension';
-import { JobAdmission } from '@steppe/extension';
+import { JobAdmission, type AdmissionRequest } from '@steppe/extension';
 import { eventually, jobSpec } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent;
 let admit: JobAdmission['admit'];

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { RegionEvent } from '@steppe/extension';
-import { EventSubscriber } from '@steppe/extension';
+import { EventSubscriber, type RegionEvent } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 
 const events: RegionEvent[] = [];
 let agent: TestAgent;

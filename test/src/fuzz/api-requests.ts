@@ -1,6 +1,5 @@
 import { SeededRandom } from '@steppe/testing';
-import { Agent as ConnectionPool, request } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import { Agent as ConnectionPool, request, type IncomingMessage } from 'node:http';
 import { gunzipSync, inflateRawSync } from 'node:zlib';
 import { isExpectedError } from './expected-errors.js';
 

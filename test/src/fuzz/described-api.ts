@@ -1,9 +1,7 @@
 import fc from 'fast-check';
 import { startDevAgent } from '../kit/test-agent.js';
-import type { DescribedApi } from '../openapi/described-responses.js';
-import { DescribedResponses } from '../openapi/described-responses.js';
-import type { GeneratedRequest, RequestDocument } from '../openapi/generated-requests.js';
-import { requestsOf } from '../openapi/generated-requests.js';
+import { DescribedResponses, type DescribedApi } from '../openapi/described-responses.js';
+import { requestsOf, type GeneratedRequest, type RequestDocument } from '../openapi/generated-requests.js';
 import { isExpectedError } from './expected-errors.js';
 import type { RequestFuzzReport } from './api-requests.js';
 

@@ -1,17 +1,21 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { GossipAddress, GossipStream, PacketMessage, Transport, TransportHandlers } from '@steppe/gossip';
 import {
   encodePacketMessage,
   encodeSerfMessage,
   encodeStreamMessage,
   encodeTags,
-  LocalKeyring,
   LAN_TIMING,
+  LocalKeyring,
   NOMAD_VERSIONS,
   PacketCodec,
   Serf,
   StreamCodec,
+  type GossipAddress,
+  type GossipStream,
+  type PacketMessage,
+  type Transport,
+  type TransportHandlers,
 } from '@steppe/gossip';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';

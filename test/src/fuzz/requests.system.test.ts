@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
 import { connect } from 'node:net';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { fuzzRequests } from './api-requests.js';
 
 const REQUESTS = 3_000;

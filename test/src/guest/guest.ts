@@ -2,12 +2,10 @@ import { createTempDirectory, Program, programOnPath } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import type { Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { BaseSystem } from './base-system.js';
-import { baseSystem, SHELL_PORT } from './base-system.js';
+import { baseSystem, SHELL_PORT, type BaseSystem } from './base-system.js';
 
 const QEMU = 'qemu-system-x86_64';
 

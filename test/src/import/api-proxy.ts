@@ -1,6 +1,5 @@
 import { MockServer } from '@steppe/testing';
-import type { IncomingMessage, RequestOptions, ServerResponse } from 'node:http';
-import { Agent, request } from 'node:http';
+import { Agent, request, type IncomingMessage, type RequestOptions, type ServerResponse } from 'node:http';
 
 /** Drops the connection of a write, before or after the agent has handled it. */
 export interface Cut {

@@ -1,8 +1,7 @@
 import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { ApiClient } from '../kit/api-client.js';
-import type { Api } from './api-objects.js';
-import { read, write } from './api-objects.js';
+import { read, write, type Api } from './api-objects.js';
 
 export const PAYLOAD = 'a payload, a payload, a payload\n';
 

@@ -1,8 +1,7 @@
 import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { generateKeyPairSync, sign } from 'node:crypto';
-import type { Api } from './api-objects.js';
-import { mapInGroups, read, write } from './api-objects.js';
+import { mapInGroups, read, write, type Api } from './api-objects.js';
 import { fillJobs } from './fill-jobs.js';
 
 /** Part of every variable's value, and of the OIDC client secret. */

@@ -6,14 +6,11 @@ import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
 import { request } from '../kit/requests.js';
-import type { Api } from './api-objects.js';
-import { differences, read, readObjects, write } from './api-objects.js';
-import type { Cut } from './api-proxy.js';
-import { ApiProxy } from './api-proxy.js';
+import { differences, read, readObjects, write, type Api } from './api-objects.js';
+import { ApiProxy, type Cut } from './api-proxy.js';
 import { isExpected, isIndex } from './expected-differences.js';
 import { jobStatuses, PAYLOAD } from './fill-jobs.js';
-import type { Filled } from './fill-nomad.js';
-import { CANARY, fillNomad } from './fill-nomad.js';
+import { CANARY, fillNomad, type Filled } from './fill-nomad.js';
 import { IsolatedNomad, nomadObstacle } from './isolated-nomad.js';
 
 const obstacle = nomadObstacle();

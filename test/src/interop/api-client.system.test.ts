@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
-import { bytes, defineRoute } from '@steppe/agent';
+import { bytes, defineRoute, type HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { createTempDirectory } from '@steppe/testing';
 import { build } from 'esbuild';
@@ -11,8 +10,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import { Cluster } from '../kit/cluster.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { CHROMIUM, describeWith } from './describe-with-program.js';
 

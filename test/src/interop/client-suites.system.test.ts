@@ -6,10 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { startBuiltAgent } from '../kit/cluster.js';
 import { steppePath } from '../kit/programs.js';
 import { describeWith, GO_FOR_SUITES as GO, PYTHON_FOR_SUITES as PYTHON } from './describe-with-program.js';
-import type { Run, RunOptions } from './run-to-end.js';
-import { runToEnd } from './run-to-end.js';
-import type { KnownTests, SuiteResults } from './suite-results.js';
-import { goResults, pytestResults, unexpected } from './suite-results.js';
+import { runToEnd, type Run, type RunOptions } from './run-to-end.js';
+import { goResults, pytestResults, unexpected, type KnownTests, type SuiteResults } from './suite-results.js';
 
 const source = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const directory = createTempDirectory();

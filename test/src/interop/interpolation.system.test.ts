@@ -2,8 +2,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { programOnPath } from '@steppe/testing';
 import { describeWith } from './describe-with-program.js';
 import { inConfig } from './interpolation-job.js';
-import type { Interpolated, Values } from './interpolation-run.js';
-import { runInterpolationJob } from './interpolation-run.js';
+import { runInterpolationJob, type Interpolated, type Values } from './interpolation-run.js';
 
 /** Path of Nomad. The suite needs root and uses fixed ports, so it belongs in a network namespace of its own. */
 const NOMAD = process.env['STEPPE_TEST_NOMAD'];

@@ -1,6 +1,5 @@
 import { expect } from '@jest/globals';
-import type { SerfAgent } from '@steppe/testing';
-import { eventually } from '@steppe/testing';
+import { eventually, type SerfAgent } from '@steppe/testing';
 import type { SteppeMember } from './steppe-member.js';
 
 /**

@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { Transport } from '@steppe/gossip';
-import { FileSnapshotStore, NetTransport } from '@steppe/gossip';
+import { FileSnapshotStore, NetTransport, type Transport } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { PacketMessage } from '@steppe/gossip';
-import { encodePacketMessage, LocalKeyring, NOMAD_VERSIONS, PacketCodec } from '@steppe/gossip';
-import { SeededRandom } from '@steppe/testing';
-import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
+import { encodePacketMessage, LocalKeyring, NOMAD_VERSIONS, PacketCodec, type PacketMessage } from '@steppe/gossip';
+import { eventually, ownLoopbackHost, SeededRandom, SerfAgent } from '@steppe/testing';
 import { allSee, alive, Started } from './pool.js';
 import { RawPeer } from './raw-peer.js';
 import { describeWithSerf } from './describe-with-serf.js';

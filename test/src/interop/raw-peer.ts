@@ -1,7 +1,11 @@
-import type { GossipAddress, PacketMessage, WireRejection } from '@steppe/gossip';
-import { encodePacketMessage, PacketCodec } from '@steppe/gossip';
-import { createSocket } from 'node:dgram';
-import type { Socket } from 'node:dgram';
+import {
+  encodePacketMessage,
+  PacketCodec,
+  type GossipAddress,
+  type PacketMessage,
+  type WireRejection,
+} from '@steppe/gossip';
+import { createSocket, type Socket } from 'node:dgram';
 import { eventually, GOSSIP_PORT, ownLoopbackHost } from '@steppe/testing';
 
 /** A socket that only speaks the wire format, for messages that no member would send. */

@@ -1,8 +1,17 @@
 import { GOSSIP_PORT, ownLoopbackHost } from '@steppe/testing';
-import type { GossipAddress, LocalKeyring, SerfEvent, SerfOptions, Transport } from '@steppe/gossip';
-import { LAN_TIMING, NetTransport, PacketCodec, Serf } from '@steppe/gossip';
+import {
+  LAN_TIMING,
+  NetTransport,
+  PacketCodec,
+  Serf,
+  type GossipAddress,
+  type LocalKeyring,
+  type SerfDeps,
+  type SerfEvent,
+  type SerfOptions,
+  type Transport,
+} from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { SerfDeps } from '@steppe/gossip';
 
 const base = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger, metrics: noMetrics };
 

@@ -1,9 +1,7 @@
 import { eventually } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
-import type { CommandResult } from './programs.js';
-import { finished, steppe } from './programs.js';
-import type { PlainReply, RequestSettings } from './requests.js';
-import { request } from './requests.js';
+import { finished, steppe, type CommandResult } from './programs.js';
+import { request, type PlainReply, type RequestSettings } from './requests.js';
 
 /** The HTTP API of one agent. */
 export class ApiClient {

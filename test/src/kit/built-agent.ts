@@ -1,11 +1,9 @@
-import type { Program, ProgramOptions } from '@steppe/testing';
-import { killProcessesIn, ownLoopbackHost } from '@steppe/testing';
+import { killProcessesIn, ownLoopbackHost, type Program, type ProgramOptions } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { locationConfig } from './agent-config.js';
 import { ApiClient } from './api-client.js';
-import type { App } from './programs.js';
-import { bundlePath, killWithDescendants, runProgram } from './programs.js';
+import { bundlePath, killWithDescendants, runProgram, type App } from './programs.js';
 
 /** What can differ between two starts of an agent. */
 export interface LaunchOptions extends ProgramOptions {

@@ -1,10 +1,8 @@
 import { createTempDirectory, deferCleanup, killProcessesIn } from '@steppe/testing';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ServerSettings, WorkerSettings } from './agent-config.js';
-import { serverConfig, workerConfig } from './agent-config.js';
-import type { AgentOptions, LaunchOptions } from './built-agent.js';
-import { BuiltAgent } from './built-agent.js';
+import { serverConfig, workerConfig, type ServerSettings, type WorkerSettings } from './agent-config.js';
+import { BuiltAgent, type AgentOptions, type LaunchOptions } from './built-agent.js';
 
 export interface ClusterOptions {
   /** Default: a new temporary directory. Every process that uses it is killed with the cluster. */

@@ -1,9 +1,7 @@
-import type { Agent, AgentHost } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
+import { nodeHost, type Agent, type AgentHost } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import type { AgentConfig } from '@steppe/config';
-import type { MetricsReader } from '@steppe/runtime';
-import { silentLogger } from '@steppe/runtime';
+import { silentLogger, type MetricsReader } from '@steppe/runtime';
 import { Clock, DefaultMetrics, Logger } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
 import { StateStore } from '@steppe/state/di';

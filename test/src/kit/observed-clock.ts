@@ -1,5 +1,4 @@
-import type { Clock, Timer } from '@steppe/runtime';
-import { SystemClock } from '@steppe/runtime';
+import { SystemClock, type Clock, type Timer } from '@steppe/runtime';
 import { eventually } from '@steppe/testing';
 
 export const HOUR_MS = 3_600_000;

@@ -1,5 +1,4 @@
-import type { ProgramOptions } from '@steppe/testing';
-import { deferCleanup, killProcessTrees, Program } from '@steppe/testing';
+import { deferCleanup, killProcessTrees, Program, type ProgramOptions } from '@steppe/testing';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 

@@ -1,10 +1,8 @@
-import type { AgentConfig, Layer } from '@steppe/config';
-import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+import { defaultAgentConfig, resolveAddresses, withSettings, type AgentConfig, type Layer } from '@steppe/config';
 import type { Clock } from '@steppe/runtime/di';
 import type { ContainerModule } from 'inversify';
 import { createHash } from 'node:crypto';
-import type { EmbeddedAgent } from './embedded-agent.js';
-import { startEmbeddedAgent } from './embedded-agent.js';
+import { startEmbeddedAgent, type EmbeddedAgent } from './embedded-agent.js';
 import type { App } from './programs.js';
 
 /** A reply that was read completely. */

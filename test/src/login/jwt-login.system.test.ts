@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { detachKeyPair, eventually, OidcProvider } from '@steppe/testing';
-import type { KeyObject } from 'node:crypto';
-import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent } from '../kit/test-agent.js';
+import { createHmac, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { answer, pem, TLS } from './fixtures.js';
 import { inSeconds, LoginApi, outcome } from './login-api.js';
 

@@ -1,8 +1,7 @@
 import type { OidcProvider } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
 import { ApiClient } from '../kit/api-client.js';
-import type { PlainReply } from '../kit/requests.js';
-import { request } from '../kit/requests.js';
+import { request, type PlainReply } from '../kit/requests.js';
 
 export const REDIRECT = 'http://localhost:4649/oidc/callback';
 

@@ -5,8 +5,7 @@ import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { TestAgent } from '../kit/test-agent.js';
-import { secretOf, startServerAgent } from '../kit/test-agent.js';
+import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { answer, DISCOVERY, pem, pemPath, TLS } from './fixtures.js';
 import { authUrlOf, inSeconds, LoginApi, outcome, REDIRECT } from './login-api.js';
 

@@ -1,5 +1,4 @@
-import type { DescribedApi } from './described-responses.js';
-import { DescribedResponses } from './described-responses.js';
+import { DescribedResponses, type DescribedApi } from './described-responses.js';
 
 /** Loaded before each test file: compares every response that a test reads with the description of the API. */
 const plainFetch = globalThis.fetch;

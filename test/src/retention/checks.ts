@@ -1,12 +1,9 @@
-import type { FakeConsul } from '@steppe/testing';
-import { closedPort, Program } from '@steppe/testing';
+import { closedPort, Program, type FakeConsul } from '@steppe/testing';
 import { ok } from 'node:assert/strict';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { CheckTargets } from '../settings/check-targets.js';
-import type { Activities, Activity } from './activity.js';
-import { counted, numbered, observed } from './activity.js';
+import { counted, numbered, observed, type Activities, type Activity } from './activity.js';
 import { runJob, SECOND, service, task } from './jobs.js';
 import type { ProbedRegion } from './probed-region.js';
 

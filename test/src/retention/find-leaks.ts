@@ -1,5 +1,4 @@
-import type { ProbedProcess } from './probed-program.js';
-import { countDescriptors, takeCensus } from './probed-program.js';
+import { countDescriptors, takeCensus, type ProbedProcess } from './probed-program.js';
 
 /** A leak retains at least one object per repetition. Half of that leaves room for noise. */
 const MIN_GROWTH = 0.5;

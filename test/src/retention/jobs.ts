@@ -3,8 +3,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Activities, Activity } from './activity.js';
-import { driven, numbered, observed } from './activity.js';
+import { driven, numbered, observed, type Activities, type Activity } from './activity.js';
 import type { ProbedRegion } from './probed-region.js';
 
 /** In the API's nanoseconds. */

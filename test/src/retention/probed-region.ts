@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
 import { Cluster } from '../kit/cluster.js';
 import { AgentApi } from './agent-api.js';
-import type { ProbedProcess } from './probed-program.js';
-import { findSupervisor, installProbe } from './probed-program.js';
+import { findSupervisor, installProbe, type ProbedProcess } from './probed-program.js';
 
 const ca = await newCa();
 

@@ -1,10 +1,8 @@
-import type { VaultServer } from '@steppe/testing';
-import { eventually, trustWorkloads } from '@steppe/testing';
+import { eventually, trustWorkloads, type VaultServer } from '@steppe/testing';
 import { equal, notEqual } from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import type { SecretsProxy } from '../vault/secrets-proxy.js';
-import type { Activities, Activity } from './activity.js';
-import { counted, driven, numbered, observed } from './activity.js';
+import { counted, driven, numbered, observed, type Activities, type Activity } from './activity.js';
 import { readAllocFile, runJob, SECOND, task, template } from './jobs.js';
 import type { ProbedRegion } from './probed-region.js';
 

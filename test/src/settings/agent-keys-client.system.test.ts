@@ -3,12 +3,10 @@ import { eventually, MockServer } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import type { RunningAlloc } from '../api/running-job.js';
-import { shellTask } from '../api/running-job.js';
+import { shellTask, type RunningAlloc } from '../api/running-job.js';
 import { tlsFixture } from '../kit/agent-config.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker, type ConfiguredAgent } from '../kit/configured-agent.js';
 import { HOUR_MS, ObservedClock } from '../kit/observed-clock.js';
 
 const cluster = new Cluster();

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { nodeHost } from '@steppe/agent';
-import type { AgentConfig } from '@steppe/config';
-import { devAgentConfig, withSettings } from '@steppe/config';
+import { devAgentConfig, withSettings, type AgentConfig } from '@steppe/config';
 import { createServerAgent } from '@steppe/server';
 import { eventually, FakeConsul, ownLoopbackHost } from '@steppe/testing';
 import { tlsFixture } from '../kit/agent-config.js';

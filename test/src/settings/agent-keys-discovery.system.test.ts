@@ -4,8 +4,7 @@ import { eventually, killProcessesIn, MockServer, ownLoopbackHost } from '@stepp
 import { Resolver } from 'node:dns/promises';
 import { shellTask } from '../api/running-job.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker, type ConfiguredAgent } from '../kit/configured-agent.js';
 
 interface Instance {
   readonly AllocID: string;

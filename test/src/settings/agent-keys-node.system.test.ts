@@ -3,8 +3,7 @@ import { eventually, skipUnless } from '@steppe/testing';
 import { networkInterfaces } from 'node:os';
 import { shellTask } from '../api/running-job.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedServer, embedSingleNode, embedWorker } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, embedWorker, type ConfiguredAgent } from '../kit/configured-agent.js';
 
 const cluster = new Cluster();
 afterEach(() => cluster.stop());

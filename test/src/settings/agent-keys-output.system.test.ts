@@ -5,8 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { sampleJob } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedServer } from '../kit/configured-agent.js';
+import { embedServer, type ConfiguredAgent } from '../kit/configured-agent.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
 
 const cluster = new Cluster();

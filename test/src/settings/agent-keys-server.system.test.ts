@@ -6,8 +6,14 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeOf, SAMPLE_GROUP, sampleJob, uuidOf } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedAgent, embedServer, embedSingleNode, embedWorker, SERVER_ROLE } from '../kit/configured-agent.js';
+import {
+  embedAgent,
+  embedServer,
+  embedSingleNode,
+  embedWorker,
+  SERVER_ROLE,
+  type ConfiguredAgent,
+} from '../kit/configured-agent.js';
 import { ObservedClock } from '../kit/observed-clock.js';
 
 const cluster = new Cluster();

@@ -2,11 +2,9 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
-import type { App } from '../kit/programs.js';
-import { finished, steppe } from '../kit/programs.js';
+import { finished, steppe, type App } from '../kit/programs.js';
 import { AGENT_KEYS } from './agent-keys.js';
-import type { SchemaKey } from './agent-schema.js';
-import { AGENT_SCHEMA_KEYS, PLUGIN_SCHEMA_KEYS } from './agent-schema.js';
+import { AGENT_SCHEMA_KEYS, PLUGIN_SCHEMA_KEYS, type SchemaKey } from './agent-schema.js';
 import { DRIVER_KEYS } from './driver-keys.js';
 import { covers, NO_PROBLEMS, tableProblems } from './key-lists.js';
 

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually, FakeConsul } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob } from './service-jobs.js';
 
 const consul = new FakeConsul();

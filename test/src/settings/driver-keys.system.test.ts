@@ -1,6 +1,14 @@
 import { expect, jest, test } from '@jest/globals';
-import type { TaskDriver, TaskStart } from '@steppe/client';
-import { ExecDriver, execOptions, NodeDriver, RawExecDriver, rawExecOptions, TaskCgroups } from '@steppe/client';
+import {
+  ExecDriver,
+  execOptions,
+  NodeDriver,
+  RawExecDriver,
+  rawExecOptions,
+  TaskCgroups,
+  type TaskDriver,
+  type TaskStart,
+} from '@steppe/client';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { podmanDriver } from '../../../packages/containers/src/podman/podman-driver.js';
 import { readPodmanTaskSettings } from '../../../packages/containers/src/podman/podman-task-settings.js';

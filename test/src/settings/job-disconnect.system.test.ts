@@ -3,8 +3,7 @@ import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
-import type { Alloc } from './job-api.js';
-import { block, JobApi } from './job-api.js';
+import { block, JobApi, type Alloc } from './job-api.js';
 
 const cluster = new Cluster();
 afterAll(() => cluster.stop());

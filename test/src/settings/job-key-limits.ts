@@ -1,5 +1,4 @@
-import type { JobParts } from './job-api.js';
-import { block } from './job-api.js';
+import { block, type JobParts } from './job-api.js';
 import type { UnsupportedSettings } from './setting-row.js';
 
 /** A use of a supported key that has no effect, or that keeps allocations from running. */

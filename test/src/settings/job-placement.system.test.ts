@@ -1,12 +1,9 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { Node } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, type Node } from '@steppe/domain';
 import { LeaderSchedulingClient } from '@steppe/region';
 import { HOST_VOLUMES, NODES } from '@steppe/state';
-import type { SchedulingAgent } from '../api/scheduling-agent.js';
-import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
-import type { JobParts } from './job-api.js';
-import { block, JobApi, jobFile } from './job-api.js';
+import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
+import { block, JobApi, jobFile, type JobParts } from './job-api.js';
 
 const { resources } = nodeOf('');
 const address = (alias: string, ip: string) => ({ family: 'ipv4', alias, address: ip, reservedPorts: '' }) as const;

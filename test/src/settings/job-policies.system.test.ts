@@ -2,10 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
-import type { SchedulingAgent } from '../api/scheduling-agent.js';
-import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
-import type { Alloc, Evaluation, JobParts } from './job-api.js';
-import { block, JobApi, jobFile } from './job-api.js';
+import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
+import { block, JobApi, jobFile, type Alloc, type Evaluation, type JobParts } from './job-api.js';
 
 const MINUTE_MS = 60_000;
 

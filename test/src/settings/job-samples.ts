@@ -1,5 +1,4 @@
-import type { AttributeShape, ContentShape } from '@steppe/hcl';
-import { fromPlain } from '@steppe/hcl';
+import { fromPlain, type AttributeShape, type ContentShape } from '@steppe/hcl';
 import { block } from './job-api.js';
 import { hasKeys, JOB_SHAPE } from './job-schema.js';
 

@@ -1,5 +1,4 @@
-import type { WireSchema } from '@steppe/domain';
-import { JOB_WIRE } from '@steppe/domain';
+import { JOB_WIRE, type WireSchema } from '@steppe/domain';
 import type { BlockShape, ContentShape } from '@steppe/hcl';
 
 /** The shapes are internal to their package, so they are loaded from its build. */

@@ -4,8 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
-import type { Alloc, JobParts } from './job-api.js';
-import { block, JobApi, taskBlock } from './job-api.js';
+import { block, JobApi, taskBlock, type Alloc, type JobParts } from './job-api.js';
 
 const canIsolate =
   process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;

@@ -1,12 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NODES } from '@steppe/state';
-import type { SchedulingAgent } from '../api/scheduling-agent.js';
-import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
+import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
 import { finished, steppe } from '../kit/programs.js';
-import type { Evaluation, JobParts } from './job-api.js';
-import { block, JobApi, jobFile } from './job-api.js';
-import type { KeyLimit } from './job-key-limits.js';
-import { JOB_KEY_LIMITS } from './job-key-limits.js';
+import { block, JobApi, jobFile, type Evaluation, type JobParts } from './job-api.js';
+import { JOB_KEY_LIMITS, type KeyLimit } from './job-key-limits.js';
 import { sampleJobFile, withJsonKey } from './job-samples.js';
 import { expandJobKey } from './job-schema.js';
 import { isJobKey, UNSUPPORTED_SETTINGS } from './table.js';

@@ -2,11 +2,9 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { shellTask } from '../api/running-job.js';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { CheckTargets } from './check-targets.js';
-import type { Place } from './service-jobs.js';
-import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob } from './service-jobs.js';
+import { checkOf, HOUR, inBothPlaces, scriptCheck, ServiceJob, type Place } from './service-jobs.js';
 
 const targets = new CheckTargets();
 const jobs: ServiceJob[] = [];

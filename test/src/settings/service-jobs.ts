@@ -1,6 +1,5 @@
 import { eventually } from '@steppe/testing';
-import type { RunningAlloc } from '../api/running-job.js';
-import { shellTask } from '../api/running-job.js';
+import { shellTask, type RunningAlloc } from '../api/running-job.js';
 import type { TestAgent } from '../kit/test-agent.js';
 
 /** The block of a job that has a service. */

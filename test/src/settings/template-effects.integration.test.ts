@@ -2,8 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { shellTask } from '../api/running-job.js';
 import { realTasksModule } from '../kit/real-tasks.js';
-import type { TestAgent } from '../kit/test-agent.js';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { HOUR, ServiceJob } from './service-jobs.js';
 
 let agent: TestAgent;

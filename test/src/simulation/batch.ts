@@ -1,7 +1,6 @@
 import { BRANCHES } from './branches.js';
 import { FEATURES, generate } from './generate.js';
-import type { History } from './history.js';
-import { formatHistory } from './history.js';
+import { formatHistory, type History } from './history.js';
 import { shrink } from './shrink.js';
 import { simulate } from './simulate.js';
 

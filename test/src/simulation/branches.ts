@@ -1,6 +1,14 @@
 import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
-import type { Mutation, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  JOBS,
+  NODES,
+  VOLUME_CLAIMS,
+  type Mutation,
+  type StateSnapshot,
+} from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { isCanary, jobIn } from './rows.js';
 

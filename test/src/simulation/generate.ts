@@ -1,7 +1,6 @@
 import { SeededRandom } from '@steppe/runtime/simulation';
 import type { History, Machine, Step } from './history.js';
-import type { JobFile } from './job-file.js';
-import { isBatch, isOnEveryNode } from './job-file.js';
+import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 
 export const FEATURES = [
   'batch',

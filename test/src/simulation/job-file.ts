@@ -1,5 +1,4 @@
-import type { Job, TaskGroup } from '@steppe/domain';
-import { JOB_WIRE } from '@steppe/domain';
+import { JOB_WIRE, type Job, type TaskGroup } from '@steppe/domain';
 import * as v from 'valibot';
 import { HOUR, MINUTE, SECOND } from './time.js';
 

@@ -7,11 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { errorMessage } from '@steppe/values';
-import type { SeedResult } from './batch.js';
-import { Coverage, explainFailure } from './batch.js';
+import { Coverage, explainFailure, type SeedResult } from './batch.js';
 import { generate } from './generate.js';
-import type { History } from './history.js';
-import { formatHistory, parseHistory } from './history.js';
+import { formatHistory, parseHistory, type History } from './history.js';
 import { simulate } from './simulate.js';
 import { DAY, MINUTE } from './time.js';
 

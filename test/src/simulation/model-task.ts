@@ -1,5 +1,13 @@
-import type { Allocation, AllocReport, ClientStatus, Job, TaskEvent, TaskGroup } from '@steppe/domain';
-import { TASK_EVENT_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import {
+  TASK_EVENT_WIRE,
+  TASK_STATE_WIRE,
+  type Allocation,
+  type AllocReport,
+  type ClientStatus,
+  type Job,
+  type TaskEvent,
+  type TaskGroup,
+} from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import { behaviorOf, isBatch, workMsOf } from './job-file.js';
 import { groupIn } from './rows.js';

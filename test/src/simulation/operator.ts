@@ -14,8 +14,7 @@ import {
 import { NodeOperations } from '@steppe/region/internal';
 import { isSteppeError } from '@steppe/values';
 import type { Step } from './history.js';
-import type { JobFile } from './job-file.js';
-import { jobOf, VOLUME } from './job-file.js';
+import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
 import type { Region } from './region.js';
 import { deploymentOf, jobIn, keyOf } from './rows.js';

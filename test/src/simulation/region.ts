@@ -1,8 +1,15 @@
-import type { LogFields, Logger } from '@steppe/runtime';
-import { silentLogger } from '@steppe/runtime';
+import { silentLogger, type LogFields, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
-import type { Commit, StateImage, StateSnapshot } from '@steppe/state';
-import { EngineStateStore, EVALUATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
+import {
+  EngineStateStore,
+  EVALUATIONS,
+  imageOf,
+  imagePieces,
+  NODES,
+  type Commit,
+  type StateImage,
+  type StateSnapshot,
+} from '@steppe/state';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
 import type { Network } from './network.js';

@@ -1,8 +1,7 @@
 // Plain readings of the state. The promises use these instead of the scheduler's predicates, which they are to judge.
 import type { Allocation, Deployment, Job, TaskGroup } from '@steppe/domain';
 import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion, readJob } from '@steppe/region';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, JOBS } from '@steppe/state';
+import { ALLOCATIONS, JOBS, type StateReader } from '@steppe/state';
 
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
   namespace: 'default',

@@ -15,14 +15,11 @@ import { RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
 import { DefaultWorkerPool, EvalSource, schedulerModule } from '@steppe/scheduler/di';
-import type { StateImage } from '@steppe/state';
-import { EngineStateStore, SingleServerLeadership } from '@steppe/state';
+import { EngineStateStore, SingleServerLeadership, type StateImage } from '@steppe/state';
 import { DefaultLeadership, stateModule, StateOptions } from '@steppe/state/di';
-import type { ServiceIdentifier } from 'inversify';
-import { Container } from 'inversify';
+import { Container, type ServiceIdentifier } from 'inversify';
 import { SimulatedEngine } from './storage.js';
-import type { RegionTime } from './time.js';
-import { DAY } from './time.js';
+import { DAY, type RegionTime } from './time.js';
 
 interface ServerDeps {
   readonly time: RegionTime;

@@ -2,8 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { Coverage, explainFailure, runSeed } from './batch.js';
 import { generate } from './generate.js';
-import type { History } from './history.js';
-import { formatHistory, parseHistory } from './history.js';
+import { formatHistory, parseHistory, type History } from './history.js';
 import { shrink } from './shrink.js';
 import { simulate } from './simulate.js';
 

@@ -1,7 +1,5 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { EngineSink, Mutation, StateImage } from '@steppe/state';
-import { MemoryEngine } from '@steppe/state';
+import { sleep, type Clock } from '@steppe/runtime';
+import { MemoryEngine, type EngineSink, type Mutation, type StateImage } from '@steppe/state';
 
 /** Storage that starts with the previous leader's state, and whose commits take time. */
 export class SimulatedEngine extends MemoryEngine {

@@ -1,6 +1,5 @@
 import type { Allocation, Deployment } from '@steppe/domain';
-import type { Mutation, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Mutation, type StateSnapshot } from '@steppe/state';
 import { isCanary, label } from './rows.js';
 
 /** The effect of a mutation, in one line; `undefined` if it is of no interest. */

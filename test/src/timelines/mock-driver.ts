@@ -1,6 +1,5 @@
 import type { RunningTask, TaskDriver, TaskExit, TaskStart } from '@steppe/client';
-import type { Clock } from '@steppe/runtime';
-import { Deferred, sleep } from '@steppe/runtime';
+import { Deferred, sleep, type Clock } from '@steppe/runtime';
 import { nanosecondsToMs, parseGoDuration, SteppeError } from '@steppe/values';
 
 const STOPPED: TaskExit = { exitCode: 0, signal: 0, oomKilled: false, reason: '' };

@@ -1,4 +1,3 @@
-import type { Job, JobKey } from '@steppe/domain';
 import {
   DEFAULT_SCHEDULER_CONFIGURATION,
   DEPLOYMENT_WIRE,
@@ -7,6 +6,8 @@ import {
   JOB_WIRE,
   readJobDocument,
   SCHEDULER_CONFIGURATION_WIRE,
+  type Job,
+  type JobKey,
 } from '@steppe/domain';
 import {
   AllocationStops,

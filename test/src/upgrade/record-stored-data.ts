@@ -5,12 +5,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MANAGEMENT_TOKEN, RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
-import type { Release } from './releases.js';
-import { buildRelease, RELEASES, SECURE_RELEASES } from './releases.js';
+import { buildRelease, RELEASES, SECURE_RELEASES, type Release } from './releases.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { populateSecure } from './secure-workload.js';
-import type { StoredRegion } from './stored-regions.js';
-import { archiveOf, NEUTRAL, secureArchiveOf, snapshotOf, STORED_REGIONS } from './stored-regions.js';
+import {
+  archiveOf,
+  NEUTRAL,
+  secureArchiveOf,
+  snapshotOf,
+  STORED_REGIONS,
+  type StoredRegion,
+} from './stored-regions.js';
 import { populate } from './workload.js';
 
 const INSIDE = '--in-namespaces';

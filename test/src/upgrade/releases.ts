@@ -3,8 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { App } from '../kit/programs.js';
-import { bundlePath, runProgram } from '../kit/programs.js';
+import { bundlePath, runProgram, type App } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. */

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import type { StateSnapshot } from '@steppe/state';
-import { EngineStateStore, LmdbEngine } from '@steppe/state';
+import { EngineStateStore, LmdbEngine, type StateSnapshot } from '@steppe/state';
 import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
 import { eventually, MockServer, removeDirectory } from '@steppe/testing';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,8 +9,7 @@ import { dirname, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import type { AllocationStub } from './region-operator.js';
 import { SECURE_RELEASES } from './releases.js';
-import type { Issued } from './secure-region.js';
-import { RECORDED_MS, SecureRegion } from './secure-region.js';
+import { RECORDED_MS, SecureRegion, type Issued } from './secure-region.js';
 import { NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 

@@ -3,8 +3,7 @@ import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Release } from './releases.js';
-import { startProgram } from './releases.js';
+import { startProgram, type Release } from './releases.js';
 import { storedHost } from './stored-regions.js';
 
 /** The date on the programs' clocks when a recording begins. It is in the past, so that the certificates are valid everywhere. */

@@ -3,8 +3,7 @@ import { eventually, MockServer, trustWorkloads, VaultServer } from '@steppe/tes
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { AllocationStub } from './region-operator.js';
-import type { Issued, SecureRegion } from './secure-region.js';
-import { RECORDED_MS } from './secure-region.js';
+import { RECORDED_MS, type Issued, type SecureRegion } from './secure-region.js';
 import { job, lasting } from './workload.js';
 
 /** OpenSSL checks certificates against the real clock, so they must last. */

@@ -3,13 +3,10 @@ import { eventually, ownLoopbackHost, removeDirectory, skipUnless } from '@stepp
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { root } from '../workspace/workspace-dirs.js';
-import type { AllocationStub, RegionOperator } from './region-operator.js';
-import { MANAGEMENT_TOKEN } from './region-operator.js';
+import { MANAGEMENT_TOKEN, type AllocationStub, type RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
-import type { Release } from './releases.js';
-import { RELEASES } from './releases.js';
-import type { StoredRegion } from './stored-regions.js';
-import { emptyRegion, snapshotOf, STORED_REGIONS, unpack } from './stored-regions.js';
+import { RELEASES, type Release } from './releases.js';
+import { emptyRegion, snapshotOf, STORED_REGIONS, unpack, type StoredRegion } from './stored-regions.js';
 import { jobFiles, READER_TOKEN, webJob } from './workload.js';
 
 /** etcd opens the data of its own and of the previous minor version. */

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { RegionOperator } from './region-operator.js';
 import type { AgentPlan } from './release-agents.js';
-import type { Release } from './releases.js';
-import { RELEASES } from './releases.js';
+import { RELEASES, type Release } from './releases.js';
 
 const STORED_DATA = join(root, 'test', 'stored-data');
 /** Recordings use an empty file system at this path, so that the data names no directory of their machine. */

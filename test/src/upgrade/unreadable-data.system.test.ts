@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { isAlive, silentLogger } from '@steppe/runtime';
-import type { Mutation, StateImage } from '@steppe/state';
-import { LmdbEngine } from '@steppe/state';
+import { LmdbEngine, type Mutation, type StateImage } from '@steppe/state';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

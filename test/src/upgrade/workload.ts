@@ -1,5 +1,4 @@
-import type { RegionOperator } from './region-operator.js';
-import { MANAGEMENT_TOKEN } from './region-operator.js';
+import { MANAGEMENT_TOKEN, type RegionOperator } from './region-operator.js';
 import type { Release } from './releases.js';
 
 export const READER_TOKEN = '0a0a0a0a-0000-4000-8000-000000000002';

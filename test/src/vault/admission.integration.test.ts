@@ -3,8 +3,7 @@ import { NODES } from '@steppe/state';
 import { eventually, jobSpec } from '@steppe/testing';
 import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedServer } from '../kit/configured-agent.js';
+import { embedServer, type ConfiguredAgent } from '../kit/configured-agent.js';
 
 interface Stored {
   readonly Version: number;

@@ -1,6 +1,5 @@
 import { MockServer } from '@steppe/testing';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { request as forward } from 'node:http';
+import { request as forward, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 /**

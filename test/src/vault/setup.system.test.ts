@@ -3,8 +3,7 @@ import { closedPort, eventually, hasVault, Program, skipUnless, VaultServer } fr
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
-import type { ConfiguredAgent } from '../kit/configured-agent.js';
-import { embedSingleNode } from '../kit/configured-agent.js';
+import { embedSingleNode, type ConfiguredAgent } from '../kit/configured-agent.js';
 import { finished, steppePath } from '../kit/programs.js';
 
 const ROLE = 'auth/jwt-nomad/role/nomad-workloads';

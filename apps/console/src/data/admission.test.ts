@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ACLPolicy } from '@steppe/api';
-import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type ACLPolicy } from '@steppe/api';
 import { grantsAnything, refusalIn } from './admission.js';
 
 test.each([

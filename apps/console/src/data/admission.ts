@@ -1,5 +1,4 @@
-import type { ACLPolicy } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ACLPolicy } from '@steppe/api';
 
 /** Why agents do not accept a token. */
 export type Refusal = 'expired' | 'unknown';

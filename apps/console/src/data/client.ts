@@ -1,5 +1,4 @@
-import type { ApiRequest, ApiResponse } from '@steppe/api';
-import { ApiClient, ConnectionFailed, fetchTransport } from '@steppe/api';
+import { ApiClient, ConnectionFailed, fetchTransport, type ApiRequest, type ApiResponse } from '@steppe/api';
 import { StaleReads } from './outage/stale-reads.js';
 import { region } from './region.js';
 import { token } from './session.js';

@@ -1,5 +1,4 @@
-import type { JobInput, JobSubmission } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type JobInput, type JobSubmission } from '@steppe/api';
 import { client } from './client.js';
 
 /** A job with the format of its text, as agents keep it. */

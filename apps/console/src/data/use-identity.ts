@@ -1,9 +1,7 @@
-import type { ACLToken } from '@steppe/api';
-import { ApiClient } from '@steppe/api';
+import { ApiClient, type ACLToken } from '@steppe/api';
 import { createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
-import type { Refusal } from './admission.js';
-import { grantsAnything, refusalIn } from './admission.js';
+import { grantsAnything, refusalIn, type Refusal } from './admission.js';
 import { apiAddress, client } from './client.js';
 import { region } from './region.js';
 import { onSession, token } from './session.js';

@@ -1,8 +1,7 @@
 import type { ParametersAt, ReplyAt, RequestParameters } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from './client.js';
-import type { Live, Read } from './live-query.js';
-import { LiveQuery, NOTHING_YET } from './live-query.js';
+import { LiveQuery, NOTHING_YET, type Live, type Read } from './live-query.js';
 
 type Queries = Map<string, { readonly query: LiveQuery<unknown>; users: number }>;
 

@@ -11,20 +11,17 @@ import { Loading } from '../parts/loading.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
-import type { Tab } from '../parts/tabs.js';
-import { Tabs, useTab } from '../parts/tabs.js';
+import { Tabs, useTab, type Tab } from '../parts/tabs.js';
 import { Allocations } from './job/allocations.js';
 import { Definition } from './job/definition.js';
 import { Deployments } from './job/deployments.js';
 import { Evaluations } from './job/evaluations.js';
 import { JobActions } from './job/job-actions.js';
-import type { JobKey } from './job/job-key.js';
-import { keyOf } from './job/job-key.js';
+import { keyOf, type JobKey } from './job/job-key.js';
 import { hasDeployments, isLauncher, isParameterized } from './job/job-kind.js';
 import { JobOverview } from './job/job-overview.js';
 import { JobState } from './job/job-state.js';
-import type { JobView } from './job/use-job.js';
-import { useJob } from './job/use-job.js';
+import { useJob, type JobView } from './job/use-job.js';
 import { Versions } from './job/versions.js';
 
 interface JobTab extends Tab {

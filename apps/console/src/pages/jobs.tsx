@@ -11,10 +11,8 @@ import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { UsageKey } from '../parts/usage/usage-bar.js';
-import type { Asked } from './jobs/job-query.js';
-import { healthIn, healthQuery, plainQuery, TYPES } from './jobs/job-query.js';
-import type { JobRow } from './jobs/job-table.js';
-import { JobTable } from './jobs/job-table.js';
+import { healthIn, healthQuery, plainQuery, TYPES, type Asked } from './jobs/job-query.js';
+import { JobTable, type JobRow } from './jobs/job-table.js';
 import { HEALTHS, NEEDS_ATTENTION } from './overview/job-problems.js';
 
 const STATUSES = ['running', 'pending', 'dead'];

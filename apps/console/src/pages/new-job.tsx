@@ -1,7 +1,6 @@
 import { FilePlus, FolderOpen, LayoutTemplate } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { JobFile } from '../data/job-source.js';
-import { fetchJobFile } from '../data/job-source.js';
+import { fetchJobFile, type JobFile } from '../data/job-source.js';
 import { capitalized } from '../data/message-text.js';
 import { counted } from '../data/units.js';
 import { problemOf } from '../data/problem-of.js';
@@ -17,8 +16,7 @@ import { EXAMPLE } from './new-job/example.js';
 import { readText } from './new-job/file-text.js';
 import { PlanPart } from './new-job/plan-part.js';
 import { ChooseTemplate, SaveTemplate } from './new-job/templates-part.js';
-import type { JobCheck } from './new-job/use-job-check.js';
-import { useJobCheck } from './new-job/use-job-check.js';
+import { useJobCheck, type JobCheck } from './new-job/use-job-check.js';
 import { usePlan } from './new-job/use-plan.js';
 import { ValuesPart } from './new-job/values-part.js';
 

@@ -8,8 +8,7 @@ import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { volumeLink } from './volumes/volume-address.js';
-import type { VolumeForm } from './volumes/volume-request.js';
-import { ACCESS_MODES, volumeOf } from './volumes/volume-request.js';
+import { ACCESS_MODES, volumeOf, type VolumeForm } from './volumes/volume-request.js';
 
 const EMPTY: VolumeForm = {
   name: '',

@@ -2,8 +2,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import { base } from '../data/console-address.js';
 import { completeOidcLogin } from '../data/login/logins.js';
 import { Logo } from '../parts/logo.js';
-import type { SignInState } from '../parts/sign-in-link.js';
-import { SIGN_IN } from '../parts/sign-in-link.js';
+import { SIGN_IN, type SignInState } from '../parts/sign-in-link.js';
 
 async function completeAndLeave(): Promise<void> {
   const { region, returnTo, failure } = await completeOidcLogin();

@@ -4,16 +4,14 @@ import { useLive } from '../data/use-live.js';
 import { useMembers } from '../data/use-members.js';
 import { useOutage } from '../data/use-outage.js';
 import { Card } from '../parts/card.js';
-import type { Column } from '../parts/data-table.js';
-import { DataTable } from '../parts/data-table.js';
+import { DataTable, type Column } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { Gossip } from './servers/gossip.js';
 import { QuorumSummary } from './servers/quorum-summary.js';
 import { isRemovable, ServerActions } from './servers/server-actions.js';
-import type { ServerFacts, ServerRow } from './servers/server-rows.js';
-import { serverRows, shortDuration, summaryOf } from './servers/server-rows.js';
+import { serverRows, shortDuration, summaryOf, type ServerFacts, type ServerRow } from './servers/server-rows.js';
 
 const MS_PER_NS = 1e-6;
 const PEERS = '/v1/operator/raft/configuration';

@@ -15,10 +15,8 @@ import { Label, toneOf } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
-import type { JobKey } from './job/job-key.js';
-import { keyOf } from './job/job-key.js';
-import type { Checked } from './services/read-checks.js';
-import { readChecks } from './services/read-checks.js';
+import { keyOf, type JobKey } from './job/job-key.js';
+import { readChecks, type Checked } from './services/read-checks.js';
 import { serviceHealthOf } from './services/service-health.js';
 import { Tags } from './services/tags.js';
 

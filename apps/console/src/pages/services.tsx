@@ -11,8 +11,7 @@ import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { Tags } from './services/tags.js';
-import type { ServiceKey } from './services/use-service-states.js';
-import { linkOf, useServiceStates } from './services/use-service-states.js';
+import { linkOf, useServiceStates, type ServiceKey } from './services/use-service-states.js';
 
 const PAGE_SIZE = 25;
 

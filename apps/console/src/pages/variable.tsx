@@ -19,8 +19,14 @@ import { Shown } from '../parts/shown.js';
 import { deleteVariable } from './variables/change-variable.js';
 import { jsonOf } from './variables/items.js';
 import { ReadersPart } from './variables/readers-part.js';
-import type { VariableKey } from './variables/variable-address.js';
-import { directoryLink, directoriesAround, parentsOf, variableAt, variableLink } from './variables/variable-address.js';
+import {
+  directoriesAround,
+  directoryLink,
+  parentsOf,
+  variableAt,
+  variableLink,
+  type VariableKey,
+} from './variables/variable-address.js';
 import { VariableEditor } from './variables/variable-editor.js';
 
 /** The items of a variable. Their values are hidden, because others may see the screen. */

@@ -6,15 +6,13 @@ import { all, contains } from '../data/filter.js';
 import { useWatch, useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Choice } from '../parts/choice.js';
-import type { Column } from '../parts/data-table.js';
-import { DataTable } from '../parts/data-table.js';
+import { DataTable, type Column } from '../parts/data-table.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
-import type { Subdirectory } from './variables/read-directory.js';
-import { readDirectory } from './variables/read-directory.js';
+import { readDirectory, type Subdirectory } from './variables/read-directory.js';
 import { directoryAt, directoryLink, parentsOf, variableLink } from './variables/variable-address.js';
 
 const PAGE_SIZE = 100;

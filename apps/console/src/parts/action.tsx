@@ -1,8 +1,7 @@
 import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { Need } from '../data/use-allowed.js';
-import { useAllowed } from '../data/use-allowed.js';
+import { useAllowed, type Need } from '../data/use-allowed.js';
 import { problemOf } from '../data/problem-of.js';
 import { refreshAll } from '../data/live-query.js';
 import { showToast } from './toasts.js';

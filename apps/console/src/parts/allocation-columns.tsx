@@ -1,7 +1,6 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import type { AllocationStatus, Reported } from './allocation-status.js';
-import { statusAt } from './allocation-status.js';
+import { statusAt, type AllocationStatus, type Reported } from './allocation-status.js';
 import type { Column } from './data-table.js';
 import { Label } from './label.js';
 

@@ -1,5 +1,4 @@
-import type { LucideIcon } from 'lucide-preact';
-import { CircleAlert, CircleCheck, Info, TriangleAlert } from 'lucide-preact';
+import { CircleAlert, CircleCheck, Info, TriangleAlert, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import type { Tone } from './label.js';
 

@@ -6,8 +6,7 @@ import { useQuery } from '../data/use-query.js';
 import { allocationStatus } from './allocation-columns.js';
 import { Card } from './card.js';
 import { Choice } from './choice.js';
-import type { LogSource } from './logs/log-sources.js';
-import { sourcesOf } from './logs/log-sources.js';
+import { sourcesOf, type LogSource } from './logs/log-sources.js';
 import { TaskLogs } from './logs/task-logs.js';
 
 /** Each task takes two requests in every round. */

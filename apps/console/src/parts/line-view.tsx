@@ -3,8 +3,7 @@ import type { ComponentChildren, ComponentType, VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { counted } from '../data/units.js';
 import { fold } from './logs/fold.js';
-import type { Line } from './logs/line-buffer.js';
-import { LIVE } from './logs/line-buffer.js';
+import { LIVE, type Line } from './logs/line-buffer.js';
 import { LineText } from './logs/line-text.js';
 
 /** Distance from the end that counts as the end, pixels. */

@@ -1,8 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Link } from 'wouter-preact';
-import type { Fact } from './facts.js';
-import { Facts } from './facts.js';
+import { Facts, type Fact } from './facts.js';
 
 interface PageProps {
   readonly title: string;

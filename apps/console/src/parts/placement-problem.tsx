@@ -1,7 +1,6 @@
 import { shortened } from '../data/message-text.js';
 import { counted } from '../data/units.js';
-import type { Placement } from './placement-reasons.js';
-import { causesOf, countsOf } from './placement-reasons.js';
+import { causesOf, countsOf, type Placement } from './placement-reasons.js';
 
 const OPEN_GROUPS = 3;
 const MAX_GROUPS = 50;

@@ -1,5 +1,4 @@
-import type { ACLAuthMethodListStub } from '@steppe/api';
-import { ApiClient } from '@steppe/api';
+import { ApiClient, type ACLAuthMethodListStub } from '@steppe/api';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { refusalIn } from '../data/admission.js';
 import { apiAddress } from '../data/client.js';

@@ -1,7 +1,6 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import type { Reported } from './allocation-status.js';
-import { statusAt, worstFirst } from './allocation-status.js';
+import { statusAt, worstFirst, type Reported } from './allocation-status.js';
 
 interface SquaresProps {
   readonly allocations: readonly (Reported & Pick<AllocationListStub, 'ID' | 'Name' | 'NodeName'>)[];

@@ -7,8 +7,7 @@ import type { TaskAction } from '../data/task-actions.js';
 import { useQuery } from '../data/use-query.js';
 import { commandWords } from './command-words.js';
 import { Empty } from './empty.js';
-import type { Program } from './terminal-session.js';
-import { runInTerminal } from './terminal-session.js';
+import { runInTerminal, type Program } from './terminal-session.js';
 
 const SHELL = '/bin/sh';
 /** Keys that on-screen keyboards lack. */

@@ -1,7 +1,6 @@
 import type { Acl, WorkloadClaim } from './acl.js';
 import { checkInvalid } from '../errors.js';
-import type { AclResource } from '../language/resource.js';
-import { checkCapability, checkName } from '../language/resource.js';
+import { checkCapability, checkName, type AclResource } from '../language/resource.js';
 import { unknownWord } from '../language/unknown-word.js';
 
 /** One check of an {@link Acl} as data, used by batches and explanations. */

@@ -1,7 +1,6 @@
 import type { CapabilityRule, LevelRule, PolicyRules } from '../language/policy-rules.js';
 import type { Acl } from './acl.js';
-import type { AclContent, Level } from './compiled-acl.js';
-import { CompiledAcl, variableLabel } from './compiled-acl.js';
+import { CompiledAcl, variableLabel, type AclContent, type Level } from './compiled-acl.js';
 import { RuleTable, TableBuilder, tableOf, union } from './rule-table.js';
 
 /** Levels from weakest to strongest; an unknown word counts as none. */

@@ -1,8 +1,7 @@
 import type { AclResource } from '../language/resource.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
 import type { Acl, WorkloadClaim } from './acl.js';
-import type { RuleTable } from './rule-table.js';
-import { isUsable, tableOf } from './rule-table.js';
+import { isUsable, tableOf, type RuleTable } from './rule-table.js';
 
 /** A coarse level; the empty string means none. */
 export type Level = '' | 'list' | 'read' | 'write' | 'deny';

@@ -3,8 +3,7 @@ import type { ResourceCheck } from '../decision/checks.js';
 import { tableOf } from '../decision/rule-table.js';
 import type { ResourceRule } from '../language/resource-rules.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
-import type { Explanation } from './explanation.js';
-import { explanationOf, labelMatter } from './explanation.js';
+import { explanationOf, labelMatter, type Explanation } from './explanation.js';
 import { resourceGrant } from './grants.js';
 
 /** A rule with the name of its policy. */

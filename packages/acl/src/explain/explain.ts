@@ -1,18 +1,14 @@
-import type { AclCheck, PlainCheckName, ResourceCheck } from '../decision/checks.js';
-import { allows } from '../decision/checks.js';
+import { allows, type AclCheck, type PlainCheckName, type ResourceCheck } from '../decision/checks.js';
 import { contentOf } from '../decision/compile-acl.js';
-import type { AclContent } from '../decision/compiled-acl.js';
-import { CompiledAcl, variableLabel } from '../decision/compiled-acl.js';
+import { CompiledAcl, variableLabel, type AclContent } from '../decision/compiled-acl.js';
 import type { TableEntry } from '../decision/rule-table.js';
 import { parsePolicy } from '../language/parse-policy.js';
 import type { PolicyRules } from '../language/policy-rules.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
 import { explainResource } from './explain-resource.js';
-import type { Explanation, Matter, NamedPolicy } from './explanation.js';
-import { explanationOf, labelMatter } from './explanation.js';
+import { explanationOf, labelMatter, type Explanation, type Matter, type NamedPolicy } from './explanation.js';
 import { capabilityGrant, labelledGrants, levelGrant, variableGrants } from './grants.js';
-import type { LocatedRule, RuleKind } from './located-rule.js';
-import { locateRules } from './located-rule.js';
+import { locateRules, type LocatedRule, type RuleKind } from './located-rule.js';
 
 interface Subject {
   readonly content: AclContent;

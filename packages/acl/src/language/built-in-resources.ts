@@ -1,7 +1,6 @@
 import { collectByKey } from '@steppe/runtime';
 import { BUILT_IN_KINDS } from './policy-document.js';
-import type { AclResource } from './resource.js';
-import { checkResource } from './resource.js';
+import { checkResource, type AclResource } from './resource.js';
 
 export const NODE_POOL: AclResource = {
   name: 'node_pool',

@@ -1,5 +1,4 @@
-import { isJsonDocument, parseHcl1 } from '@steppe/hcl';
-import type { Hcl1Entry, Hcl1Object, Hcl1Value } from '@steppe/hcl';
+import { isJsonDocument, parseHcl1, type Hcl1Entry, type Hcl1Object, type Hcl1Value } from '@steppe/hcl';
 
 /** Kinds of rules that have a label. */
 export const LABELLED_KINDS = ['namespace', 'node_pool', 'host_volume'] as const;

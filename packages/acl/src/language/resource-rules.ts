@@ -1,7 +1,6 @@
 import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
 import type { LabelledRule } from './policy-rules.js';
-import type { AclResource } from './resource.js';
-import { capabilityWords, expandCapabilities, policyWords } from './resource.js';
+import { capabilityWords, expandCapabilities, policyWords, type AclResource } from './resource.js';
 import { unknownWord } from './unknown-word.js';
 
 export interface Problem {

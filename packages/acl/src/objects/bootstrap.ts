@@ -1,5 +1,4 @@
-import type { AclToken } from '@steppe/domain';
-import { isUuid } from '@steppe/domain';
+import { isUuid, type AclToken } from '@steppe/domain';
 import { Secret } from '@steppe/values';
 import { requestInvalid } from '../errors.js';
 import { hashToken } from './content-hash.js';

@@ -1,19 +1,25 @@
 import { describe, expect, test } from '@jest/globals';
-import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken, encodeAclPolicy } from '@steppe/domain';
+import {
+  decodeAclPolicy,
+  decodeAclRole,
+  decodeAclToken,
+  encodeAclPolicy,
+  isSameDigest,
+  secretDigest,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+} from '@steppe/domain';
 import { parsePolicy } from '../language/parse-policy.js';
 import { encodeRules } from '../language/rules-json.js';
 import { bootstrapToken, parseResetIndex } from './bootstrap.js';
 import { hashPolicy, hashRole, hashToken, policySetKey } from './content-hash.js';
 import { makeOneTimeToken, redeemOneTimeToken } from './one-time-tokens.js';
 import { preparePolicy } from './policies.js';
-import { prepareRole } from './roles.js';
-import type { RoleContext } from './roles.js';
-import { isSameDigest, secretDigest } from '@steppe/domain';
+import { prepareRole, type RoleContext } from './roles.js';
 import { Secret } from '@steppe/values';
 import { newAclId } from './acl-id.js';
-import { isExpired, prepareToken } from './tokens.js';
-import type { TokenContext } from './tokens.js';
+import { isExpired, prepareToken, type TokenContext } from './tokens.js';
 
 const SECOND = 1_000_000_000n;
 const NOW = 1_770_112_800n * SECOND;

@@ -1,5 +1,4 @@
-import type { AclRole, AclToken, RoleLink } from '@steppe/domain';
-import { isUuid } from '@steppe/domain';
+import { isUuid, type AclRole, type AclToken, type RoleLink } from '@steppe/domain';
 import { formatGoDuration, Secret, ZERO_TIME_NS } from '@steppe/values';
 import { requestInvalid } from '../errors.js';
 import { hashToken } from './content-hash.js';

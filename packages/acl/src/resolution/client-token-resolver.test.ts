@@ -1,14 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { AclToken } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
 import { DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, serversUnreachable, tokenExpired, tokenNotFound } from '../errors.js';
-import { secretDigest } from '@steppe/domain';
+import { secretDigest, type AclToken } from '@steppe/domain';
 import { Secret } from '@steppe/values';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
-import type { AclRemote } from './client-token-resolver.js';
-import { ClientTokenResolver } from './client-token-resolver.js';
+import { ClientTokenResolver, type AclRemote } from './client-token-resolver.js';
 
 const SECRET = new Secret(idOf('b'));
 const TTL_MS = 30_000;

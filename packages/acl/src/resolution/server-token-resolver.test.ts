@@ -4,8 +4,7 @@ import { DENY_ALL_ACL, DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-
 import { secretDigest } from '@steppe/domain';
 import { Secret } from '@steppe/values';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
-import type { ResolvedCaller } from './caller.js';
-import { callerLabel } from './caller.js';
+import { callerLabel, type ResolvedCaller } from './caller.js';
 import { ServerTokenResolver } from './server-token-resolver.js';
 
 const secret = (digit: string): Secret => new Secret(idOf(digit));

@@ -1,14 +1,10 @@
-import type { AclPolicy, AclToken } from '@steppe/domain';
-import { isUuid } from '@steppe/domain';
+import { isSameDigest, isUuid, secretDigest, type AclPolicy, type AclToken } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { Acl } from '../decision/acl.js';
 import { clientAcl, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, tokenExpired } from '../errors.js';
-import { isSameDigest, secretDigest } from '@steppe/domain';
-import type { Secret } from '@steppe/values';
-import { msToNanoseconds } from '@steppe/values';
+import { msToNanoseconds, type Secret } from '@steppe/values';
 import { isExpired } from '../objects/tokens.js';
-import type { ResolvedCaller } from './caller.js';
 import {
   ANONYMOUS_TOKEN,
   callerOfNode,
@@ -16,12 +12,11 @@ import {
   callerOfWorkload,
   DISABLED_CALLER,
   LEADER_TOKEN,
+  type ResolvedCaller,
 } from './caller.js';
-import type { PolicySource } from './policy-set.js';
-import { gatherPolicies, PolicySetCompiler } from './policy-set.js';
+import { gatherPolicies, PolicySetCompiler, type PolicySource } from './policy-set.js';
 import { notAToken } from './signed-token.js';
-import type { WorkloadVerifier } from './workload-identity.js';
-import { isSignedToken, policiesOfWorkload } from './workload-identity.js';
+import { isSignedToken, policiesOfWorkload, type WorkloadVerifier } from './workload-identity.js';
 import { TokenReference } from './token-reference.js';
 import type { TokenResolver, TokenResolverOptions } from './token-resolver.js';
 

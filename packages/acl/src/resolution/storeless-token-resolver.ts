@@ -2,8 +2,7 @@ import { isUuid } from '@steppe/domain';
 import type { Secret } from '@steppe/values';
 import { DENY_ALL_ACL } from '../decision/special-acls.js';
 import { tokenNotFound } from '../errors.js';
-import type { ResolvedCaller } from './caller.js';
-import { ANONYMOUS_TOKEN, callerOfToken, DISABLED_CALLER } from './caller.js';
+import { ANONYMOUS_TOKEN, callerOfToken, DISABLED_CALLER, type ResolvedCaller } from './caller.js';
 import { notAToken } from './signed-token.js';
 import type { TokenResolver, TokenResolverOptions } from './token-resolver.js';
 

@@ -1,6 +1,5 @@
 import type { AclPolicy, JobAcl } from '@steppe/domain';
-import { compareBytes } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import { compareBytes, type Secret } from '@steppe/values';
 
 /** The allocation and task that a signed token identifies. */
 export interface WorkloadIdentity extends JobAcl {

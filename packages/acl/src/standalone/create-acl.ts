@@ -1,15 +1,11 @@
 import { checkOptions, LRUCache } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { policyInvalid } from '../errors.js';
-import type { AclResource } from '../language/resource.js';
-import { checkCapability, checkResource } from '../language/resource.js';
+import { checkCapability, checkResource, type AclResource } from '../language/resource.js';
 import { unknownWord } from '../language/unknown-word.js';
-import type { AclMiddleware, AclMiddlewareOptions } from './middleware.js';
-import { createMiddleware } from './middleware.js';
-import type { Permissions } from './permissions.js';
-import { CompiledPermissions, ofResource } from './permissions.js';
-import type { CapabilityOf, Policy, ResourceDefinitions } from './policy.js';
-import { policyText, readPolicy } from './policy.js';
+import { createMiddleware, type AclMiddleware, type AclMiddlewareOptions } from './middleware.js';
+import { CompiledPermissions, ofResource, type Permissions } from './permissions.js';
+import { policyText, readPolicy, type CapabilityOf, type Policy, type ResourceDefinitions } from './policy.js';
 
 export interface CreateAclOptions {
   /**

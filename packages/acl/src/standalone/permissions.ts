@@ -1,13 +1,10 @@
 import type { Hcl1Entry } from '@steppe/hcl';
 import { resourceCheck } from '../decision/checks.js';
-import type { RuleTable } from '../decision/rule-table.js';
-import { tableOf } from '../decision/rule-table.js';
+import { tableOf, type RuleTable } from '../decision/rule-table.js';
 import { checkInvalid } from '../errors.js';
-import type { SourcedRule } from '../explain/explain-resource.js';
-import { explainResource } from '../explain/explain-resource.js';
+import { explainResource, type SourcedRule } from '../explain/explain-resource.js';
 import type { Explanation } from '../explain/explanation.js';
-import type { AclResource } from '../language/resource.js';
-import { checkCapability, checkName } from '../language/resource.js';
+import { checkCapability, checkName, type AclResource } from '../language/resource.js';
 import { resourceRules } from '../language/resource-rules.js';
 import { unknownWord } from '../language/unknown-word.js';
 import type { CapabilityOf, ResourceDefinitions } from './policy.js';

@@ -1,7 +1,5 @@
-import { errorMessage, isSteppeError } from '@steppe/values';
-import { parseHcl1 } from '@steppe/hcl';
-import type { Hcl1Entry, Hcl1SyntaxDetail, Position } from '@steppe/hcl';
-import type { SteppeError } from '@steppe/values';
+import { errorMessage, isSteppeError, type SteppeError } from '@steppe/values';
+import { parseHcl1, type Hcl1Entry, type Hcl1SyntaxDetail, type Position } from '@steppe/hcl';
 import { policyInvalid } from '../errors.js';
 import { MAX_POLICY_BYTES } from '../language/parse-policy.js';
 import type { AclResource, ResourceDefinition } from '../language/resource.js';

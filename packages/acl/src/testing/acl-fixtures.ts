@@ -1,7 +1,13 @@
-import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
+import {
+  decodeAclPolicy,
+  decodeAclRole,
+  decodeAclToken,
+  secretDigest,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+} from '@steppe/domain';
 import type { AclSource, NodeIdentity } from '../resolution/server-token-resolver.js';
-import { secretDigest } from '@steppe/domain';
 import type { Secret } from '@steppe/values';
 
 /** A well-formed secret or id that repeats one digit. */

@@ -1,6 +1,5 @@
 import type { Acl } from '../decision/acl.js';
-import type { AclCheck } from '../decision/checks.js';
-import { parseCheck } from '../decision/checks.js';
+import { parseCheck, type AclCheck } from '../decision/checks.js';
 import { compileAcl } from '../decision/compile-acl.js';
 import { ABSENT_ACL, clientAcl, DISABLED_ACL, MANAGEMENT_ACL, SERVER_ACL } from '../decision/special-acls.js';
 import { parsePolicy } from '../language/parse-policy.js';

@@ -9,7 +9,6 @@ import type {
   TargetResolver,
   UpgradeHandler,
 } from '@steppe/http';
-import type { AclGate, MountedRoutes, RequestAdmission, TlsSettings } from '@steppe/http/internal';
 import {
   ApiDispatcher,
   ExpressHost,
@@ -21,6 +20,10 @@ import {
   RequestPipeline,
   RouteTable,
   WebSocketCalls,
+  type AclGate,
+  type MountedRoutes,
+  type RequestAdmission,
+  type TlsSettings,
 } from '@steppe/http/internal';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';

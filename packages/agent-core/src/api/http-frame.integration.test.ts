@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { TokenResolver } from '@steppe/acl';
 import {
   ANONYMOUS_TOKEN,
   callerOfToken,
@@ -7,31 +6,42 @@ import {
   compileAcl,
   parsePolicy,
   StorelessTokenResolver,
+  type TokenResolver,
 } from '@steppe/acl';
-import type { AnyHttpRoute, ByteSink, ExpressContribution, ReplyHeaders, TargetResolver } from '@steppe/http';
-import { apiError, bytes, defineRoute, empty, json, SERVER_OF_REGION, stream, TableErrorMapper } from '@steppe/http';
+import {
+  apiError,
+  bytes,
+  defineRoute,
+  empty,
+  json,
+  SERVER_OF_REGION,
+  stream,
+  TableErrorMapper,
+  type AnyHttpRoute,
+  type ByteSink,
+  type ExpressContribution,
+  type ReplyHeaders,
+  type TargetResolver,
+} from '@steppe/http';
 import {
   AclGate,
   ApiDispatcher,
+  decodeJsonObject,
   ExpressHost,
   HttpListener,
   ParseErrors,
   RequestPipeline,
   RouteTable,
-  decodeJsonObject,
+  type TlsSettings,
 } from '@steppe/http/internal';
-import type { TlsSettings } from '@steppe/http/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { noMetrics, SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import type { IncomingMessage, RequestOptions } from 'node:http';
-import { request as httpRequest } from 'node:http';
-import type { RequestOptions as HttpsOptions } from 'node:https';
-import { request as httpsRequest } from 'node:https';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http';
+import { request as httpsRequest, type RequestOptions as HttpsOptions } from 'node:https';
+import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, inflateRawSync } from 'node:zlib';

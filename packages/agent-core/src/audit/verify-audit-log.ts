@@ -1,7 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { ChainEnd } from './audit-record.js';
-import { CHAIN_START, verifyRecord } from './audit-record.js';
+import { CHAIN_START, verifyRecord, type ChainEnd } from './audit-record.js';
 
 export interface AuditVerdict {
   /** Number of valid records before the first invalid one. */

@@ -1,5 +1,4 @@
-import type { CertificateAuthority, CertificateOrder } from '@steppe/certificates';
-import { issueCertificate } from '@steppe/certificates';
+import { issueCertificate, type CertificateAuthority, type CertificateOrder } from '@steppe/certificates';
 import { agentNames, caPin, certificatesIn, issuerIn, namesIn, openCa } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { Clock, Phase, Startable } from '@steppe/runtime';

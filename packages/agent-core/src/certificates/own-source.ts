@@ -1,7 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import { X509Certificate } from 'node:crypto';
-import type { CertificateIssuer } from './certificate-issuer.js';
-import { neededNames } from './certificate-issuer.js';
+import { neededNames, type CertificateIssuer } from './certificate-issuer.js';
 import type { CertificateSource } from './certificate-renewal.js';
 
 /** A server signs its own certificates, so it needs no quorum to renew them. */

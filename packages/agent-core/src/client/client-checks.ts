@@ -1,6 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { HealthCheck, HealthResult } from '../health/health-check.js';
-import { HEALTHY } from '../health/health-check.js';
+import { HEALTHY, type HealthCheck, type HealthResult } from '../health/health-check.js';
 
 /** A client is healthy while it knows a server. */
 export class KnownServersCheck implements HealthCheck {

@@ -1,6 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
-import { rpcStreamEndpoint } from '@steppe/rpc';
+import { rpcStreamEndpoint, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import type { Phase, Startable } from '@steppe/runtime';
 import { DiskSend } from '../rpc/disk-methods.js';
 

@@ -12,8 +12,7 @@ import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
 import { isSteppeError } from '@steppe/values';
 import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
-import type { AllocationsRequest } from './allocation-stream.js';
-import { AllocationStream } from './allocation-stream.js';
+import { AllocationStream, type AllocationsRequest } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
 import { rpcSlotLink } from './rpc-slot-link.js';
 

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { Secret, SteppeError } from '@steppe/values';
-import type { ShutdownDrainOptions } from './shutdown-drain.js';
-import { ShutdownDrain } from './shutdown-drain.js';
+import { ShutdownDrain, type ShutdownDrainOptions } from './shutdown-drain.js';
 
 const OPTIONS = { deadlineMs: 60_000, force: false, ignoreSystemJobs: true, maxKillTimeoutMs: 30_000 };
 

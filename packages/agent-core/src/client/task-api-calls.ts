@@ -1,13 +1,10 @@
-import type { TokenResolver } from '@steppe/acl';
-import { signedTokenInvalid } from '@steppe/acl';
+import { signedTokenInvalid, type TokenResolver } from '@steppe/acl';
 import type { ClientRuntime, TaskApi, TaskApiReply } from '@steppe/client';
-import type { MountedRoutes } from '@steppe/http/internal';
-import { isTokenError, presentedToken } from '@steppe/http/internal';
+import { isTokenError, presentedToken, type MountedRoutes } from '@steppe/http/internal';
 import { PublishedKeys } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type Secret } from '@steppe/values';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 

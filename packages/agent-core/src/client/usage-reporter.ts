@@ -1,7 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { UsageSampler } from '@steppe/client/internal';
-import type { UsageReport } from '@steppe/domain/internal';
-import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import { USAGE_INTERVAL_MS, type UsageReport } from '@steppe/domain/internal';
 import { MAX_REPORTED_ALLOCATIONS } from '@steppe/domain/schema/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger, Phase, Startable } from '@steppe/runtime';

@@ -1,7 +1,6 @@
 import type { HeartbeatReply } from '@steppe/domain';
 import type { Clock, Logger, Metrics, MetricSource } from '@steppe/runtime';
-import type { ClockOffset } from '@steppe/runtime/internal';
-import { offsetOfReply, SkewWarning } from '@steppe/runtime/internal';
+import { offsetOfReply, SkewWarning, type ClockOffset } from '@steppe/runtime/internal';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 
 interface AgentClockDeps {

@@ -1,7 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
-import { similarWord } from '@steppe/values';
-import { SteppeError } from '@steppe/values';
+import { similarWord, SteppeError } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { nodeHost } from '../process/node-process.js';

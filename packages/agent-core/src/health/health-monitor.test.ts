@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
-import type { HealthCheck } from './health-check.js';
-import { HEALTHY } from './health-check.js';
+import { HEALTHY, type HealthCheck } from './health-check.js';
 import { HEALTH_DEADLINE_MS, HealthMonitor } from './health-monitor.js';
 
 const check = (name: string, role: 'server' | 'client', run: HealthCheck['check'], order = 0): HealthCheck => ({

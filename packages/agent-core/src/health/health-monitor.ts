@@ -1,9 +1,7 @@
-import type { Clock } from '@steppe/runtime';
-import { collectByKey } from '@steppe/runtime';
+import { collectByKey, type Clock } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { HealthCheck, HealthCheckOptions, HealthResult } from './health-check.js';
-import { HEALTHY } from './health-check.js';
+import { HEALTHY, type HealthCheck, type HealthCheckOptions, type HealthResult } from './health-check.js';
 
 /** Health of the requested roles; other roles are absent. */
 export interface HealthReport {

@@ -1,8 +1,7 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
 import type { LiveHeap } from '@steppe/runtime/internal';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
-import type { HealthResult } from './health-check.js';
-import { HEALTHY } from './health-check.js';
+import { HEALTHY, type HealthResult } from './health-check.js';
 import { LimitWarning } from './limit-warning.js';
 import type { OpenFileCounter } from './open-files.js';
 

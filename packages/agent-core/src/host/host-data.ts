@@ -1,8 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { machine, networkInterfaces, release, type, version, hostname } from 'node:os';
-import type { DiskUsage } from './disk-usage.js';
-import { readDiskUsage } from './disk-usage.js';
+import { readDiskUsage, type DiskUsage } from './disk-usage.js';
 import { redactEnvironment } from './environment-redaction.js';
 import { describeAddress } from './network-address.js';
 

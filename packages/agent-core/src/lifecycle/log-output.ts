@@ -1,8 +1,15 @@
 import type { AgentConfig } from '@steppe/config';
-import type { BoundSinks, LogHistory, LogHub, RecordSink } from '@steppe/log-stream';
-import { LogRing, MemoryRing, RotatingLogFile, SyslogSink } from '@steppe/log-stream';
-import type { Clock, Metrics } from '@steppe/runtime';
-import { parseLogLevel } from '@steppe/runtime';
+import {
+  LogRing,
+  MemoryRing,
+  RotatingLogFile,
+  SyslogSink,
+  type BoundSinks,
+  type LogHistory,
+  type LogHub,
+  type RecordSink,
+} from '@steppe/log-stream';
+import { parseLogLevel, type Clock, type Metrics } from '@steppe/runtime';
 import { join } from 'node:path';
 import type { AgentHost } from './agent-host.js';
 

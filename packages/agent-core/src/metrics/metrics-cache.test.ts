@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { MetricSource, MetricsRegistryOptions } from '@steppe/runtime';
-import { Deferred, MetricsRegistry } from '@steppe/runtime';
+import { Deferred, MetricsRegistry, type MetricSource, type MetricsRegistryOptions } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { MetricsCache } from './metrics-cache.js';
 import { MetricsCollector } from './metrics-collector.js';

@@ -1,17 +1,16 @@
-import type {
-  Clock,
-  CumulativeMetrics,
-  Logger,
-  MetricSource,
-  MetricsReader,
-  MetricsReading,
-  MetricsRegistryOptions,
+import {
+  MetricsRegistry,
+  type Clock,
+  type CumulativeMetrics,
+  type Logger,
+  type MetricSource,
+  type MetricsReader,
+  type MetricsReading,
+  type MetricsRegistryOptions,
 } from '@steppe/runtime';
-import { MetricsRegistry } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { GaugeFamily } from './gauge-set.js';
-import { GaugeSet } from './gauge-set.js';
+import { GaugeSet, type GaugeFamily } from './gauge-set.js';
 
 /** All metrics of an agent at one time. */
 export interface MetricsCollection {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Metrics } from '@steppe/runtime';
-import { MetricsRegistry, silentLogger } from '@steppe/runtime';
+import { MetricsRegistry, silentLogger, type Metrics } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { encodeJson } from '@steppe/values';
 import fc from 'fast-check';

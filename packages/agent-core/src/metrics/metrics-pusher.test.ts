@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { MetricPoint, MetricSink } from '@steppe/runtime';
-import { MetricsRegistry } from '@steppe/runtime';
+import { MetricsRegistry, type MetricPoint, type MetricSink } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { MetricsCollector } from './metrics-collector.js';
 import { MetricsPusher } from './metrics-pusher.js';

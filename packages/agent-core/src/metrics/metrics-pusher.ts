@@ -1,5 +1,14 @@
-import type { Clock, Logger, MetricPoint, MetricSink, MetricsRegistry, Phase, Startable } from '@steppe/runtime';
-import { sleep, TimeSlicer } from '@steppe/runtime';
+import {
+  sleep,
+  TimeSlicer,
+  type Clock,
+  type Logger,
+  type MetricPoint,
+  type MetricSink,
+  type MetricsRegistry,
+  type Phase,
+  type Startable,
+} from '@steppe/runtime';
 import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { MetricsCollection, MetricsCollector } from './metrics-collector.js';

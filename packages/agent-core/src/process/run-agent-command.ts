@@ -1,5 +1,11 @@
-import type { AgentConfig, LoadedConfig } from '@steppe/config';
-import { diskFiles, loadAgentConfig, machineInterfaces, parseAgentFlags } from '@steppe/config';
+import {
+  diskFiles,
+  loadAgentConfig,
+  machineInterfaces,
+  parseAgentFlags,
+  type AgentConfig,
+  type LoadedConfig,
+} from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';

@@ -1,5 +1,4 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, integer, record, request, text } from '@steppe/domain/schema/internal';
+import { fields, integer, record, request, text, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
 

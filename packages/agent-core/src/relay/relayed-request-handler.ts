@@ -1,14 +1,19 @@
 import { TokenReference } from '@steppe/acl/internal';
-import type { Reply } from '@steppe/http';
-import { apiError, Query } from '@steppe/http';
-import type { EncodedReply, ReceivedCall, RequestPipeline, RouteTable } from '@steppe/http/internal';
-import { encodeReply, namesAgent, PASS_ON_PREFIX, routeFor } from '@steppe/http/internal';
-import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
-import { rpcStreamEndpoint } from '@steppe/rpc';
+import { apiError, Query, type Reply } from '@steppe/http';
+import {
+  encodeReply,
+  namesAgent,
+  PASS_ON_PREFIX,
+  routeFor,
+  type EncodedReply,
+  type ReceivedCall,
+  type RequestPipeline,
+  type RouteTable,
+} from '@steppe/http/internal';
+import { rpcStreamEndpoint, type RpcCallContext, type RpcContribution } from '@steppe/rpc';
 import { AbortScope } from '@steppe/runtime/internal';
 import { Secret } from '@steppe/values';
-import type { RelayRequest } from './relay-method.js';
-import { AgentApi, encodeRelayHead, FORWARDED_FOR } from './relay-method.js';
+import { AgentApi, encodeRelayHead, FORWARDED_FOR, type RelayRequest } from './relay-method.js';
 
 interface Api {
   readonly table: RouteTable;

@@ -1,7 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import type { LogHub } from '@steppe/log-stream';
-import type { Logger } from '@steppe/runtime';
-import { parseLogLevel } from '@steppe/runtime';
+import { parseLogLevel, type Logger } from '@steppe/runtime';
 import type { Reloadable } from './reloader.js';
 
 /** Applies a new `log_level`. Running monitors keep their own levels. */

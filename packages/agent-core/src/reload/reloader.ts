@@ -1,5 +1,4 @@
-import type { AgentConfig } from '@steppe/config';
-import { diffConfig, reloadedConfig } from '@steppe/config';
+import { diffConfig, reloadedConfig, type AgentConfig } from '@steppe/config';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

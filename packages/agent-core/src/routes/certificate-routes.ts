@@ -1,6 +1,5 @@
 import { encodeTimestamp } from '@steppe/domain';
-import type { HttpRouteContribution } from '@steppe/http';
-import { AGENT_WRITE, defineRoute, json } from '@steppe/http';
+import { AGENT_WRITE, defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { named, objectOf, TIME } from '@steppe/http/schema';
 import { errorMessage } from '@steppe/values';
 import type { CertificateRenewal } from '../certificates/certificate-renewal.js';

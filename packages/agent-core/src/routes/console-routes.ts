@@ -1,6 +1,5 @@
 import { ANONYMOUS_TOKEN } from '@steppe/acl';
-import type { ApiRequest, HttpRouteContribution } from '@steppe/http';
-import { defineRoute, json, shapes } from '@steppe/http';
+import { defineRoute, json, shapes, type ApiRequest, type HttpRouteContribution } from '@steppe/http';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { ConsoleEntries, ServedEntry } from '../console/console-entries.js';

@@ -1,8 +1,14 @@
-import type { AnyHttpRoute, ApiRequest, HttpRouteContribution, Query, Reply } from '@steppe/http';
-import { bytes, defineRoute } from '@steppe/http';
+import {
+  bytes,
+  defineRoute,
+  type AnyHttpRoute,
+  type ApiRequest,
+  type HttpRouteContribution,
+  type Query,
+  type Reply,
+} from '@steppe/http';
 import { oneOf } from '@steppe/http/schema';
-import type { Profiler } from '@steppe/profiling';
-import { decodePprof, parseProfileInteger } from '@steppe/profiling';
+import { decodePprof, parseProfileInteger, type Profiler } from '@steppe/profiling';
 import { errorMessage, isSteppeError, parseGoInt } from '@steppe/values';
 import { escapeHtml } from '@steppe/values/internal';
 import { PROFILE_QUERY } from './profile-query.js';

@@ -1,11 +1,9 @@
 import type { AgentConfig } from '@steppe/config';
 import { readDataDiskSpace } from '@steppe/config/internal';
-import type { HttpRouteContribution } from '@steppe/http';
-import { defineRoute, json } from '@steppe/http';
+import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
-import type { HealthCheck } from '../health/health-check.js';
-import { HEALTHY } from '../health/health-check.js';
+import { HEALTHY, type HealthCheck } from '../health/health-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 /** Errors of `/v1/agent`, `/v1/client` and `/v1/metrics`. */
 export const AGENT_ERRORS = {

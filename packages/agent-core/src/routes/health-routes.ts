@@ -1,5 +1,4 @@
-import type { HttpRouteContribution, Reply } from '@steppe/http';
-import { apiError, defineRoute, json, plainText } from '@steppe/http';
+import { apiError, defineRoute, json, plainText, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { listOf, oneOf } from '@steppe/http/schema';
 import { JsonSnapshot } from '@steppe/values';
 import { HEALTHY } from '../health/health-check.js';

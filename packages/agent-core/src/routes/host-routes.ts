@@ -1,5 +1,4 @@
-import type { HttpRouteContribution } from '@steppe/http';
-import { defineRoute, json } from '@steppe/http';
+import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { AGENT } from '@steppe/http/schema';
 import type { HostData } from '../host/host-data.js';
 import { agentError } from './errors.js';

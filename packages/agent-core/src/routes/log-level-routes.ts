@@ -1,10 +1,8 @@
-import type { HttpRouteContribution, Reply } from '@steppe/http';
-import { AGENT_READ, AGENT_WRITE, defineRoute, json } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE, defineRoute, json, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
 import type { LogHub } from '@steppe/log-stream';
-import type { Logger, LogLevel } from '@steppe/runtime';
-import { parseLogLevel } from '@steppe/runtime';
+import { parseLogLevel, type Logger, type LogLevel } from '@steppe/runtime';
 import { formatRfc3339, isSteppeError, msToNanoseconds, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { agentError } from './errors.js';
 import { parseTarget } from './monitor/log-options.js';

@@ -1,5 +1,4 @@
-import type { HttpRouteContribution, Reply } from '@steppe/http';
-import { defineRoute } from '@steppe/http';
+import { defineRoute, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { JSON_HEADERS, whenReady } from '@steppe/http/internal';
 import { oneOf } from '@steppe/http/schema';
 import type { MetricsCache } from '../metrics/metrics-cache.js';

@@ -1,10 +1,7 @@
-import type { AclRule, HttpRouteContribution } from '@steppe/http';
-import type { StreamSlotsOptions } from '@steppe/http/internal';
-import { defineRoute, stream } from '@steppe/http';
-import { StreamSlots } from '@steppe/http/internal';
+import { defineRoute, stream, type AclRule, type HttpRouteContribution } from '@steppe/http';
+import { StreamSlots, type StreamSlotsOptions } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
-import type { LogExporter, LogHistory, LogHub } from '@steppe/log-stream';
-import { MonitorStream } from '@steppe/log-stream';
+import { MonitorStream, type LogExporter, type LogHistory, type LogHub } from '@steppe/log-stream';
 import type { Clock } from '@steppe/runtime';
 import { FOLLOW_QUERY, parseFollow } from './monitor/follow-options.js';
 import { followReply } from './monitor/follow-request.js';

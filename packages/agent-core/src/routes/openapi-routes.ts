@@ -1,7 +1,5 @@
-import type { HttpRouteContribution } from '@steppe/http';
-import type { MountedRoutes } from '@steppe/http/internal';
-import { defineRoute } from '@steppe/http';
-import { JSON_HEADERS } from '@steppe/http/internal';
+import { defineRoute, type HttpRouteContribution } from '@steppe/http';
+import { JSON_HEADERS, type MountedRoutes } from '@steppe/http/internal';
 import { ANYTHING, mapOf } from '@steppe/http/schema';
 import { encodeJson } from '@steppe/values';
 import { apiDocument } from '../api/api-document.js';

@@ -1,8 +1,12 @@
-import type { HttpRouteContribution, Query } from '@steppe/http';
-import { apiError, defineRoute } from '@steppe/http';
+import { apiError, defineRoute, type HttpRouteContribution, type Query } from '@steppe/http';
 import { AGENT, oneOf, TEXT } from '@steppe/http/schema';
-import type { ProfileFormat, Profiler } from '@steppe/profiling';
-import { parseProfileFormat, parseProfileInteger, PROFILE_FORMATS } from '@steppe/profiling';
+import {
+  parseProfileFormat,
+  parseProfileInteger,
+  PROFILE_FORMATS,
+  type ProfileFormat,
+  type Profiler,
+} from '@steppe/profiling';
 import { errorMessage, parseGoDuration } from '@steppe/values';
 import { agentError } from './errors.js';
 import { PROFILE_QUERY } from './profile-query.js';

@@ -1,5 +1,4 @@
-import type { Reply } from '@steppe/http';
-import { bytes } from '@steppe/http';
+import { bytes, type Reply } from '@steppe/http';
 import type { ProfileResult } from '@steppe/profiling';
 import { profileHeaders } from '@steppe/profiling/internal';
 

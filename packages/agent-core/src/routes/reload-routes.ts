@@ -1,5 +1,4 @@
-import type { HttpRouteContribution } from '@steppe/http';
-import { defineRoute, empty } from '@steppe/http';
+import { defineRoute, empty, type HttpRouteContribution } from '@steppe/http';
 import { errorMessage } from '@steppe/values';
 import type { Reloader } from '../reload/reloader.js';
 import { agentError } from './errors.js';

@@ -1,10 +1,7 @@
-import type { AgentConfig } from '@steppe/config';
-import { encodeAgentConfig } from '@steppe/config';
-import type { Member } from '@steppe/domain';
-import { encodeMember, ZERO_MEMBER } from '@steppe/domain';
+import { encodeAgentConfig, type AgentConfig } from '@steppe/config';
+import { encodeMember, ZERO_MEMBER, type Member } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
-import type { HttpRouteContribution } from '@steppe/http';
-import { defineRoute, json } from '@steppe/http';
+import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';
 import { JsonSnapshot } from '@steppe/values';
 import { BUILD } from '../identity/build.js';

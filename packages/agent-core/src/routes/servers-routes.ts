@@ -1,5 +1,12 @@
-import type { HttpRouteContribution, RoleRule } from '@steppe/http';
-import { AGENT_READ, AGENT_WRITE, defineRoute, empty, json } from '@steppe/http';
+import {
+  AGENT_READ,
+  AGENT_WRITE,
+  defineRoute,
+  empty,
+  json,
+  type HttpRouteContribution,
+  type RoleRule,
+} from '@steppe/http';
 import { listOf, TEXT } from '@steppe/http/schema';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';

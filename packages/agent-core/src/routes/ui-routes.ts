@@ -1,5 +1,4 @@
-import type { HttpRouteContribution, Reply, ReplyHeaders } from '@steppe/http';
-import { apiError, bytes, defineRoute } from '@steppe/http';
+import { apiError, bytes, defineRoute, type HttpRouteContribution, type Reply, type ReplyHeaders } from '@steppe/http';
 import { escapeHtml } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,5 +1,4 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { text } from '@steppe/domain/schema/internal';
+import { text, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import * as v from 'valibot';
 import { nodeRequest } from './node-request.js';

@@ -10,7 +10,6 @@ import type {
   VolumeReport,
   VolumesQuery,
 } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
 import {
   ALLOC_REPORT,
   ALLOCATIONS_QUERY,
@@ -27,11 +26,11 @@ import {
   truncatedText,
   VOLUME_REPORT,
   VOLUMES_QUERY,
+  type Infer,
 } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
-import type { NodeProof } from './node-request.js';
-import { nodeRequest } from './node-request.js';
+import { nodeRequest, type NodeProof } from './node-request.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;

@@ -1,9 +1,7 @@
 import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { DISK_QUERY, list, MAX_NODE_ITEMS, name, PREDECESSORS_QUERY } from '@steppe/domain/schema/internal';
+import { DISK_QUERY, list, MAX_NODE_ITEMS, name, PREDECESSORS_QUERY, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
-import type { NodeProof } from './node-request.js';
-import { nodeRequest } from './node-request.js';
+import { nodeRequest, type NodeProof } from './node-request.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;

@@ -1,10 +1,8 @@
 import type { DrainStatus } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { integer } from '@steppe/domain/schema/internal';
+import { integer, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import * as v from 'valibot';
-import type { NodeProof } from './node-request.js';
-import { nodeRequest } from './node-request.js';
+import { nodeRequest, type NodeProof } from './node-request.js';
 
 /** A year. The API shows deadlines as 64-bit nanoseconds. */
 export const MAX_DRAIN_DEADLINE_MS = 365 * 86_400_000;

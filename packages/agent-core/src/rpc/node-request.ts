@@ -1,5 +1,4 @@
-import type { Fields, Infer, Schema } from '@steppe/domain/schema/internal';
-import { fields, name, nodeId, request } from '@steppe/domain/schema/internal';
+import { fields, name, nodeId, request, type Fields, type Infer, type Schema } from '@steppe/domain/schema/internal';
 import type * as v from 'valibot';
 
 const NODE_PROOF = fields({ nodeId, secretId: name });

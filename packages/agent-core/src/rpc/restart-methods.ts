@@ -1,6 +1,5 @@
 import type { SlotReply } from '@steppe/domain/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { name } from '@steppe/domain/schema/internal';
+import { name, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import { nodeRequest } from './node-request.js';
 

@@ -1,5 +1,4 @@
-import type { AgentConfig } from '@steppe/config';
-import { opensslCiphers } from '@steppe/config';
+import { opensslCiphers, type AgentConfig } from '@steppe/config';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
 import { decodeAsciiText, SteppeError } from '@steppe/values';

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Layer } from '@steppe/config';
-import { defaultAgentConfig, withSettings } from '@steppe/config';
+import { defaultAgentConfig, withSettings, type Layer } from '@steppe/config';
 import { RecordingLogger } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { fileURLToPath } from 'node:url';

@@ -1,8 +1,7 @@
 import type { UsageReport } from '@steppe/domain/internal';
 import { USAGE_REPORT } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import type { NodeProof } from './node-request.js';
-import { nodeRequest } from './node-request.js';
+import { nodeRequest, type NodeProof } from './node-request.js';
 
 /** The latest usage of the calling node. The reply says how often the leader wants it. Earlier releases lack it. */
 export const NodeReportUsage = defineRpcMethod<NodeProof & UsageReport, { readonly intervalMs: number }>(

@@ -1,10 +1,8 @@
-import type { AgentConfig } from '@steppe/config';
-import { opensslCiphers } from '@steppe/config';
+import { opensslCiphers, type AgentConfig } from '@steppe/config';
 import { checkCertificateNames } from '@steppe/rpc';
 import { errorMessage } from '@steppe/values';
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import type { SecureContextOptions } from 'node:tls';
-import { createSecureContext } from 'node:tls';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { allowsPurpose, chainOf, endOf, isSelfSigned, quotedName, validityProblem } from './certificate-facts.js';
 import { problemWith } from './pem-files.js';
 import type { LoadedBlock } from './tls-blocks.js';

@@ -1,6 +1,5 @@
 import { decodeAsciiText, errorMessage } from '@steppe/values';
-import type { KeyObject } from 'node:crypto';
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 /** A file, and the setting that names it. */

@@ -1,8 +1,6 @@
-import type { AgentConfig } from '@steppe/config';
-import { consulSettings, consulUrl, vaultSettings } from '@steppe/config';
+import { consulSettings, consulUrl, vaultSettings, type AgentConfig } from '@steppe/config';
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import type { FileContent, NamedFile } from './pem-files.js';
-import { readCertificates, readPrivateKey } from './pem-files.js';
+import { readCertificates, readPrivateKey, type FileContent, type NamedFile } from './pem-files.js';
 
 /** The files of a block of the configuration. A path is empty if it is not set. */
 export interface TlsBlock {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AgentConfig } from '@steppe/config';
-import { defaultAgentConfig, withSettings } from '@steppe/config';
+import { defaultAgentConfig, withSettings, type AgentConfig } from '@steppe/config';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

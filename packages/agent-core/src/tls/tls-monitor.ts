@@ -1,16 +1,12 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
 import { timestamp } from '@steppe/runtime/tls/internal';
-import type { HealthResult } from '../health/health-check.js';
-import { HEALTHY } from '../health/health-check.js';
+import { HEALTHY, type HealthResult } from '../health/health-check.js';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable } from '../reload/reloader.js';
-import type { TlsFinding } from './check-block.js';
-import { checkBlock, isSignedByCa } from './check-block.js';
-import type { Expiry } from './expiry.js';
-import { DAY_MS, expiriesOf, expirySummary, expiryWarning, warnsFrom } from './expiry.js';
-import type { LoadedBlock } from './tls-blocks.js';
-import { loadBlock, tlsBlocks } from './tls-blocks.js';
+import { checkBlock, isSignedByCa, type TlsFinding } from './check-block.js';
+import { DAY_MS, expiriesOf, expirySummary, expiryWarning, warnsFrom, type Expiry } from './expiry.js';
+import { loadBlock, tlsBlocks, type LoadedBlock } from './tls-blocks.js';
 import { assertNoErrors } from './validate-tls.js';
 
 interface TlsMonitorDeps {

@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import type { AgentConfig, Layer } from '@steppe/config';
-import { defaultAgentConfig, withSettings } from '@steppe/config';
+import { defaultAgentConfig, withSettings, type AgentConfig, type Layer } from '@steppe/config';
 import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
 import { execFileSync } from 'node:child_process';

@@ -2,12 +2,10 @@ import type { AgentConfig } from '@steppe/config';
 import { SteppeError } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { TlsFinding } from './check-block.js';
-import { checkBlock } from './check-block.js';
+import { checkBlock, type TlsFinding } from './check-block.js';
 import { expiriesOf, expiryWarning, warnsFrom } from './expiry.js';
 import { problemWith, readPrivateKey } from './pem-files.js';
-import type { LoadedBlock } from './tls-blocks.js';
-import { filesOf, loadBlock, tlsBlocks } from './tls-blocks.js';
+import { filesOf, loadBlock, tlsBlocks, type LoadedBlock } from './tls-blocks.js';
 
 /** @throws TLS_FILES_UNUSABLE with one line for each error */
 export function assertNoErrors(findings: readonly TlsFinding[]): void {

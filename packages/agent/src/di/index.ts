@@ -1,11 +1,11 @@
-export { composeAgent } from '@steppe/agent-core/di';
-export { baseModules } from '@steppe/agent-core/di';
-export { clientOnlyModule } from '@steppe/agent-core/di';
-export { clientRoleModule } from '@steppe/agent-core/di';
-export { commonModule } from '@steppe/agent-core/di';
-export { expressModule, httpListenerModule } from '@steppe/agent-core/di';
-export { hostModule } from './host-module.js';
 export {
+  composeAgent,
+  baseModules,
+  clientOnlyModule,
+  clientRoleModule,
+  commonModule,
+  expressModule,
+  httpListenerModule,
   Agent,
   AgentAddresses,
   AgentIdentity,
@@ -21,6 +21,7 @@ export {
   StatsSection,
   TargetResolver,
 } from '@steppe/agent-core/di';
+export { hostModule } from './host-module.js';
 export { ClusterView, EventSource, SearchContext, ServerHost as AgentHost } from '@steppe/region-api/di';
 export { contractsModule } from '@steppe/region-api/contracts';
 export { serverRoleModule } from '@steppe/server-role';

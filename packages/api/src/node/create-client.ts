@@ -1,8 +1,6 @@
-import type { ApiClientOptions } from '../api-client.js';
-import { ApiClient } from '../api-client.js';
+import { ApiClient, type ApiClientOptions } from '../api-client.js';
 import type { Loose } from '../operation-types.js';
-import type { ConnectionOptions } from './connection-options.js';
-import { connectionOptions } from './connection-options.js';
+import { connectionOptions, type ConnectionOptions } from './connection-options.js';
 import { NodeTransport } from './node-transport.js';
 import type { Environment } from './proxy.js';
 

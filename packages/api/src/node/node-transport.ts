@@ -1,5 +1,4 @@
-import type { HttpRequest } from '#http-request';
-import { openHttpRequest } from '#http-request';
+import { openHttpRequest, type HttpRequest } from '#http-request';
 import { channel } from 'node:diagnostics_channel';
 import type { Agent, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
@@ -11,8 +10,7 @@ import { connectionAdvice } from './connection-advice.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { openWebSocket } from './node-web-socket.js';
 import { createProxyAgent } from './proxy.js';
-import type { Target } from './target.js';
-import { targetOf } from './target.js';
+import { targetOf, type Target } from './target.js';
 import { tlsOptions } from './tls-files.js';
 import { transportProblem } from './transport-problem.js';
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FailedConnection } from './connection-advice.js';
-import { connectionAdvice } from './connection-advice.js';
+import { connectionAdvice, type FailedConnection } from './connection-advice.js';
 import type { Target } from './target.js';
 import { transportProblem } from './transport-problem.js';
 

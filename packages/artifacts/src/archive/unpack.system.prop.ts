@@ -18,8 +18,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { BytePath } from '../files/byte-path.js';
-import { bytePath, bytesOf, readStats, walk } from '../files/byte-path.js';
+import { bytePath, bytesOf, readStats, walk, type BytePath } from '../files/byte-path.js';
 import { EXAMPLE_LIMITS } from '../testing/example-request.js';
 import { treeListing } from '../testing/tree-listing.js';
 import type { Compression } from './archive-kind.js';

@@ -15,8 +15,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { isAbsolute, posix } from 'node:path';
-import type { BytePath } from '../files/byte-path.js';
-import { bytePath, bytesOf, namesOf, readStats, displayPath, walk } from '../files/byte-path.js';
+import { bytePath, bytesOf, displayPath, namesOf, readStats, walk, type BytePath } from '../files/byte-path.js';
 import { outsideLink } from '../files/refuse-outside-links.js';
 import type { ArchiveEntry, EntryAttributes, FileEntry, LinkEntry } from './archive-entry.js';
 import type { UnpackLimits } from './unpack-limits.js';

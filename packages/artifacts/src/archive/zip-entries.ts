@@ -1,10 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
-import type { Entry, ZipFile } from 'yauzl';
-import yauzl from 'yauzl';
-import type { BytePath } from '../files/byte-path.js';
-import { bytePath, displayPath } from '../files/byte-path.js';
+import yauzl, { type Entry, type ZipFile } from 'yauzl';
+import { bytePath, displayPath, type BytePath } from '../files/byte-path.js';
 import type { ArchiveEntry, Piece } from './archive-entry.js';
 
 const FILE_TYPE = 0o170000;

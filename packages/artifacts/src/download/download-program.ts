@@ -1,5 +1,4 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { programFile } from '@steppe/runtime';
+import { programFile, type Clock, type Logger } from '@steppe/runtime';
 import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -7,10 +6,8 @@ import { placeDownload } from '../files/place-files.js';
 import { fullAddress } from '../source/full-address.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
-import type { Isolation } from './isolation.js';
-import { isolatedCommand, userMappings } from './isolation.js';
-import type { ProcessResult } from './run-process.js';
-import { runProcess } from './run-process.js';
+import { isolatedCommand, userMappings, type Isolation } from './isolation.js';
+import { runProcess, type ProcessResult } from './run-process.js';
 import { findSshConfigFiles } from './ssh-config-files.js';
 
 export interface DownloadProgramDeps {

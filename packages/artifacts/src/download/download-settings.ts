@@ -1,5 +1,4 @@
-import type { AgentConfig } from '@steppe/config';
-import { artifactSettings } from '@steppe/config';
+import { artifactSettings, type AgentConfig } from '@steppe/config';
 import type { DownloadLimits } from './download-request.js';
 
 /** Settings of a node for its downloads. */

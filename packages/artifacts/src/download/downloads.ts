@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { findUser } from '@steppe/client';
+import { findUser, type TaskHookContext } from '@steppe/client';
 import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
 import { taskProcessTitle } from '@steppe/runtime/internal';
 import { basename, dirname, join } from 'node:path';
@@ -8,8 +7,7 @@ import { findDestination } from './find-destination.js';
 import type { Artifact } from './artifact.js';
 import type { DownloadProgram } from './download-program.js';
 import type { DownloadRequest, FileOwner } from './download-request.js';
-import type { DownloadOwner } from './download-slots.js';
-import { DownloadSlots } from './download-slots.js';
+import { DownloadSlots, type DownloadOwner } from './download-slots.js';
 
 /** Characters in the options and headers of an artifact, with their references replaced. */
 const MAX_OPTIONS = 1_024 * 1_024;

@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { OWN_FOLDER } from '@steppe/client';
+import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { reservedName } from '../files/place-files.js';
 import type { Destination } from './download-request.js';

@@ -1,6 +1,5 @@
 import { realpathSync, statSync } from 'node:fs';
-import type { ProcessOptions } from './run-process.js';
-import { runProcess } from './run-process.js';
+import { runProcess, type ProcessOptions } from './run-process.js';
 
 /**
  * The files of root that ssh reads as its configuration. ssh requires that they belong to root or to its user, but in a

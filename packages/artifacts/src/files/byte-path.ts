@@ -1,5 +1,4 @@
-import type { Stats } from 'node:fs';
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync, type Stats } from 'node:fs';
 
 /** A path with one character for each of its bytes, because names in archives and repositories need not be UTF-8. */
 export type BytePath = string;

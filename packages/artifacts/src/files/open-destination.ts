@@ -1,5 +1,4 @@
-import type { DescendOptions, Directory } from '@steppe/client/files';
-import { openBelow } from '@steppe/client/files';
+import { openBelow, type DescendOptions, type Directory } from '@steppe/client/files';
 import { basename, dirname } from 'node:path';
 import type { Destination } from '../download/download-request.js';
 

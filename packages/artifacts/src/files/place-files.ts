@@ -1,6 +1,14 @@
 import { OWN_FOLDER } from '@steppe/client';
-import type { DescendOptions, Directory } from '@steppe/client/files';
-import { listNamesSync, moveContents, moveEntry, openBelow, removeTree, using } from '@steppe/client/files';
+import {
+  listNamesSync,
+  moveContents,
+  moveEntry,
+  openBelow,
+  removeTree,
+  using,
+  type DescendOptions,
+  type Directory,
+} from '@steppe/client/files';
 import type { DownloadRequest } from '../download/download-request.js';
 import { openDestination } from './open-destination.js';
 

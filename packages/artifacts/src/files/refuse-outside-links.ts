@@ -1,7 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import type { BytePath } from './byte-path.js';
-import { bytePath, bytesOf, namesOf, readStats, displayPath, walk } from './byte-path.js';
+import { bytePath, bytesOf, displayPath, namesOf, readStats, walk, type BytePath } from './byte-path.js';
 
 /**
  * @throws an `Error` if a symbolic link below the directory could lead out of it, now or after another artifact has been

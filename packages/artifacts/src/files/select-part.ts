@@ -1,9 +1,7 @@
 import { wildcardMatcher } from '@steppe/values/internal';
-import type { Stats } from 'node:fs';
-import { chmodSync, lstatSync, mkdirSync, renameSync } from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, renameSync, type Stats } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { BytePath } from './byte-path.js';
-import { bytePath, bytesOf, listNames, readStats, walk } from './byte-path.js';
+import { bytePath, bytesOf, listNames, readStats, walk, type BytePath } from './byte-path.js';
 
 /**
  * Finds the wanted part of unpacked files. @param part - path in the directory, whose names may contain `*`; empty for

@@ -1,6 +1,5 @@
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
-import type { MockServer } from '@steppe/testing';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, type MockServer } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

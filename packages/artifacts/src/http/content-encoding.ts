@@ -1,5 +1,4 @@
-import type { Coding } from '../archive/decompress.js';
-import { decompressFile } from '../archive/decompress.js';
+import { decompressFile, type Coding } from '../archive/decompress.js';
 
 const CODINGS: ReadonlyMap<string, Coding> = new Map([
   ['gzip', 'gz'],

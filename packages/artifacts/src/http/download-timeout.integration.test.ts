@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { downloadFile } from './http-download.js';
 

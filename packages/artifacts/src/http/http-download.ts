@@ -7,8 +7,7 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { decompress } from '../archive/decompress.js';
 import { codingsOf } from './content-encoding.js';
-import type { HttpRequest } from './http-get.js';
-import { httpGet } from './http-get.js';
+import { httpGet, type HttpRequest } from './http-get.js';
 
 interface SaveOptions {
   /** Name of a hash function. */

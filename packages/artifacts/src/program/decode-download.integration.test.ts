@@ -1,6 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import type { MockServer } from '@steppe/testing';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, type MockServer } from '@steppe/testing';
 import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,13 +1,10 @@
-import type { ArchiveKind } from '../archive/archive-kind.js';
-import { archiveKind } from '../archive/archive-kind.js';
-import type { Coding } from '../archive/decompress.js';
-import { decompressFile } from '../archive/decompress.js';
+import { archiveKind, type ArchiveKind } from '../archive/archive-kind.js';
+import { decompressFile, type Coding } from '../archive/decompress.js';
 import { UnpackLimits } from '../archive/unpack-limits.js';
 import type { Checksum } from '../checksum/checksum.js';
 import type { DownloadLimits } from '../download/download-request.js';
 import { findAddedCodings, codingsOf } from '../http/content-encoding.js';
-import type { SavedFile } from '../http/http-download.js';
-import { saveFile } from '../http/http-download.js';
+import { saveFile, type SavedFile } from '../http/http-download.js';
 
 interface WantedFile {
   readonly name: string;

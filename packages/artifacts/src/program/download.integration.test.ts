@@ -1,14 +1,12 @@
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import type { MockServer } from '@steppe/testing';
-import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
+import { createTempDirectory, programOnPath, skipUnless, type MockServer } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DownloadRequest } from '../download/download-request.js';
-import type { ExampleEntry } from '../testing/example-archives.js';
-import { exampleTarGz, exampleZip } from '../testing/example-archives.js';
+import { exampleTarGz, exampleZip, type ExampleEntry } from '../testing/example-archives.js';
 import { rawTar } from '../testing/raw-tar.js';
 import { treeListing } from '../testing/tree-listing.js';
 import { EXAMPLE_LIMITS, exampleRequest } from '../testing/example-request.js';

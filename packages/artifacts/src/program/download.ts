@@ -6,11 +6,9 @@ import { bytePath, bytesOf, walk } from '../files/byte-path.js';
 import { refuseOutsideLinks } from '../files/refuse-outside-links.js';
 import { selectPart } from '../files/select-part.js';
 import { cloneRepository } from '../git/clone-repository.js';
-import type { ArtifactSource } from '../source/artifact-source.js';
-import { parseSource } from '../source/artifact-source.js';
+import { parseSource, type ArtifactSource } from '../source/artifact-source.js';
 import { refuseFileOptions } from '../source/source-options.js';
-import type { WorkDirs } from './fetch-file.js';
-import { fetchFile } from './fetch-file.js';
+import { fetchFile, type WorkDirs } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
 
 /**

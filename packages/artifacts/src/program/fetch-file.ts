@@ -1,19 +1,16 @@
 import { openRegular, using } from '@steppe/client/files';
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ArchiveKind } from '../archive/archive-kind.js';
-import { archiveKind, unpackedName } from '../archive/archive-kind.js';
+import { archiveKind, unpackedName, type ArchiveKind } from '../archive/archive-kind.js';
 import { unpackArchive, unpackFile } from '../archive/unpack.js';
-import type { Checksum } from '../checksum/checksum.js';
-import { assertSame, findChecksum, hasChecksum, parseChecksum } from '../checksum/checksum.js';
+import { assertSame, findChecksum, hasChecksum, parseChecksum, type Checksum } from '../checksum/checksum.js';
 import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
 import { readNetrcCredentials } from '../http/netrc.js';
 import { signRequest } from '../s3/sign-request.js';
-import type { ArtifactSource } from '../source/artifact-source.js';
-import { fileNameOf } from '../source/artifact-source.js';
+import { fileNameOf, type ArtifactSource } from '../source/artifact-source.js';
 import { decodeDownload } from './decode-download.js';
 
 const MAX_LIST_BYTES = 10 * 1024 * 1024;

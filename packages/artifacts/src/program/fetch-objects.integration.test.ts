@@ -1,6 +1,5 @@
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
-import type { MockServer } from '@steppe/testing';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, type MockServer } from '@steppe/testing';
 import { AwsV4Signer } from 'aws4fetch';
 import { mkdirSync, readFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';

@@ -6,14 +6,11 @@ import { UnpackLimits } from '../archive/unpack-limits.js';
 import type { DownloadRequest } from '../download/download-request.js';
 import { downloadFile } from '../http/http-download.js';
 import { BadResponse } from '../http/http-get.js';
-import type { FoundObject } from '../s3/list-objects.js';
-import { listObjects } from '../s3/list-objects.js';
+import { listObjects, type FoundObject } from '../s3/list-objects.js';
 import { signRequest } from '../s3/sign-request.js';
-import type { ArtifactSource } from '../source/artifact-source.js';
-import { fileNameOf } from '../source/artifact-source.js';
+import { fileNameOf, type ArtifactSource } from '../source/artifact-source.js';
 import { fileOptionOf, refuseFileOptions } from '../source/source-options.js';
-import type { WorkDirs } from './fetch-file.js';
-import { fetchFile } from './fetch-file.js';
+import { fetchFile, type WorkDirs } from './fetch-file.js';
 
 /**
  * Downloads an object from S3, or all objects below its key if there is no such object.

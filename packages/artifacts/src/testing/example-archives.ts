@@ -1,5 +1,4 @@
-import type { TarHeader } from 'modern-tar';
-import { packTar } from 'modern-tar';
+import { packTar, type TarHeader } from 'modern-tar';
 import { crc32, gzipSync } from 'node:zlib';
 
 /** Content of a file, or the header of any other entry. */

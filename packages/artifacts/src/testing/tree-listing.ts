@@ -1,6 +1,5 @@
 import { readFileSync, readlinkSync } from 'node:fs';
-import type { BytePath } from '../files/byte-path.js';
-import { bytePath, bytesOf, walk } from '../files/byte-path.js';
+import { bytePath, bytesOf, walk, type BytePath } from '../files/byte-path.js';
 
 /** Everything below a directory: the content of a file, `-> TARGET` for a symlink, and `/` for a directory. */
 export function treeListing(directory: string): Readonly<Record<BytePath, string>> {

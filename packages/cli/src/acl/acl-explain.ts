@@ -1,8 +1,6 @@
-import type { Explanation, RuleReference } from '@steppe/acl';
-import { CheckBatch, explain, parseCheck } from '@steppe/acl';
+import { CheckBatch, explain, parseCheck, type Explanation, type RuleReference } from '@steppe/acl';
 import type { ACLExplanation, ACLRuleReference } from '@steppe/api';
-import { decodeTextStream, encodeJson } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { decodeTextStream, encodeJson, type FlagTable, type FlagValues } from '@steppe/values';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';

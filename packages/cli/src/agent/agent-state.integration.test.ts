@@ -2,8 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const METRICS = { Counters: [], Gauges: [{ Name: 'nomad.up', Value: 1 }], Timestamp: 'now' };
 const EVAL = '1c0c1b6a-0000-4000-8000-000000000001';

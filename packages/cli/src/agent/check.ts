@@ -1,6 +1,5 @@
 import type { AgentSelf } from '@steppe/api';
-import { errorMessage } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 

@@ -1,6 +1,5 @@
 import { validateTls } from '@steppe/agent-core/internal';
-import type { AgentConfig } from '@steppe/config';
-import { diskFiles, machineInterfaces } from '@steppe/config';
+import { diskFiles, machineInterfaces, type AgentConfig } from '@steppe/config';
 import { loadForValidation } from '@steppe/config/internal';
 import { resolveModule } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';

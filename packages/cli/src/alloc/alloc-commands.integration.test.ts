@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { PassThrough } from 'node:stream';
 import { ALLOC_ID, allocOf, EVAL_ID, evalOf, jobStubOf, NODE_ID } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const OTHER_ID = '5b2fffff-3333-4333-8333-000000000003';
 const frame = (data: string): string => JSON.stringify({ Offset: 0, Data: Buffer.from(data).toString('base64') });

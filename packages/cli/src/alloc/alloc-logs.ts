@@ -1,5 +1,4 @@
-import type { Allocation, ApiClient } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type Allocation, type ApiClient } from '@steppe/api';
 import { AbortScope } from '@steppe/runtime/internal';
 import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

@@ -1,10 +1,7 @@
-import type { TypedLine } from '@steppe/command-line';
-import { commandCandidates } from '@steppe/command-line';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { parseGoFlags } from '@steppe/values';
+import { commandCandidates, type TypedLine } from '@steppe/command-line';
+import { parseGoFlags, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
-import type { CLIENT_FLAGS, Command } from '../shared/command.js';
-import { createCommandClient } from '../shared/command.js';
+import { createCommandClient, type CLIENT_FLAGS, type Command } from '../shared/command.js';
 import { agentNames } from './agent-names.js';
 
 /** Completions for a word after the name of a command. Queries the agent that the command would use. */

@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { COMMANDS } from '../commands.js';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 import { kindsFor } from './agent-names.js';
 import { findSteppeCandidates } from './steppe-candidates.js';
 

@@ -1,5 +1,4 @@
-import type { TypedLine } from '@steppe/command-line';
-import { commandCandidates, PROGRAM_FLAGS } from '@steppe/command-line';
+import { commandCandidates, PROGRAM_FLAGS, type TypedLine } from '@steppe/command-line';
 import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
 import { loadCommandTable } from '../dispatch/load-command-table.js';

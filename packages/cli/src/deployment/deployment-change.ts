@@ -1,8 +1,6 @@
 import type { ApiClient, Deployment, DeploymentUpdateResponse } from '@steppe/api';
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
-import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { goQuote, type FlagTable } from '@steppe/values';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findDeployment } from './deployment-lookup.js';

@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_ID, deploymentOf, groupStateOf, successfulDeployment } from '../testing/deployment-shapes.js';
 import { allocOf, EVAL_ID, evalOf, jobStubOf } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const OLDER_ID = 'd2000000-5555-4555-8555-000000000006';
 const OLDER = successfulDeployment({ ID: OLDER_ID, JobVersion: 0, CreateIndex: 9 });

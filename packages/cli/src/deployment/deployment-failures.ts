@@ -1,7 +1,6 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { errorMessage } from '@steppe/values';
-import type { Failure, ListedAlloc } from '../alloc/causes/failure.js';
-import { failuresOf } from '../alloc/causes/failure.js';
+import { failuresOf, type Failure, type ListedAlloc } from '../alloc/causes/failure.js';
 import { buildFailureSection } from '../alloc/causes/failure-text.js';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';

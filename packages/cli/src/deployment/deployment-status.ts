@@ -1,5 +1,4 @@
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { buildUnplacedSection } from '../eval/current-failures.js';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';

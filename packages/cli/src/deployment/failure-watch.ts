@@ -1,8 +1,7 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { withSignals } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Failure } from '../alloc/causes/failure.js';
-import { failuresOf } from '../alloc/causes/failure.js';
+import { failuresOf, type Failure } from '../alloc/causes/failure.js';
 import { buildFailureTexts } from '../alloc/causes/failure-text.js';
 import { fetchDeploymentFailures, unreadableAllocs } from './deployment-failures.js';
 

@@ -1,5 +1,4 @@
-import { CliCommand } from '@steppe/extension';
-import type { LoadedExtension } from '@steppe/extension';
+import { CliCommand, type LoadedExtension } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
 import { Logger, runtimeModule } from '@steppe/runtime/di';
 import { Container } from 'inversify';

@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { createServer as createTcpServer } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { runInMemory } from '../testing/scripted-agent.js';
 
 const NO_AGENT = 'the server at this address is not a Nomad-compatible agent';

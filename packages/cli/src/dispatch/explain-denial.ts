@@ -1,10 +1,8 @@
-import type { ACLToken } from '@steppe/api';
-import { ApiClient, UnexpectedResponse } from '@steppe/api';
+import { ApiClient, UnexpectedResponse, type ACLToken } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope, withDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '../format/control-characters.js';
-import type { Exchange } from './exchange.js';
-import { DENIED } from './exchange.js';
+import { DENIED, type Exchange } from './exchange.js';
 
 const TIMEOUT_MS = 5_000;
 const MAX_LINE = 1_000;

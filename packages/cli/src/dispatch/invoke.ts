@@ -3,8 +3,7 @@ import { errorMessage, isSteppeError, parseGoFlags, shorten } from '@steppe/valu
 import { withExactValues } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { CommandEntry } from '../shared/command-group.js';
-import type { Command } from '../shared/command.js';
-import { UsageError } from '../shared/command.js';
+import { UsageError, type Command } from '../shared/command.js';
 import { FailureCauses } from './failure-causes.js';
 
 /** Runs a command with the words after its name. @returns the exit code */

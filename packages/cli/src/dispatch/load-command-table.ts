@@ -1,7 +1,6 @@
 import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
-import type { CommandTable } from './command-table.js';
-import { BUILT_IN } from './command-table.js';
+import { BUILT_IN, type CommandTable } from './command-table.js';
 
 /**
  * The commands among which to look for a command line. Extensions are only loaded if it names no built-in command, so they

@@ -1,8 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { DEPLOYMENT_ID, deploymentOf, groupStateOf } from '../testing/deployment-shapes.js';
 import { evalOf, jobOf, jobStubOf } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const Causes = [{ Kind: 'driver', Message: 'Driver "dokcer"\nis not available', Nodes: 1 }];
 const FailedTGAllocs = { app: { NodesEvaluated: 1, ConstraintFiltered: { 'missing drivers': 1 }, Causes } };

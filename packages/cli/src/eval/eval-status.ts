@@ -1,6 +1,5 @@
 import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api';
-import { goQuote } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { orNone, displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

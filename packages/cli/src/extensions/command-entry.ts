@@ -3,8 +3,7 @@ import type { CliCommand, CliInvocation } from '@steppe/extension';
 import { inspect } from 'node:util';
 import { oneLine } from '../format/control-characters.js';
 import type { CommandEntry } from '../shared/command-group.js';
-import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, createCommandClient, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, UsageError, type Command } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 
 /** Exit code of a command that ended with an error after an interrupt, as in shells. */

@@ -1,5 +1,4 @@
-import type { Layer } from '@steppe/config';
-import { defaultAgentConfig, diskFiles, readSources, withSettings } from '@steppe/config';
+import { defaultAgentConfig, diskFiles, readSources, withSettings, type Layer } from '@steppe/config';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { isAbsolute, parse } from 'node:path';
 

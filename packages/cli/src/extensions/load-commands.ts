@@ -1,6 +1,5 @@
 import type { CliCommand } from '@steppe/extension';
-import type { ExtensionSource } from '@steppe/extension/internal';
-import { loadExtensions } from '@steppe/extension/internal';
+import { loadExtensions, type ExtensionSource } from '@steppe/extension/internal';
 import { SystemClock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { resolveBoundCommands } from '../di/bound-commands.js';

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { CliCommand } from '@steppe/extension';
-import { defineCommand } from '@steppe/extension';
+import { defineCommand, type CliCommand } from '@steppe/extension';
 import { findSteppeCandidates } from '../completion/steppe-candidates.js';
 import { runCli } from '../dispatch/main-command.js';
 import { runInMemory } from '../testing/scripted-agent.js';

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 import { formatColumns } from './columns.js';
 import { printable, printableChunks } from './control-characters.js';
 

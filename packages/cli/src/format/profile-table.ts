@@ -1,5 +1,4 @@
-import type { StackProfile, TopFunction } from '@steppe/profiling';
-import { profileDifference, topFunctions } from '@steppe/profiling';
+import { profileDifference, topFunctions, type StackProfile, type TopFunction } from '@steppe/profiling';
 import { formatGoDuration } from '@steppe/values';
 import { formatBytes } from './bytes.js';
 import { formatColumns } from './columns.js';

@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import type { Distribution, SimulationReport, TrafficRate } from '@steppe/gossip/simulation';
-import { simulate } from '@steppe/gossip/simulation';
+import { simulate, type Distribution, type SimulationReport, type TrafficRate } from '@steppe/gossip/simulation';
 import { defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { SIMULATION_FLAGS, simulationOptions } from './simulation-flags.js';

@@ -1,8 +1,6 @@
-import type { MemberlistTiming } from '@steppe/gossip';
-import { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING } from '@steppe/gossip';
+import { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING, type MemberlistTiming } from '@steppe/gossip';
 import type { SimulatedPartition, SimulationOptions } from '@steppe/gossip/simulation';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { errorMessage, parseGoDuration } from '@steppe/values';
+import { errorMessage, parseGoDuration, type FlagTable, type FlagValues } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 
 const PROFILES: Readonly<Record<string, MemberlistTiming>> = {

@@ -1,10 +1,8 @@
 import type { JobKey } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import { inOneLine } from './import-report.js';
-import type { JobSupport } from './job-support.js';
-import { jobSupport } from './job-support.js';
-import type { NomadReader } from './nomad-reader.js';
-import { UnreadableObject } from './nomad-reader.js';
+import { jobSupport, type JobSupport } from './job-support.js';
+import { UnreadableObject, type NomadReader } from './nomad-reader.js';
 import { readAhead } from './read-ahead.js';
 import { listJobs, readJob } from './source-jobs.js';
 

@@ -1,6 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import type { ConnectionOptions } from '@steppe/api/node';
-import { connectionOptions, createClient } from '@steppe/api/node';
+import { connectionOptions, createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf } from '../shared/command.js';

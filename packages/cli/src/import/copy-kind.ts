@@ -1,11 +1,9 @@
-import type { ImportResult } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ImportResult } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { Connection } from './connections.js';
-import type { NomadReader } from './nomad-reader.js';
-import { UnreadableObject } from './nomad-reader.js';
+import { UnreadableObject, type NomadReader } from './nomad-reader.js';
 import { readAhead } from './read-ahead.js';
 import type { SourceItem, SourceKind } from './source-kinds.js';
 

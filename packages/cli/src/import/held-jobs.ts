@@ -1,5 +1,4 @@
-import type { ApiClient, HeldJob } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type HeldJob } from '@steppe/api';
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
 import { formatColumns } from '../format/columns.js';

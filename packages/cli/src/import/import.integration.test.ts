@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const agents: ScriptedAgent[] = [];
 afterEach(() => Promise.all(agents.splice(0).map((agent) => agent.stop())));

@@ -1,5 +1,4 @@
-import type { Job, Task, TaskGroup } from '@steppe/domain';
-import { canonicalReadJob, jobProblems } from '@steppe/domain';
+import { canonicalReadJob, jobProblems, type Job, type Task, type TaskGroup } from '@steppe/domain';
 import {
   decodeNomadJob,
   deliveryProblems,
@@ -8,8 +7,7 @@ import {
   unknownFieldWarnings,
 } from '@steppe/domain/internal';
 import { isTaskFunction, Template } from '@steppe/template';
-import { errorMessage } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { errorMessage, goQuote } from '@steppe/values';
 
 /** How a job of Nomad would fare on Steppe. */
 export interface JobSupport {

@@ -1,5 +1,4 @@
-import type { ApiClient, Page } from '@steppe/api';
-import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type ApiClient, type Page } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,7 +1,6 @@
 import type { Job } from '@steppe/api';
 import type { JobKey } from '@steppe/domain';
-import type { NomadReader } from './nomad-reader.js';
-import { UnreadableObject } from './nomad-reader.js';
+import { UnreadableObject, type NomadReader } from './nomad-reader.js';
 
 const MAX_JOB_READS = 5;
 

@@ -1,6 +1,5 @@
 import type { ApiClient, Job, JobListStub, JobSummary } from '@steppe/api';
-import type { JobDocument } from '@steppe/domain';
-import { encodeLaunch, nextLaunch, PERIODIC_WIRE } from '@steppe/domain';
+import { encodeLaunch, nextLaunch, PERIODIC_WIRE, type JobDocument } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';

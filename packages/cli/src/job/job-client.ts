@@ -2,8 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import type { FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
-import type { CLIENT_FLAGS } from '../shared/command.js';
-import { createCommandClient } from '../shared/command.js';
+import { createCommandClient, type CLIENT_FLAGS } from '../shared/command.js';
 
 interface ConnectionSource<Flags extends FlagValues<typeof CLIENT_FLAGS> = FlagValues<typeof CLIENT_FLAGS>> {
   readonly flags: Flags;

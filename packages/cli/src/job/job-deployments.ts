@@ -3,8 +3,7 @@ import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import type { JobKey } from './job-lookup.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {

@@ -1,5 +1,4 @@
 import type { AllocationListStub, Deployment, Evaluation, Job, JobSummary } from '@steppe/api';
-import type { PlacementFailures } from '../eval/placement-failure.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
@@ -9,7 +8,7 @@ import { systemFailures } from '../eval/current-failures.js';
 import { jobEvalTable } from '../eval/eval-table.js';
 import { isParameterized, nextLaunchText } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
-import { placementFailures } from '../eval/placement-failure.js';
+import { placementFailures, type PlacementFailures } from '../eval/placement-failure.js';
 
 /** The state of a job that is neither periodic nor parameterized. */
 interface JobParts {

@@ -1,16 +1,14 @@
 import type { ApiClient } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
-import { goQuote } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
 import { buildEndedJobFailureSection } from './job-failures.js';
-import type { JobKey } from './job-lookup.js';
-import { findJob } from './job-lookup.js';
+import { findJob, type JobKey } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';

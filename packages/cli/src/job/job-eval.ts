@@ -1,5 +1,4 @@
-import { goQuote } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

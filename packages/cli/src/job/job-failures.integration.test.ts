@@ -1,8 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { DEPLOYMENT_ID, deploymentOf, successfulDeployment } from '../testing/deployment-shapes.js';
 import { allocOf, jobStubOf } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const JOB = {
   ID: 'web',

@@ -1,8 +1,7 @@
 import type { AllocationListStub, ApiClient, Deployment, Evaluation, Job, JobListStub } from '@steppe/api';
 import { RECOVERY_MS } from '@steppe/domain/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
-import type { ListedAlloc } from '../alloc/causes/failure.js';
-import { causeOf, failuresOf } from '../alloc/causes/failure.js';
+import { causeOf, failuresOf, type ListedAlloc } from '../alloc/causes/failure.js';
 import { buildFailureSection, buildFailureTexts } from '../alloc/causes/failure-text.js';
 import { allocsOfVersion, unreadableAllocs } from '../deployment/deployment-failures.js';
 import { displayId } from '../format/cells.js';

@@ -1,7 +1,6 @@
 import type { Job } from '@steppe/api';
 import { diffJobs, JOB_WIRE } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { encodeJson, errorMessage, goQuote } from '@steppe/values';
+import { encodeJson, errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { formatTime } from '../format/time.js';

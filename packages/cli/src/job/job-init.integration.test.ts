@@ -2,8 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 let directory = '';
 let agent: ScriptedAgent | undefined;

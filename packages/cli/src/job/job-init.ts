@@ -1,7 +1,5 @@
-import type { ApiClient } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
-import { errorMessage } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { errorMessage, type FlagTable } from '@steppe/values';
 import { writeFileSync } from 'node:fs';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { exampleJob } from './job-examples.js';

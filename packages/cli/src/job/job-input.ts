@@ -1,17 +1,27 @@
-import type { JobDocument } from '@steppe/domain';
-import { parseJobFile, readJobDocument, splitFlag } from '@steppe/domain';
+import { parseJobFile, readJobDocument, splitFlag, type JobDocument } from '@steppe/domain';
 import { unknownFieldWarnings } from '@steppe/domain/internal';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
-import { decodeText, errorMessage, isSteppeError, isUrl, shorten } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import {
+  decodeText,
+  errorMessage,
+  isSteppeError,
+  isUrl,
+  shorten,
+  type FlagTable,
+  type FlagValues,
+} from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { readBytes } from '../shared/read-input.js';
-import type { SubmittedVariables } from './job-variables.js';
-import { environmentVariables, readVariableFiles, submittedVariables } from './job-variables.js';
+import {
+  environmentVariables,
+  readVariableFiles,
+  submittedVariables,
+  type SubmittedVariables,
+} from './job-variables.js';
 import { parseJsonFile } from '../shared/json-file.js';
 
 /** A job and its source. */

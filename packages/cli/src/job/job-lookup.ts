@@ -1,9 +1,7 @@
-import type { ApiClient } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
-import type { JobRow } from './job-table.js';
-import { jobTable } from './job-table.js';
+import { jobTable, type JobRow } from './job-table.js';
 
 /** Identifies a job, in the form of request parameters. */
 export interface JobKey {

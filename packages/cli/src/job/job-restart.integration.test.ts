@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { deploymentOf, successfulDeployment } from '../testing/deployment-shapes.js';
 import { ALLOC_ID, allocOf, EVAL_ID, evalOf, jobOf, jobStubOf } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const OTHER_ID = '6c2d1e8b-3333-4333-8333-000000000004';
 const NEXT_ID = '7d3e2f7c-3333-4333-8333-000000000005';

@@ -1,6 +1,5 @@
 import type { AllocationListStub } from '@steppe/api';
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
@@ -8,8 +7,7 @@ import { formatTime } from '../format/time.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
 import { requireJobId, findJob } from './job-lookup.js';
-import type { RestartOptions } from './restart-options.js';
-import { RESTART_FLAGS, restartOptions } from './restart-options.js';
+import { RESTART_FLAGS, restartOptions, type RestartOptions } from './restart-options.js';
 import { RestartRun } from './restart-run.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 

@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const EVAL = '26cfc69e-1111-4111-8111-000000000001';
 const NEXT = '26cfc69e-2222-4222-8222-000000000002';

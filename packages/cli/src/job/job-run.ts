@@ -1,12 +1,9 @@
-import type { ApiClient, JobRegisterResponse } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type JobRegisterResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { encodeJson, errorMessage } from '@steppe/values';
+import { encodeJson, errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { clientForJob, scopeOfJob } from './job-client.js';
-import type { JobSource } from './job-input.js';
-import { JOB_FILE_FLAGS, readJob } from './job-input.js';
+import { JOB_FILE_FLAGS, readJob, type JobSource } from './job-input.js';
 import { withNextLaunch } from './child-jobs.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';

@@ -1,10 +1,8 @@
 import type { ApiClient } from '@steppe/api';
-import type { FlagTable } from '@steppe/values';
-import { goQuote, parseGoInt } from '@steppe/values';
+import { goQuote, parseGoInt, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import type { JobKey } from './job-lookup.js';
-import { findJob } from './job-lookup.js';
+import { findJob, type JobKey } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { printWarnings } from './job-warnings.js';
 

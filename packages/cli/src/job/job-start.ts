@@ -1,11 +1,9 @@
-import type { ApiClient } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { withNextLaunch } from './child-jobs.js';
-import type { JobKey } from './job-lookup.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 export const jobStart = defineCommand({

@@ -1,10 +1,8 @@
 import type { ApiClient } from '@steppe/api';
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import type { JobKey } from './job-lookup.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

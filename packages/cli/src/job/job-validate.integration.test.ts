@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { join } from 'node:path';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const HCL = `job "web" {
   region = "asia"

@@ -1,6 +1,4 @@
-import type { JobValidateResponse } from '@steppe/api';
-import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
-import type { JobDocument } from '@steppe/domain';
+import { ConnectionFailed, UnexpectedResponse, type JobValidateResponse } from '@steppe/api';
 import {
   canonicalReadJob,
   fillJob,
@@ -9,10 +7,10 @@ import {
   jobWarnings,
   problemText,
   warningText,
+  type JobDocument,
 } from '@steppe/domain';
 import { supportWarnings } from '@steppe/domain/internal';
-import type { FlagTable } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { clientForRegion } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';

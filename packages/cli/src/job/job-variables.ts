@@ -1,5 +1,4 @@
-import type { VariableDeclaration, VariableSources } from '@steppe/domain';
-import { splitFlag } from '@steppe/domain';
+import { splitFlag, type VariableDeclaration, type VariableSources } from '@steppe/domain';
 import { decodeText, isUrl, URL_NOT_READ } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 

@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { EVAL_ID, evalOf, jobOf, jobStubOf } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
+import { runInMemory, startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const LAUNCH_ID = 'nightly/periodic-1767225600';
 const DISPATCH_ID = 'render/dispatch-1767225600-0a0b0c0d';

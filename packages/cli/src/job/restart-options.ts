@@ -1,5 +1,4 @@
-import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { errorMessage, goQuote, parseGoDuration, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 

@@ -1,11 +1,9 @@
 import { abortable } from '@steppe/runtime/internal';
 import { escapeHtml } from '@steppe/values/internal';
 import { once } from 'node:events';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { finished } from 'node:stream/promises';
-import type { CallbackAddress } from './callback-address.js';
-import { CALLBACK_PATH, redirectUri } from './callback-address.js';
+import { CALLBACK_PATH, redirectUri, type CallbackAddress } from './callback-address.js';
 import type { Callback } from './callback.js';
 
 const HEADERS = {

@@ -1,5 +1,4 @@
-import type { ApiClient, ApiResponse, RequestParameters } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type ApiResponse, type RequestParameters } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

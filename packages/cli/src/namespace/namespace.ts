@@ -1,8 +1,6 @@
-import type { ApiClient, Namespace } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api';
 import { NAMESPACE_WIRE, parseNamespaceHcl } from '@steppe/domain';
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

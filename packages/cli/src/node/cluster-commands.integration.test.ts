@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { deploymentOf } from '../testing/deployment-shapes.js';
 import { ALLOC_ID, allocOf, EVAL_ID, evalOf, jobOf, jobStubOf, NODE_ID } from '../testing/job-shapes.js';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const NODE_STUB = {
   ID: NODE_ID,

@@ -1,6 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';

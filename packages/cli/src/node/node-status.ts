@@ -1,8 +1,7 @@
 import type { Allocation, AllocResourceUsage, ApiClient, NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { mapLimit } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { fetchAllocUsage } from '../alloc/alloc-usage.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

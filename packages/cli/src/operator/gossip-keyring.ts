@@ -2,8 +2,7 @@ import { deriveClientKey } from '@steppe/rpc/internal';
 import { errorMessage, Secret } from '@steppe/values';
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError, type Command } from '../shared/command.js';
 
 const KEYRING = '/v1/agent/keyring/{rest}';
 const KEY_BYTES = 32;

@@ -1,7 +1,5 @@
-import type { ApiClient, OperatorHealthReply } from '@steppe/api';
-import { reportIn } from '@steppe/api';
-import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { reportIn, type ApiClient, type OperatorHealthReply } from '@steppe/api';
+import { errorMessage, parseGoBool, parseGoDuration, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

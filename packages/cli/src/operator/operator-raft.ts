@@ -1,5 +1,4 @@
-import type { FlagTable } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';

@@ -1,5 +1,4 @@
-import type { RecoveryAnswer } from '@steppe/etcd-members';
-import { RecoveryRequest } from '@steppe/etcd-members';
+import { RecoveryRequest, type RecoveryAnswer } from '@steppe/etcd-members';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

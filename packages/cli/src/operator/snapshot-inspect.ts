@@ -1,5 +1,4 @@
-import type { SnapshotSummary } from '@steppe/state';
-import { inspectState } from '@steppe/state';
+import { inspectState, type SnapshotSummary } from '@steppe/state';
 import { encodeJson, errorMessage } from '@steppe/values';
 import { defineCommand } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';

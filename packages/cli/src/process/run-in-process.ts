@@ -1,5 +1,4 @@
-import type { ExecFileSyncOptions } from 'node:child_process';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, type ExecFileSyncOptions } from 'node:child_process';
 import { isatty } from 'node:tty';
 import type { CliIo, UserTerminal } from '../shared/cli-io.js';
 import type { CliOptions } from '../cli-options.js';

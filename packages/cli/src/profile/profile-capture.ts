@@ -1,6 +1,5 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
-import type { ProfileFormat } from '@steppe/profiling';
-import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS } from '@steppe/profiling';
+import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
 import { errorMessage, parseGoDuration } from '@steppe/values';
 import { readBody } from '../shared/read-body.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

@@ -1,5 +1,4 @@
-import type { StackProfile } from '@steppe/profiling';
-import { decodePprof, flameGraphPage, formatProfile, profileDifference } from '@steppe/profiling';
+import { decodePprof, flameGraphPage, formatProfile, profileDifference, type StackProfile } from '@steppe/profiling';
 import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { defineCommand, UsageError } from '../shared/command.js';

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const ID = '5ca1ab1e-6666-4666-8666-000000000006';
 const STUB = {

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const ALLOC = { ID: '5b1c0d9a-3333-4333-8333-000000000003', Namespace: 'default', JobID: 'shop', Name: 'shop.web[0]' };
 const INSTANCE = {

@@ -1,6 +1,12 @@
 import { findEtcd } from '@steppe/etcd-members/internal';
-import type { SetupHost } from '@steppe/setup/internal';
-import { INIT_FLAGS, initCluster, JOIN_COMMAND, joinCluster, createProcessHost } from '@steppe/setup/internal';
+import {
+  createProcessHost,
+  INIT_FLAGS,
+  initCluster,
+  JOIN_COMMAND,
+  joinCluster,
+  type SetupHost,
+} from '@steppe/setup/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 

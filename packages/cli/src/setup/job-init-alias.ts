@@ -1,6 +1,5 @@
 import { INIT_FLAGS } from '@steppe/setup/internal';
-import type { FlagTable } from '@steppe/values';
-import { parseGoFlags } from '@steppe/values';
+import { parseGoFlags, type FlagTable } from '@steppe/values';
 import { jobInit } from '../job/job-init.js';
 
 function parse(words: readonly string[], flags: FlagTable): { readonly args: readonly string[] } | undefined {

@@ -1,8 +1,6 @@
-import type { ConnectionOptions } from '@steppe/api/node';
-import { connectionOptions, createClient } from '@steppe/api/node';
+import { connectionOptions, createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { ApiClient } from '@steppe/api';
-import type { SavedConnection } from '@steppe/setup';
-import { savedConnection } from '@steppe/setup';
+import { savedConnection, type SavedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
 

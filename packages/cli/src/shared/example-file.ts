@@ -1,8 +1,6 @@
-import { errorMessage } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { errorMessage, type FlagTable } from '@steppe/values';
 import { writeFileSync } from 'node:fs';
-import type { Command } from './command.js';
-import { defineCommand, UsageError } from './command.js';
+import { defineCommand, UsageError, type Command } from './command.js';
 
 const FLAGS = {
   out: { kind: 'string', oneOf: ['hcl', 'json'], usage: 'format of the file: hcl (the default) or json' },

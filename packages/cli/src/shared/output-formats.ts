@@ -1,5 +1,4 @@
-import { encodeJson } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { encodeJson, type FlagTable, type FlagValues } from '@steppe/values';
 import { UsageError } from './command.js';
 import { renderGoTemplate } from '../format/go-template.js';
 

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { closedPort, MockServer } from '@steppe/testing';
 import type { IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { createServer as createTcpServer } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
 
 /** A proxy that records requests and does not forward them. */

@@ -1,8 +1,6 @@
-import { errorMessage } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
-import type { CLIENT_FLAGS } from './command.js';
-import { connectionOf } from './command.js';
+import { connectionOf, type CLIENT_FLAGS } from './command.js';
 
 /** Flag of commands whose object also has a page in the web UI. */
 export const UI_FLAG = {

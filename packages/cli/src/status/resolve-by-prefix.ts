@@ -1,5 +1,4 @@
-import type { ApiClient } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 import { listNames } from '../shared/list-names.js';

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { jobStubOf } from '../testing/job-shapes.js';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const ALLOCATION = '5b1f9c7e-0000-4000-8000-000000000001';
 const EVALUATION = {

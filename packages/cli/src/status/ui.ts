@@ -1,6 +1,5 @@
 import type { FlagTable } from '@steppe/values';
-import type { Command } from '../shared/command.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
 import { findJob } from '../job/job-lookup.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';

@@ -1,7 +1,6 @@
 import { createKey } from '@steppe/certificates';
 import { errorMessage } from '@steppe/values';
-import type { KeyObject } from 'node:crypto';
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { UsageError } from '../shared/command.js';
 

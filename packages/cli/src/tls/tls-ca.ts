@@ -1,5 +1,4 @@
-import type { DistinguishedName } from '@steppe/certificates/internal';
-import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
+import { loadX509, newSerialNumber, type DistinguishedName } from '@steppe/certificates/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';

@@ -1,7 +1,6 @@
 import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
 import type { FlagTable } from '@steppe/values';
-import type { KeyObject, X509Certificate } from 'node:crypto';
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';

@@ -2,10 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { ApiClient } from '@steppe/api';
 import { sleep } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import type { HeldLock } from './held-lock.js';
-import { tryLock } from './held-lock.js';
-import type { CommandExit } from './lock-guard-program.js';
-import { guardCommand } from './lock-guard-program.js';
+import { tryLock, type HeldLock } from './held-lock.js';
+import { guardCommand, type CommandExit } from './lock-guard-program.js';
 
 const TTL = 10_000;
 const NEVER = 1e9;

@@ -1,5 +1,4 @@
-import type { ApiClient, VariableInput, VariableLock } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type VariableInput, type VariableLock } from '@steppe/api';
 import type { Clock, Timer } from '@steppe/runtime';
 import { onAbort, withDeadline, withSignals } from '@steppe/runtime/internal';
 import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/values';

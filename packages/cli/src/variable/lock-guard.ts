@@ -1,7 +1,12 @@
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
-import type { CommandExit, GuardedProgram, GuardMessage, GuardReport, LockDeadlines } from './lock-guard-program.js';
-import { guardScript } from './lock-guard-program.js';
+import { spawn, type ChildProcess } from 'node:child_process';
+import {
+  guardScript,
+  type CommandExit,
+  type GuardedProgram,
+  type GuardMessage,
+  type GuardReport,
+  type LockDeadlines,
+} from './lock-guard-program.js';
 
 /**
  * A command that is terminated at a deadline. A guard process in another session enforces this even while the

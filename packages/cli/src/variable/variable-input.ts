@@ -1,5 +1,4 @@
-import type { VariableSpecification } from '@steppe/domain';
-import { parseVariableHcl, VARIABLE_WIRE } from '@steppe/domain';
+import { parseVariableHcl, VARIABLE_WIRE, type VariableSpecification } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runCli } from '../dispatch/main-command.js';
-import type { ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 let agent: ScriptedAgent | undefined;
 afterEach(() => agent?.stop());

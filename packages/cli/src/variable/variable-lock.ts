@@ -6,11 +6,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import type { HeldLock, LockSettings } from './held-lock.js';
-import { tryLock } from './held-lock.js';
+import { tryLock, type HeldLock, type LockSettings } from './held-lock.js';
 import { GuardedCommand } from './lock-guard.js';
-import type { CommandExit } from './lock-guard-program.js';
-import { machineMonotonic } from './lock-guard-program.js';
+import { machineMonotonic, type CommandExit } from './lock-guard-program.js';
 import { readVariableSpecification, requirePath } from './variable-input.js';
 
 /** The guard compares deadlines with its own reading of this clock. */

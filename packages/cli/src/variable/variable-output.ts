@@ -1,7 +1,6 @@
 import type { Variable } from '@steppe/api';
 import { encodeTimestamp } from '@steppe/domain';
-import { goQuote, nanosecondsToMs } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
+import { goQuote, nanosecondsToMs, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

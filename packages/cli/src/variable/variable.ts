@@ -1,7 +1,5 @@
-import type { ApiClient, Variable } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
-import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/values';
-import type { FlagTable } from '@steppe/values';
+import { UnexpectedResponse, type ApiClient, type Variable } from '@steppe/api';
+import { encodeJson, errorMessage, goQuote, parseGoInt, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';

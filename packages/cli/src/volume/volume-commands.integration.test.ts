@@ -2,8 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const ID = '5b1c0d9a-3333-4333-8333-000000000003';
 const VOLUME = {

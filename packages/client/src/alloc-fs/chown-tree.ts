@@ -1,5 +1,4 @@
-import type { Directory, EntryName, FileOwner } from './directory.js';
-import { ifPresent, using } from './directory.js';
+import { ifPresent, using, type Directory, type EntryName, type FileOwner } from './directory.js';
 import { Slices } from './listing.js';
 
 /** Deeper directories keep their owner. Only a task creates such trees, and it owns them already. */

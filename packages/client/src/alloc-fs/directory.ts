@@ -1,4 +1,3 @@
-import type { Stats } from 'node:fs';
 import {
   chmodSync,
   chownSync,
@@ -13,6 +12,7 @@ import {
   renameSync,
   statSync,
   unlinkSync,
+  type Stats,
 } from 'node:fs';
 import { rmdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';

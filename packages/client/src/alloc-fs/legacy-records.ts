@@ -1,6 +1,5 @@
 import { basename, dirname } from 'node:path';
-import type { Directory } from './directory.js';
-import { ifPresent, openBelow, using } from './directory.js';
+import { ifPresent, openBelow, using, type Directory } from './directory.js';
 import { OWN_FOLDER } from './records.js';
 import { readRegularSync } from './regular-file.js';
 

@@ -1,6 +1,5 @@
 import { readlinkSync, symlinkSync } from 'node:fs';
-import type { Directory, EntryName } from './directory.js';
-import { hasCode, systemError, using } from './directory.js';
+import { hasCode, systemError, using, type Directory, type EntryName } from './directory.js';
 import { Slices } from './listing.js';
 import { openRegular, replaceFile } from './regular-file.js';
 

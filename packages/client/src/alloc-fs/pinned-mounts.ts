@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Entry } from './directory.js';
-import { Directory, ifPresent, using } from './directory.js';
+import { Directory, ifPresent, using, type Entry } from './directory.js';
 import { mount, unmount } from './mount-programs.js';
 import { recordsDirectory } from './records.js';
 

@@ -1,11 +1,17 @@
 import { replaceFile as replacePath } from '@steppe/runtime/internal';
 import { randomBytes } from 'node:crypto';
-import type { Stats } from 'node:fs';
-import { closeSync, constants, fchownSync, fstatSync, openSync, readSync } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
-import { open } from 'node:fs/promises';
-import type { Directory, Entry, EntryName, FileOwner } from './directory.js';
-import { hasCode, ifPresent, systemError, using } from './directory.js';
+import { closeSync, constants, fchownSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { open, type FileHandle } from 'node:fs/promises';
+import {
+  hasCode,
+  ifPresent,
+  systemError,
+  using,
+  type Directory,
+  type Entry,
+  type EntryName,
+  type FileOwner,
+} from './directory.js';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 const OTHERS_READ = 0o004;

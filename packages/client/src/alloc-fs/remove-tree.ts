@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Directory, EntryName } from './directory.js';
-import { hasCode, ifPresent, systemError, using } from './directory.js';
+import { hasCode, ifPresent, systemError, using, type Directory, type EntryName } from './directory.js';
 import { Slices } from './listing.js';
 
 /** Directories that are open at once. Deeper ones are moved to the top first, so any depth can be removed. */

@@ -1,6 +1,5 @@
 import { isAbsolute, relative, sep } from 'node:path';
-import type { Directory, Entry } from './directory.js';
-import { MAX_LEVELS, systemError } from './directory.js';
+import { MAX_LEVELS, systemError, type Directory, type Entry } from './directory.js';
 
 /** The limits of Linux. */
 const MAX_LINKS = 40;

@@ -1,6 +1,5 @@
 import { basename, dirname } from 'node:path';
-import type { FileOwner } from './directory.js';
-import { openBelow, using } from './directory.js';
+import { openBelow, using, type FileOwner } from './directory.js';
 import { SECRETS_DIR } from './secrets-mounts.js';
 
 /**

@@ -1,6 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import type { TaskGroup } from '@steppe/domain';
-import { TASK_GROUP_WIRE } from '@steppe/domain';
+import { TASK_GROUP_WIRE, type TaskGroup } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { NetworkWatch } from '../networks/network-watch.js';

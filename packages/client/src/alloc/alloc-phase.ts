@@ -1,7 +1,6 @@
 import type { TaskInput, TaskPhase } from '../task/task-phase.js';
 import type { AllocRecord } from './alloc-record.js';
-import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { TaskKind } from '../task/task-lifecycle.js';
 
 /** A request to stop an allocation. */

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { TaskExit } from '../drivers/task-driver.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
-import { exampleTask } from '../testing/example-alloc.js';
+import { exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { createRunner, hook } from '../testing/example-runner.js';
 import { BAD_END, GOOD_END } from '../testing/fake-task-driver.js';
 import type { AllocRecord } from './alloc-record.js';

@@ -1,10 +1,8 @@
 import type { Allocation, Job } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, fieldsFor, record } from '@steppe/domain/schema/internal';
+import { fields, fieldsFor, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
-import type { TaskRecord } from '../task/task-record.js';
-import { TASK_RECORD } from '../task/task-record.js';
+import { TASK_RECORD, type TaskRecord } from '../task/task-record.js';
 
 const NETWORK = fieldsFor<GroupNetwork>({
   namespace: v.string(),

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AssignedAllocation, TaskGroup } from '@steppe/domain';
-import { TASK_GROUP_WIRE } from '@steppe/domain';
+import { TASK_GROUP_WIRE, type AssignedAllocation, type TaskGroup } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';

@@ -1,9 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import type { TaskIdentity } from '@steppe/domain';
-import { IDENTITY_WIRE, TASK_GROUP_WIRE, TASK_WIRE } from '@steppe/domain';
+import { IDENTITY_WIRE, TASK_GROUP_WIRE, TASK_WIRE, type TaskIdentity } from '@steppe/domain';
 import { SteppeError } from '@steppe/values';
-import { ALLOC_ID, exampleTask } from '../testing/example-alloc.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
+import { ALLOC_ID, exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { createRunner as create, hook } from '../testing/example-runner.js';
 import { BAD_END, GOOD_END } from '../testing/fake-task-driver.js';
 import type { AllocRecord } from './alloc-record.js';

@@ -1,35 +1,39 @@
-import type { AllocReport, AssignedAllocation, CheckResult, TaskGroup } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import {
+  isServerTerminal,
+  type AllocReport,
+  type AssignedAllocation,
+  type CheckResult,
+  type TaskGroup,
+} from '@steppe/domain';
 import type { Timer } from '@steppe/runtime';
 import { isDeepStrictEqual } from 'node:util';
 import type { TaskUsage } from '../drivers/task-driver.js';
-import type { ClientError } from '../errors.js';
-import { clientError, taskUnknown } from '../errors.js';
+import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
 import { directoryFailure } from '../hooks/directories-hook.js';
 import { isHookFailure } from '../hooks/hook-failure.js';
 import { isStopDeferred } from '../prefetch/stop-rules.js';
-import type { Boot } from './boot.js';
-import { isRebooted } from './boot.js';
+import { isRebooted, type Boot } from './boot.js';
 import { StateMachine } from '../concurrency/state-machine.js';
 import type { TaskRunner } from '../task/task-runner.js';
-import type { NodeDeps } from './alloc-parts.js';
-import { AllocParts } from './alloc-parts.js';
-import type {
-  AllocTransitionContext,
-  AllocEffect,
-  AllocInput,
-  AllocMachine,
-  AllocStop,
-  TaskView,
+import { AllocParts, type NodeDeps } from './alloc-parts.js';
+import {
+  canRestart,
+  newAllocMachine,
+  pendingRestart,
+  restartOf,
+  type AllocEffect,
+  type AllocInput,
+  type AllocMachine,
+  type AllocStop,
+  type AllocTransitionContext,
+  type TaskView,
 } from './alloc-phase.js';
-import { canRestart, newAllocMachine, pendingRestart, restartOf } from './alloc-phase.js';
 import type { AllocRecord } from './alloc-record.js';
 import { allocTransition } from './alloc-transition.js';
 import { clientStatusOf } from './client-status.js';
 import type { HostedTask } from '../task/hosted-task.js';
-import type { UntimedEvent } from '../task-events.js';
-import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
+import { RUNNER_EVENTS, TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import { taskKind } from '../task/task-lifecycle.js';
 import { groupOf } from './task-starts.js';
 

@@ -1,20 +1,29 @@
 import type { Transition } from '../concurrency/state-machine.js';
-import type { TaskInput, TaskStop } from '../task/task-phase.js';
-import { hasProcess, isIdle, isLaunching, isRecovering, stopOf } from '../task/task-phase.js';
-import type {
-  AllocTransitionContext,
-  AllocEffect,
-  AllocInput,
-  AllocMachine,
-  AllocPhase,
-  AllocRestart,
-  AllocStop,
-  TaskView,
+import {
+  hasProcess,
+  isIdle,
+  isLaunching,
+  isRecovering,
+  stopOf,
+  type TaskInput,
+  type TaskStop,
+} from '../task/task-phase.js';
+import {
+  canRestart,
+  isHalting,
+  pendingRestart,
+  restartOf,
+  type AllocEffect,
+  type AllocInput,
+  type AllocMachine,
+  type AllocPhase,
+  type AllocRestart,
+  type AllocStop,
+  type AllocTransitionContext,
+  type TaskView,
 } from './alloc-phase.js';
-import { canRestart, isHalting, pendingRestart, restartOf } from './alloc-phase.js';
 import { beforePoststop, isDead, nextToStop, ofKind, reasonToEnd, startable } from './lifecycle-order.js';
-import type { UntimedEvent } from '../task-events.js';
-import { RUNNER_EVENTS } from '../task-events.js';
+import { RUNNER_EVENTS, type UntimedEvent } from '../task-events.js';
 
 /** Delay before `prepare` is retried for an allocation whose tasks are already running. */
 const PREPARE_RETRY_MS = 30_000;

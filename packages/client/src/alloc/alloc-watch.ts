@@ -1,6 +1,5 @@
 import type { AllocationIndexes, AssignedAllocation } from '@steppe/domain';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { NodeIdentity } from '../identity/node-identity.js';

@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import type { AllocReport, AssignedAllocation, DisconnectStrategy } from '@steppe/domain';
-import { TASK_STATE_WIRE } from '@steppe/domain';
+import { TASK_STATE_WIRE, type AllocReport, type AssignedAllocation, type DisconnectStrategy } from '@steppe/domain';
 import { sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
-import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
+import { allocId, exampleAlloc, exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { hook, NO_NETWORKS } from '../testing/example-runner.js';
 import { BAD_END, FakeTaskDriver, GOOD_END } from '../testing/fake-task-driver.js';

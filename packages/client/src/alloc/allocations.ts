@@ -13,13 +13,10 @@ import type { NodeDeps } from './alloc-parts.js';
 import { AllocReconciler } from './alloc-reconciler.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
 import { AllocReporter } from './alloc-reporter.js';
-import type { AllocRunnerDeps } from './alloc-runner.js';
-import { AllocRunner } from './alloc-runner.js';
-import type { AllocIndexes } from './alloc-table.js';
-import { AllocTable } from './alloc-table.js';
+import { AllocRunner, type AllocRunnerDeps } from './alloc-runner.js';
+import { AllocTable, type AllocIndexes } from './alloc-table.js';
 import type { WatchedAllocations } from './alloc-watch.js';
-import type { AllocationUsage } from './allocation-usage.js';
-import { UsageMeter } from './allocation-usage.js';
+import { UsageMeter, type AllocationUsage } from './allocation-usage.js';
 import { DisconnectStop } from './disconnect-stop.js';
 
 export interface AllocationsOptions {

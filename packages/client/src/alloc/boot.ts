@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { processId } from '@steppe/runtime';
+import { processId, type Clock } from '@steppe/runtime';
 import { uptime } from 'node:os';
 import type { AllocRecord } from './alloc-record.js';
 

@@ -1,10 +1,8 @@
-import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
-import { DEFAULT_IDENTITY } from '@steppe/domain';
+import { DEFAULT_IDENTITY, type AssignedAllocation, type NodeRegistration } from '@steppe/domain';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import type { AllocInput } from './alloc-phase.js';
-import type { TaskStarts } from './task-starts.js';
-import { groupOf } from './task-starts.js';
+import { groupOf, type TaskStarts } from './task-starts.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
 import type { RollingRestart } from '../restarts/rolling-restart.js';

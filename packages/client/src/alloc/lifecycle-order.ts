@@ -1,6 +1,5 @@
 import type { TaskView } from './alloc-phase.js';
-import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { TaskKind } from '../task/task-lifecycle.js';
 
 type Tasks = readonly TaskView[];

@@ -1,5 +1,4 @@
-import type { Allocation, NodeRegistration, TaskResources } from '@steppe/domain';
-import { coresText } from '@steppe/domain';
+import { coresText, type Allocation, type NodeRegistration, type TaskResources } from '@steppe/domain';
 import type { TaskDriver } from '../drivers/task-driver.js';
 
 const NO_CORES: readonly number[] = [];

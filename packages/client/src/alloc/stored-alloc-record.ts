@@ -1,7 +1,6 @@
 import { JOB_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { decodeStored, plainSchema } from '@steppe/domain/schema/internal';
-import type { AllocRecord } from './alloc-record.js';
-import { ALLOC_RECORD } from './alloc-record.js';
+import { ALLOC_RECORD, type AllocRecord } from './alloc-record.js';
 
 /** Version of the file format. Adding a field with a default does not change it. */
 export const FORMAT = 1;

@@ -1,15 +1,20 @@
-import type { AssignedAllocation, NodeRegistration, Task, TaskGroup } from '@steppe/domain';
-import { identitiesOf, portsOfNetworks, TASK_RESOURCES_WIRE } from '@steppe/domain';
+import {
+  identitiesOf,
+  portsOfNetworks,
+  TASK_RESOURCES_WIRE,
+  type AssignedAllocation,
+  type NodeRegistration,
+  type Task,
+  type TaskGroup,
+} from '@steppe/domain';
 import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
-import type { DriverAbilities } from '../drivers/alloc-context.js';
-import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
+import { PLAIN_DRIVER, type DriverAbilities } from '../drivers/alloc-context.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { tokenVariable } from '../identity/token-destinations.js';
 import type { GroupInput } from '../interpolation/alloc-variables.js';
 import { InterpolationBudget, interpolateText } from '../interpolation/references.js';
 import { scopeOf } from '../interpolation/scope.js';
-import type { TaskEnvironment } from '../interpolation/task-environment.js';
-import { taskEnvironment } from '../interpolation/task-environment.js';
+import { taskEnvironment, type TaskEnvironment } from '../interpolation/task-environment.js';
 import type { AllocDirs, TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import { turnForEnvironment } from '../task/environment-turns.js';

@@ -1,5 +1,4 @@
-import type { Allocation, NodeRegistration } from '@steppe/domain';
-import { allPortsOf, totalsOf } from '@steppe/domain';
+import { allPortsOf, totalsOf, type Allocation, type NodeRegistration } from '@steppe/domain';
 
 /** An allocation that this node has started, or is about to start. */
 export interface NodeAllocation {

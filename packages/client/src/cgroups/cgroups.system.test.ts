@@ -8,8 +8,7 @@ import { rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findCgroupVersion, prepareCgroups } from './cgroup-hierarchy.js';
 import type { TaskStart } from '../drivers/task-driver.js';
-import type { CgroupPlan, TaskLimits } from './cgroup-plan.js';
-import { cgroupPlan } from './cgroup-plan.js';
+import { cgroupPlan, type CgroupPlan, type TaskLimits } from './cgroup-plan.js';
 import { createCgroup, endCgroup, joinFiles } from './task-cgroup.js';
 import { limitsOf, TaskCgroups } from './task-cgroups.js';
 

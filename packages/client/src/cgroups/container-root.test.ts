@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { RootFacts } from './container-root.js';
-import { reasonToStay } from './container-root.js';
+import { reasonToStay, type RootFacts } from './container-root.js';
 
 const CONTAINER: RootFacts = { pids: [1, 7], isOwnNamespace: true, init: { name: 'tini', cgroup: '/' } };
 

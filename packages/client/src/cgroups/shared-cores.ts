@@ -1,8 +1,7 @@
 import { coresText } from '@steppe/domain';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CgroupHierarchy } from './cgroup-plan.js';
-import { sharedCoresDir } from './cgroup-plan.js';
+import { sharedCoresDir, type CgroupHierarchy } from './cgroup-plan.js';
 import { processesIn } from './task-cgroup.js';
 
 /** Sets the cores for the tasks that have not reserved any, running ones included. @throws file system errors */

@@ -3,8 +3,7 @@ import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { TaskStart } from '../drivers/task-driver.js';
 import { prepareCgroups } from './cgroup-hierarchy.js';
-import type { CgroupHierarchy, CgroupPlan, TaskLimits } from './cgroup-plan.js';
-import { cgroupPlan } from './cgroup-plan.js';
+import { cgroupPlan, type CgroupHierarchy, type CgroupPlan, type TaskLimits } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
 import { shareCores } from './shared-cores.js';
 

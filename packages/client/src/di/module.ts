@@ -1,12 +1,10 @@
 import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable, token } from '@steppe/runtime/di';
-import type { Bind } from 'inversify';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, type Bind } from 'inversify';
 import { RunTimeLimit } from '../hooks/run-time-limit.js';
 import { loadNodeIdentity } from '../identity/node-identity.js';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
 import { NodeStorage } from '../runtime/node-storage.js';
-import type { RuntimeParts } from '../runtime/parts/create-parts.js';
-import { createGroupNetworks, createHostMeter, createParts } from '../runtime/parts/create-parts.js';
+import { createGroupNetworks, createHostMeter, createParts, type RuntimeParts } from '../runtime/parts/create-parts.js';
 import { systemResolver } from '../servers/system-resolver.js';
 import { UsageSampler } from '../usage/usage-sampler.js';
 import { bindDrivers } from './drivers.js';

@@ -3,8 +3,7 @@ import { sleep } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
-import type { FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
-import { fingerprintDeadline } from '../fingerprint/fingerprint-node.js';
+import { fingerprintDeadline, type FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { TaskDriver } from './task-driver.js';
 

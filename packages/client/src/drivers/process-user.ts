@@ -3,8 +3,7 @@ import { errorMessage } from '@steppe/values';
 import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
-import type { DeniedIds } from './denied-ids.js';
-import { deniedIdOf } from './denied-ids.js';
+import { deniedIdOf, type DeniedIds } from './denied-ids.js';
 import type { DriverConfig } from './driver-config.js';
 import type { TaskStart } from './task-driver.js';
 

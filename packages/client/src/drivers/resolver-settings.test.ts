@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { textFiles } from '../testing/text-files.js';
 import { PLAIN_DRIVER } from './alloc-context.js';
-import type { ResolverRequest } from './resolver-settings.js';
-import { chooseResolver } from './resolver-settings.js';
+import { chooseResolver, type ResolverRequest } from './resolver-settings.js';
 
 const EXEC = { ...PLAIN_DRIVER, fileSystem: 'own' } as const;
 const CONTAINER = { ...EXEC, environment: 'own' } as const;

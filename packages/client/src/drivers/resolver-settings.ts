@@ -1,8 +1,7 @@
 import type { TextReader } from '../host/text-reader.js';
 import { isReachable, readResolvConf } from '../networks/resolv-conf.js';
 import type { TaskNameServer } from '../networks/task-name-server.js';
-import type { NodeFiles } from '../networks/upstream-servers.js';
-import { findUpstreamServers } from '../networks/upstream-servers.js';
+import { findUpstreamServers, type NodeFiles } from '../networks/upstream-servers.js';
 import type { AllocContext, DnsSettings, DriverAbilities, GroupNetwork } from './alloc-context.js';
 
 /** The resolver ignores further servers. */

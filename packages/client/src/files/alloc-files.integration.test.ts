@@ -12,8 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { AllocFiles } from './alloc-files.js';
-import type { StreamQuery } from './alloc-files.js';
+import { AllocFiles, type StreamQuery } from './alloc-files.js';
 import type { FileFrame } from './file-frames.js';
 import type { LogQuery } from './log-reader.js';
 

@@ -3,21 +3,16 @@ import { isSteppeError } from '@steppe/values';
 import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Entry } from '../alloc-fs/directory.js';
-import { Directory, hasCode, systemError, using } from '../alloc-fs/directory.js';
+import { Directory, hasCode, systemError, using, type Entry } from '../alloc-fs/directory.js';
 import { listNames, Slices } from '../alloc-fs/listing.js';
 import { OWN_FOLDER, PRIVATE_DIR, SHARED_DIR } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
-import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
-import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
+import { namesBelow, resolvePath, type ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
-import type { ClientError } from '../errors.js';
-import { clientError, taskUnknown } from '../errors.js';
+import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
-import type { FileFrame } from './file-frames.js';
-import { eventFrame, readFileFrames } from './file-frames.js';
-import { LogReader } from './log-reader.js';
-import type { LogQuery } from './log-reader.js';
+import { eventFrame, readFileFrames, type FileFrame } from './file-frames.js';
+import { LogReader, type LogQuery } from './log-reader.js';
 
 /** A file or directory of an allocation. */
 export interface AllocFile {

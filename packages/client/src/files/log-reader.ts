@@ -1,8 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { FileFrame } from './file-frames.js';
-import { eventFrame, readFileFrames, isOver, waitForMore } from './file-frames.js';
+import { eventFrame, isOver, readFileFrames, waitForMore, type FileFrame } from './file-frames.js';
 
 export interface LogQuery {
   readonly task: string;

@@ -1,7 +1,5 @@
-import type { BridgeOptions } from '../networks/bridge-options.js';
-import { bridgesOf } from '../networks/bridge-options.js';
-import type { RunProgram } from '../host/run-program.js';
-import { runProgram } from '../host/run-program.js';
+import { bridgesOf, type BridgeOptions } from '../networks/bridge-options.js';
+import { runProgram, type RunProgram } from '../host/run-program.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 
 export interface BridgeFingerprinterDeps {

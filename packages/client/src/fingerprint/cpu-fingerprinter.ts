@@ -1,11 +1,9 @@
 import type { NodeResources, ReservedResources } from '@steppe/domain';
 import { readFile } from 'node:fs/promises';
 import { availableParallelism, cpus } from 'node:os';
-import type { BytesReader } from './cpu-speed.js';
-import { estimateSpeed, parseCpuSpeeds } from './cpu-speed.js';
+import { estimateSpeed, parseCpuSpeeds, type BytesReader } from './cpu-speed.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import { readText } from '../host/text-reader.js';
-import type { TextReader } from '../host/text-reader.js';
+import { readText, type TextReader } from '../host/text-reader.js';
 import { unlessAbsent, unlessUnsupported } from './unless-absent.js';
 
 export interface CpuFingerprinterOptions {

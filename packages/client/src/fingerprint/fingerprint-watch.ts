@@ -3,12 +3,10 @@ import { Backoff, sleep } from '@steppe/runtime';
 import { CoalescingRunner, onAbort, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { CLIENT_METRICS } from '../metrics.js';
-import type { FingerprintNodeDeps, NodeFingerprint } from './fingerprint-node.js';
-import { combined, fingerprintDeadline } from './fingerprint-node.js';
+import { combined, fingerprintDeadline, type FingerprintNodeDeps, type NodeFingerprint } from './fingerprint-node.js';
 import type { FingerprintStore } from './fingerprint-store.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import type { FingerprintFailure } from './readiness.js';
-import { shortages } from './readiness.js';
+import { shortages, type FingerprintFailure } from './readiness.js';
 
 interface FingerprintWatchOptions {
   /** Time limit of one attempt, milliseconds. */

@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { textFiles } from '../testing/text-files.js';
-import { NetworkFingerprinter, defaultRouteDevice } from './network-fingerprinter.js';
+import { defaultRouteDevice, NetworkFingerprinter, type NetworkFingerprinterOptions } from './network-fingerprinter.js';
 import type { InterfaceAddress } from './host-networks.js';
-import type { NetworkFingerprinterOptions } from './network-fingerprinter.js';
 
 const HEADER = 'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT   ';
 const route = (device: string, destination: string, flags: string, metric: number, mask = destination) =>

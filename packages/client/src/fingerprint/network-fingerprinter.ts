@@ -2,10 +2,8 @@ import type { HostNetwork, NodeInterface } from '@steppe/domain';
 import { networkInterfaces } from 'node:os';
 import { clientError } from '../errors.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import type { InterfaceAddress } from './host-networks.js';
-import { addressesWithAliases, usableAddresses } from './host-networks.js';
-import { readText } from '../host/text-reader.js';
-import type { TextReader } from '../host/text-reader.js';
+import { addressesWithAliases, usableAddresses, type InterfaceAddress } from './host-networks.js';
+import { readText, type TextReader } from '../host/text-reader.js';
 import { unlessAbsent } from './unless-absent.js';
 
 export interface NetworkFingerprinterOptions {

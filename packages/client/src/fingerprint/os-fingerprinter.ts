@@ -1,7 +1,6 @@
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { parseMounts } from '../host/mount-table.js';
-import { readText } from '../host/text-reader.js';
-import type { TextReader } from '../host/text-reader.js';
+import { readText, type TextReader } from '../host/text-reader.js';
 import { unlessAbsent } from './unless-absent.js';
 
 /** The second path is the vendor's copy, used if an administrator removed the first. */

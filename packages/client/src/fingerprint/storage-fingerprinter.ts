@@ -2,8 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { mountOf, parseMounts } from '../host/mount-table.js';
 import { findNearestExisting } from '../host/nearest-existing.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import { readText } from '../host/text-reader.js';
-import type { TextReader } from '../host/text-reader.js';
+import { readText, type TextReader } from '../host/text-reader.js';
 
 const MEBIBYTE = 1024n * 1024n;
 /** Each call to a file system that hangs keeps one of the four threads that Node.js has for all files. */

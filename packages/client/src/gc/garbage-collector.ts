@@ -1,5 +1,4 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { FileSystemUsage } from '../host/file-systems.js';
 

@@ -1,12 +1,10 @@
 import type { Predecessor } from '@steppe/domain/internal';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
-import type { DiskServers } from '../servers/disk-link.js';
-import { isUnsupported } from '../servers/disk-link.js';
+import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
 import type { Progress } from './predecessor-wait.js';

@@ -1,10 +1,8 @@
-import type { DiskDemand } from '@steppe/domain/internal';
-import { hasStickyDisk } from '@steppe/domain/internal';
+import { hasStickyDisk, type DiskDemand } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { CoalescingRunner, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { DiskServers } from '../servers/disk-link.js';
-import { isUnsupported } from '../servers/disk-link.js';
+import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
 
 export interface DiskRetentionDeps {

@@ -2,8 +2,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { createTempDirectory, SeededRandom, SimClock } from '@steppe/testing';
 import { setImmediate } from 'node:timers/promises';
 import { Directory } from '../alloc-fs/directory.js';
-import type { ModelAllocation } from '../testing/handover-cluster.js';
-import { HandoverCluster } from '../testing/handover-cluster.js';
+import { HandoverCluster, type ModelAllocation } from '../testing/handover-cluster.js';
 
 afterEach(() => {
   jest.restoreAllMocks();

@@ -4,10 +4,8 @@ import { createTempDirectory, SimClock } from '@steppe/testing';
 import { Secret, SteppeError } from '@steppe/values';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
-import type { ModelAllocation } from '../testing/handover-cluster.js';
-import { HandoverCluster } from '../testing/handover-cluster.js';
-import type { DiskLink } from '../servers/disk-link.js';
-import { diskServers } from '../servers/disk-link.js';
+import { HandoverCluster, type ModelAllocation } from '../testing/handover-cluster.js';
+import { diskServers, type DiskLink } from '../servers/disk-link.js';
 
 let base: string;
 let clock: SimClock;

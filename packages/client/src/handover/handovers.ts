@@ -1,22 +1,17 @@
-import type { DiskExport, Predecessor } from '@steppe/domain/internal';
-import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { hasStickyDisk, wasSetUp, type DiskExport, type Predecessor } from '@steppe/domain/internal';
+import { sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { hasCode } from '../alloc-fs/directory.js';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { UntimedEvent } from '../task-events.js';
 import { clientError } from '../errors.js';
-import type { DiskServers } from '../servers/disk-link.js';
-import { suspended, unlessSuspended } from '../servers/disk-link.js';
-import type { MigrationResult } from './disk-migration.js';
-import { DiskMigration } from './disk-migration.js';
+import { suspended, unlessSuspended, type DiskServers } from '../servers/disk-link.js';
+import { DiskMigration, type MigrationResult } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
-import type { Predecessors, Progress } from './predecessor-wait.js';
-import { PredecessorWait } from './predecessor-wait.js';
+import { PredecessorWait, type Predecessors, type Progress } from './predecessor-wait.js';
 
 export interface HandoversDeps {
   readonly local: (id: string) => LocalAllocation | undefined;

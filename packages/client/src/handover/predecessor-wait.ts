@@ -1,13 +1,10 @@
 import type { Allocation } from '@steppe/domain';
-import type { Predecessor } from '@steppe/domain/internal';
-import { wasSetUp } from '@steppe/domain/internal';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { wasSetUp, type Predecessor } from '@steppe/domain/internal';
+import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { UntimedEvent } from '../task-events.js';
-import type { DiskServers } from '../servers/disk-link.js';
-import { isUnsupported } from '../servers/disk-link.js';
+import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
 

@@ -1,9 +1,6 @@
-import { errorMessage, isSteppeError } from '@steppe/values';
-import type { SteppeError } from '@steppe/values';
-import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
-import type { ClientErrorDetail } from '../errors.js';
-import { clientError } from '../errors.js';
+import { errorMessage, isSteppeError, type SteppeError } from '@steppe/values';
+import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
+import { clientError, type ClientErrorDetail } from '../errors.js';
 
 export type HookFailure = SteppeError<Extract<ClientErrorDetail, { readonly code: 'CLIENT_HOOK_FAILED' }>>;
 

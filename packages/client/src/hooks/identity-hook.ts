@@ -1,12 +1,18 @@
-import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { identitiesOf, isServerTerminal } from '@steppe/domain';
+import {
+  identitiesOf,
+  isServerTerminal,
+  type Allocation,
+  type AssignedAllocation,
+  type SignedIdentity,
+  type Task,
+  type TaskIdentity,
+} from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
-import type { IdentityName, TaskTokensOptions } from '../identity/task-tokens.js';
-import { TaskTokens } from '../identity/task-tokens.js';
+import { TaskTokens, type IdentityName, type TaskTokensOptions } from '../identity/task-tokens.js';
 import { tokenFile, tokenVariable } from '../identity/token-destinations.js';
 import type { AttachedHook, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
 

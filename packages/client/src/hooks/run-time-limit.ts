@@ -1,7 +1,6 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { TASK_EVENTS } from '../task-events.js';
-import type { AllocationHook, AttachedHook, AllocHookContext } from './allocation-hook.js';
-import { HOOK_ORDER } from './allocation-hook.js';
+import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from './allocation-hook.js';
 
 const EXCEEDED = 'allocation exceeded max_run_duration';
 

@@ -1,9 +1,7 @@
 import { statfs } from 'node:fs/promises';
-import type { Mount } from './mount-table.js';
-import { mountOf, parseMounts } from './mount-table.js';
+import { mountOf, parseMounts, type Mount } from './mount-table.js';
 import { findNearestExisting } from './nearest-existing.js';
-import { readText } from './text-reader.js';
-import type { TextReader } from './text-reader.js';
+import { readText, type TextReader } from './text-reader.js';
 
 /** Usage of a file system. */
 export interface FileSystemUsage {

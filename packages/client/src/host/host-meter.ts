@@ -1,10 +1,7 @@
 import { uptime } from 'node:os';
-import type { CpuLoad, CpuMeterDeps } from './cpu-load.js';
-import { busyShare, CpuMeter } from './cpu-load.js';
-import type { FileSystemUsage } from './file-systems.js';
-import { findFileSystem, mountedFileSystems } from './file-systems.js';
-import type { MemoryUsage } from './memory-usage.js';
-import { readMemoryUsage } from './memory-usage.js';
+import { busyShare, CpuMeter, type CpuLoad, type CpuMeterDeps } from './cpu-load.js';
+import { findFileSystem, mountedFileSystems, type FileSystemUsage } from './file-systems.js';
+import { readMemoryUsage, type MemoryUsage } from './memory-usage.js';
 
 /** Resource usage of the machine. */
 export interface HostUsage {

@@ -1,6 +1,5 @@
 import { freemem, totalmem } from 'node:os';
-import { readText } from './text-reader.js';
-import type { TextReader } from './text-reader.js';
+import { readText, type TextReader } from './text-reader.js';
 
 /** The machine's memory, bytes. */
 export interface MemoryUsage {

@@ -1,6 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import type { Secret } from '@steppe/values';
-import { decodeAsciiText, errorMessage } from '@steppe/values';
+import { decodeAsciiText, errorMessage, type Secret } from '@steppe/values';
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 

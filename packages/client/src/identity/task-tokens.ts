@@ -1,7 +1,5 @@
-import type { SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
-import { identitiesOf } from '@steppe/domain';
-import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { identitiesOf, type SignedIdentity, type Task, type TaskIdentity } from '@steppe/domain';
+import { Backoff, type Clock, type Logger, type Random, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 
 /** Identifies a token of an allocation. */

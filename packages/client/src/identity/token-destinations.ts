@@ -1,5 +1,4 @@
-import type { TaskIdentity } from '@steppe/domain';
-import { DEFAULT_IDENTITY } from '@steppe/domain';
+import { DEFAULT_IDENTITY, type TaskIdentity } from '@steppe/domain';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import { TOKEN_VARIABLE } from '../interpolation/task-environment.js';
 

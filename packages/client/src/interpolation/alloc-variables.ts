@@ -1,10 +1,8 @@
 import { allocationIndex } from '@steppe/domain';
 import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
 import { portVariables } from './port-variables.js';
-import type { InterpolationBudget } from './references.js';
-import { interpolateText } from './references.js';
-import type { NodeInput } from './scope.js';
-import { scopeOf } from './scope.js';
+import { interpolateText, type InterpolationBudget } from './references.js';
+import { scopeOf, type NodeInput } from './scope.js';
 import { processVariables } from './variable-names.js';
 
 export interface GroupInput extends CurrentAllocation {

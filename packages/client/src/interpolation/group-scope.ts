@@ -1,7 +1,5 @@
-import type { GroupInput } from './alloc-variables.js';
-import { allocVariables, metaVariables } from './alloc-variables.js';
-import type { Resolve } from './references.js';
-import { InterpolationBudget } from './references.js';
+import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';
+import { InterpolationBudget, type Resolve } from './references.js';
 import { interpolateSetting, scopeOf } from './scope.js';
 import { processVariables } from './variable-names.js';
 

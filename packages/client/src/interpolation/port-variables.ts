@@ -1,5 +1,4 @@
-import type { AllocatedPort, Allocation } from '@steppe/domain';
-import { portsOfNetworks } from '@steppe/domain';
+import { portsOfNetworks, type AllocatedPort, type Allocation } from '@steppe/domain';
 import { joinHostPort } from '@steppe/values/internal';
 
 /** The interface of a group in its own network. */

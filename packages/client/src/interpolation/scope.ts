@@ -1,7 +1,6 @@
 import type { Job, NodeRegistration } from '@steppe/domain';
 import type { Variables } from '../hooks/allocation-hook.js';
-import type { Resolve } from './references.js';
-import { InterpolationBudget, interpolateText } from './references.js';
+import { interpolateText, InterpolationBudget, type Resolve } from './references.js';
 import { variableName } from './variable-names.js';
 
 export interface NodeInput {

@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Task } from '@steppe/domain';
-import { TASK_RESOURCES_WIRE } from '@steppe/domain';
-import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
+import { TASK_RESOURCES_WIRE, type Task } from '@steppe/domain';
+import { exampleAlloc, exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { visibleHostEnvironment } from './host-environment.js';

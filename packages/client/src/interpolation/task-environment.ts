@@ -1,9 +1,7 @@
-import type { Task } from '@steppe/domain';
-import { coresText } from '@steppe/domain';
+import { coresText, type Task } from '@steppe/domain';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
-import type { GroupInput } from './alloc-variables.js';
-import { allocVariables, metaVariables } from './alloc-variables.js';
+import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';
 import { interpolateConfig, InterpolationBudget, interpolateText } from './references.js';
 import { scopeOf } from './scope.js';
 import { processVariables } from './variable-names.js';

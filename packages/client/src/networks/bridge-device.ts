@@ -1,8 +1,7 @@
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { macOf } from './ipv4.js';
-import type { Link } from './links.js';
-import { readLinks } from './links.js';
+import { readLinks, type Link } from './links.js';
 
 type Veth = Readonly<Record<'namespace' | 'device' | 'alias' | 'address', string>>;
 

@@ -1,12 +1,10 @@
 import type { Logger } from '@steppe/runtime';
 import { networkInterfaces } from 'node:os';
 import type { BridgeSettings } from '../drivers/group-networks.js';
-import type { RunProgram } from '../host/run-program.js';
-import { runProgram } from '../host/run-program.js';
+import { runProgram, type RunProgram } from '../host/run-program.js';
 import { readText } from '../host/text-reader.js';
 import { BridgeDevice } from './bridge-device.js';
-import type { BridgeOptions } from './bridge-options.js';
-import { bridgesOf } from './bridge-options.js';
+import { bridgesOf, type BridgeOptions } from './bridge-options.js';
 import { openDnsPort } from './firewall/dns-port.js';
 import { readLinks } from './links.js';
 import { RepairLog } from './repair-log.js';

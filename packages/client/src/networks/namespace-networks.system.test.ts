@@ -4,8 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { NamespaceNetworks } from './namespace-networks.js';
-import type { RunProgram } from '../host/run-program.js';
-import { runProgram } from '../host/run-program.js';
+import { runProgram, type RunProgram } from '../host/run-program.js';
 import { inside } from '../testing/network-machine.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { AllocatedPort } from '@steppe/domain';
-import { isUuid } from '@steppe/domain';
+import { isUuid, type AllocatedPort } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -11,15 +10,12 @@ import { BridgeDevice } from './bridge-device.js';
 import { freeAddress } from './bridge-options.js';
 import { DriftCheck } from './drift-check.js';
 import { HostFirewall } from './firewall/host-firewall.js';
-import type { Link } from './links.js';
-import { readLinks, readNamespaces } from './links.js';
+import { readLinks, readNamespaces, type Link } from './links.js';
 import { findPortInUse } from './listening-ports.js';
 import { NatTable } from './nat-table.js';
-import type { ForwardedGroup, PortEntry } from './port-entries.js';
-import { entryChanges } from './port-entries.js';
+import { entryChanges, type ForwardedGroup, type PortEntry } from './port-entries.js';
 import { PortForwarding } from './port-forwarding.js';
-import type { Problem } from './repair-log.js';
-import { RepairLog } from './repair-log.js';
+import { RepairLog, type Problem } from './repair-log.js';
 
 /** Directory in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';

@@ -3,8 +3,7 @@ import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
-import type { NftObject } from './nft-listing.js';
-import { decodeListing } from './nft-listing.js';
+import { decodeListing, type NftObject } from './nft-listing.js';
 import type { EntryChanges, PortEntry } from './port-entries.js';
 
 /** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */

@@ -1,8 +1,7 @@
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import type { Link } from './links.js';
-import type { NatTable, TableContent } from './nat-table.js';
-import { isComplete } from './nat-table.js';
+import { isComplete, type NatTable, type TableContent } from './nat-table.js';
 import type { EntryChanges } from './port-entries.js';
 import type { RepairLog } from './repair-log.js';
 import { UdpFlows } from './udp-flows.js';

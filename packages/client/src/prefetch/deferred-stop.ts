@@ -1,5 +1,4 @@
-import type { AssignedAllocation } from '@steppe/domain';
-import { withTransition } from '@steppe/domain';
+import { withTransition, type AssignedAllocation } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { AllocRunner } from '../alloc/alloc-runner.js';

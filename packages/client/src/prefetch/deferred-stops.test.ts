@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Allocation, AssignedAllocation, Task } from '@steppe/domain';
-import { withTransition } from '@steppe/domain';
+import { withTransition, type Allocation, type AssignedAllocation, type Task } from '@steppe/domain';
 import { STOPPED_FOR_UPDATE, wasSetUp } from '@steppe/domain/internal';
 import { Deferred } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
@@ -8,8 +7,7 @@ import { Allocations } from '../alloc/allocations.js';
 import type { TaskPrefetch } from '../drivers/task-driver.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import { DeniedUsers } from '../hooks/denied-users.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
-import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
+import { allocId, exampleAlloc, exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { hook, NO_NETWORKS } from '../testing/example-runner.js';
 import { BAD_END, FakeTaskDriver } from '../testing/fake-task-driver.js';

@@ -1,12 +1,10 @@
-import type { AssignedAllocation, TaskGroup } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import { isServerTerminal, type AssignedAllocation, type TaskGroup } from '@steppe/domain';
 import { isStopDeferrable } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { AllocIndexes, AllocTable } from '../alloc/alloc-table.js';
 import { groupOf } from '../alloc/task-starts.js';
-import type { AllocPrefetchDeps } from './alloc-prefetch.js';
-import { AllocPrefetch } from './alloc-prefetch.js';
+import { AllocPrefetch, type AllocPrefetchDeps } from './alloc-prefetch.js';
 import { DeferredStop } from './deferred-stop.js';
 import { isServing, isWanted, withStopDeferred } from './stop-rules.js';
 

@@ -1,5 +1,10 @@
-import type { Allocation, AllocReport, AssignedAllocation, TaskGroup } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  type Allocation,
+  type AllocReport,
+  type AssignedAllocation,
+  type TaskGroup,
+} from '@steppe/domain';
 import { STOPPED_FOR_UPDATE } from '@steppe/domain/internal';
 import { taskKind } from '../task/task-lifecycle.js';
 

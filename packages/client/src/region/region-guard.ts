@@ -6,8 +6,7 @@ import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
-import type { RegionRecord, RegionRecordStore } from './region-record.js';
-import { NO_REGION } from './region-record.js';
+import { NO_REGION, type RegionRecord, type RegionRecordStore } from './region-record.js';
 
 export interface RegionGuardDeps {
   readonly store: RegionRecordStore;

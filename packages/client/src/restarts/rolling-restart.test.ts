@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { TaskGroup } from '@steppe/domain';
-import { TASK_GROUP_WIRE } from '@steppe/domain';
+import { TASK_GROUP_WIRE, type TaskGroup } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import { SimClock } from '@steppe/testing';
 import { SteppeError } from '@steppe/values';
@@ -14,8 +13,7 @@ import type {
 } from '../hooks/allocation-hook.js';
 import type { SlotServers } from '../servers/slot-link.js';
 import { TASK_EVENTS } from '../task-events.js';
-import type { ExampleOptions } from '../testing/example-alloc.js';
-import { exampleTask } from '../testing/example-alloc.js';
+import { exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { createRunner, hook } from '../testing/example-runner.js';
 import { BAD_END, FakeTaskDriver } from '../testing/fake-task-driver.js';
 

@@ -16,8 +16,7 @@ import type { NodeRegion } from '../region/node-region.js';
 import type { HostedTask } from '../task/hosted-task.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
 import type { MetadataChanges } from './dynamic-metadata.js';
-import type { ClientRuntimeDeps, RuntimeParts } from './parts/create-parts.js';
-import { createParts } from './parts/create-parts.js';
+import { createParts, type ClientRuntimeDeps, type RuntimeParts } from './parts/create-parts.js';
 
 /** Time that a stop may take in addition to killing tasks. */
 const CLEANUP_MS = 5_000;

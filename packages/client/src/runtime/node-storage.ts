@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { AllocParents } from '../alloc-fs/alloc-parents.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
-import type { NodeIdentity } from '../identity/node-identity.js';
-import { createStateDirectory } from '../identity/node-identity.js';
+import { createStateDirectory, type NodeIdentity } from '../identity/node-identity.js';
 import type { ClientRuntimeOptions } from '../options.js';
 
 export interface NodeStorageDeps {

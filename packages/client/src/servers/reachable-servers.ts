@@ -1,8 +1,7 @@
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { clientError } from '../errors.js';
-import { formatServerAddress, parseServerAddress, resolveServerAddress } from './server-address.js';
-import type { HostResolver } from './server-address.js';
+import { formatServerAddress, parseServerAddress, resolveServerAddress, type HostResolver } from './server-address.js';
 import type { ServerLink } from './server-link.js';
 
 export interface ReachableServersDeps {

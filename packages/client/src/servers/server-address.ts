@@ -1,8 +1,7 @@
 import { goQuote } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
-import { clientError } from '../errors.js';
-import type { ClientError } from '../errors.js';
+import { clientError, type ClientError } from '../errors.js';
 
 /** Default RPC port of servers. */
 const DEFAULT_RPC_PORT = 4647;

@@ -1,5 +1,4 @@
-import type { Clock, Random, Timer } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock, type Random, type Timer } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
 import { isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';

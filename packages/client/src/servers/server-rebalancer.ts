@@ -1,5 +1,4 @@
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { ServerLink } from './server-link.js';
 import type { ServerList } from './server-list.js';

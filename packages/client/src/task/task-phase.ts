@@ -1,5 +1,4 @@
-import type { RestartPolicy, TaskState } from '@steppe/domain';
-import { TASK_STATE_WIRE } from '@steppe/domain';
+import { TASK_STATE_WIRE, type RestartPolicy, type TaskState } from '@steppe/domain';
 import type { TaskRecord } from './task-record.js';
 import type { UntimedEvent } from '../task-events.js';
 import type { RunningTask, TaskExit } from '../drivers/task-driver.js';

@@ -1,6 +1,5 @@
 import { TASK_STATE_WIRE } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, plainSchema, record } from '@steppe/domain/schema/internal';
+import { fields, plainSchema, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 
 export const TASK_RECORD = fields({

@@ -2,15 +2,20 @@ import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
 import type { Clock, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import { StateMachine } from '../concurrency/state-machine.js';
-import type { TaskLauncherDeps } from './task-launcher.js';
-import { notStarted, TaskLauncher } from './task-launcher.js';
-import type { TaskTransitionContext, TaskEffect, TaskHistory, TaskInput, TaskMachine } from './task-phase.js';
-import { isStopping, newTaskMachine } from './task-phase.js';
+import { notStarted, TaskLauncher, type TaskLauncherDeps } from './task-launcher.js';
+import {
+  isStopping,
+  newTaskMachine,
+  type TaskEffect,
+  type TaskHistory,
+  type TaskInput,
+  type TaskMachine,
+  type TaskTransitionContext,
+} from './task-phase.js';
 import { taskTransition } from './task-transition.js';
 
 export interface TaskRunnerDeps extends TaskLauncherDeps {

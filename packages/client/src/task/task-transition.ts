@@ -1,19 +1,20 @@
 import type { TaskState } from '@steppe/domain';
-import type { UntimedEvent } from '../task-events.js';
-import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
+import { RUNNER_EVENTS, TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { TaskExit } from '../drivers/task-driver.js';
 import { decideRestart } from './restart-policy.js';
 import type { Transition } from '../concurrency/state-machine.js';
-import type {
-  Run,
-  TaskTransitionContext,
-  TaskEffect,
-  TaskInput,
-  TaskMachine,
-  TaskPhase,
-  TaskStop,
+import {
+  hasProcess,
+  isIdle,
+  stopOf,
+  type Run,
+  type TaskEffect,
+  type TaskInput,
+  type TaskMachine,
+  type TaskPhase,
+  type TaskStop,
+  type TaskTransitionContext,
 } from './task-phase.js';
-import { hasProcess, isIdle, stopOf } from './task-phase.js';
 
 /** Number of latest events to keep. */
 const MAX_EVENTS = 10;

@@ -1,5 +1,16 @@
-import type { Allocation, AssignedAllocation, Job, SignedIdentity, Task, TaskGroup } from '@steppe/domain';
-import { ALLOCATION_WIRE, JOB_WIRE, TASK_GROUP_WIRE, TASK_WIRE, canonicalJob } from '@steppe/domain';
+import {
+  ALLOCATION_WIRE,
+  canonicalJob,
+  JOB_WIRE,
+  TASK_GROUP_WIRE,
+  TASK_WIRE,
+  type Allocation,
+  type AssignedAllocation,
+  type Job,
+  type SignedIdentity,
+  type Task,
+  type TaskGroup,
+} from '@steppe/domain';
 
 export const ALLOC_ID = '5e8a1f2c-0000-4000-8000-000000000001';
 export const allocId = (n: number): string => `5e8a1f2c-0000-4000-8000-${`${n}`.padStart(12, '0')}`;

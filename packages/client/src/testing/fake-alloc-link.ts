@@ -1,6 +1,5 @@
 import type { AllocationsQuery, AllocReport, AssignedAllocation, SignedIdentity } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCallOptions } from '../servers/server-link.js';
 

@@ -8,8 +8,7 @@ import type {
   SignedIdentity,
 } from '@steppe/domain';
 import type { RegionStamp } from '@steppe/domain/internal';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCallOptions, ServerLink } from '../servers/server-link.js';
 

@@ -1,6 +1,5 @@
 import type { HeartbeatReply, NodeRegistration, NodeStatus } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';
 import type { ServerCallOptions, ServerLink } from '../servers/server-link.js';
 

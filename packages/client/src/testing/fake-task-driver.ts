@@ -1,9 +1,7 @@
-import type { Clock } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, type Clock } from '@steppe/runtime';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { RunningTask, TaskDriver, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
-import type { DriverAbilities } from '../drivers/alloc-context.js';
-import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
+import { PLAIN_DRIVER, type DriverAbilities } from '../drivers/alloc-context.js';
 
 export const GOOD_END: TaskExit = { exitCode: 0, signal: 0, oomKilled: false, reason: '' };
 export const BAD_END: TaskExit = { exitCode: 7, signal: 0, oomKilled: false, reason: '' };

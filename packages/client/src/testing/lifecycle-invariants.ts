@@ -1,6 +1,5 @@
 import type { TaskGroup } from '@steppe/domain';
-import type { TaskKind } from '../task/task-lifecycle.js';
-import { taskKind } from '../task/task-lifecycle.js';
+import { taskKind, type TaskKind } from '../task/task-lifecycle.js';
 import type { TaskStart } from '../drivers/task-driver.js';
 import type {
   AllocationHook,

@@ -1,5 +1,4 @@
-import type { AllocDirs, AllocDirectoryEntry, TaskFolders } from '../alloc-fs/alloc-dirs.js';
-import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
+import { DiskAllocDirs, type AllocDirectoryEntry, type AllocDirs, type TaskFolders } from '../alloc-fs/alloc-dirs.js';
 
 /** Records which directories would be created. */
 export class MemoryAllocDirs implements AllocDirs {

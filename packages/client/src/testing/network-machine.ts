@@ -1,10 +1,8 @@
 import { eventually, programOnPath } from '@steppe/testing';
-import type { ChildProcess } from 'node:child_process';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import type { RunProgram } from '../host/run-program.js';
-import { runProgram } from '../host/run-program.js';
+import { runProgram, type RunProgram } from '../host/run-program.js';
 import { TOOL_PATH } from '../host/system-tools.js';
 
 export const inside =

@@ -1,5 +1,4 @@
-import type { Clock, Random, Timer } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, type Clock, type Random, type Timer } from '@steppe/runtime';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { RunningTask, TaskDriver, TaskExit, TaskStart } from '../drivers/task-driver.js';
 import { GOOD_END } from './fake-task-driver.js';

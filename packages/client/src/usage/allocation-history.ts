@@ -1,5 +1,12 @@
-import type { Reservation, UsageHistory, UsagePoint } from '@steppe/domain/internal';
-import { NO_USAGE_HISTORY, reservationOf, USAGE_INTERVAL_MS, UsageRing } from '@steppe/domain/internal';
+import {
+  NO_USAGE_HISTORY,
+  reservationOf,
+  USAGE_INTERVAL_MS,
+  UsageRing,
+  type Reservation,
+  type UsageHistory,
+  type UsagePoint,
+} from '@steppe/domain/internal';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { TaskUsage } from '../drivers/task-driver.js';
 

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import type { AllocReport } from '@steppe/domain';
-import type { UsageHistory, UsageReport } from '@steppe/domain/internal';
-import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import { USAGE_INTERVAL_MS, type UsageHistory, type UsageReport } from '@steppe/domain/internal';
 import { RecordingLogger, SimClock } from '@steppe/runtime/simulation';
 import type { ContainerReadings, TaskUsage } from '../drivers/task-driver.js';
 import { exampleAlloc } from '../testing/example-alloc.js';

@@ -1,6 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { StoredVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, type StoredVolume } from '@steppe/domain';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';

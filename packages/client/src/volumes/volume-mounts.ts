@@ -1,8 +1,14 @@
-import type { Allocation, HostVolume, NodeRegistration, Task, TaskGroup, VolumeMount } from '@steppe/domain';
-import { volumeName } from '@steppe/domain';
+import {
+  volumeName,
+  type Allocation,
+  type HostVolume,
+  type NodeRegistration,
+  type Task,
+  type TaskGroup,
+  type VolumeMount,
+} from '@steppe/domain';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import type { TaskMount } from '../drivers/alloc-context.js';
-import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
+import { PLAIN_DRIVER, type TaskMount } from '../drivers/alloc-context.js';
 
 export interface VolumeMountsInput {
   readonly allocation: Allocation;

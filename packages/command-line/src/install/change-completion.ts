@@ -1,8 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { InstalledProgram, Shell, UserDirs } from './shells.js';
-import { SHELLS } from './shells.js';
+import { SHELLS, type InstalledProgram, type Shell, type UserDirs } from './shells.js';
 import { addLine, hasLine, removeLines } from './start-up-file.js';
 
 /** What a program prints, and its exit code. */

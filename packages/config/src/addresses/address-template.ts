@@ -1,5 +1,4 @@
-import type { Interfaces } from '@steppe/values';
-import { errorMessage, findAddresses } from '@steppe/values';
+import { errorMessage, findAddresses, type Interfaces } from '@steppe/values';
 import { configError } from '../errors.js';
 
 /**

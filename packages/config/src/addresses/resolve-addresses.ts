@@ -1,5 +1,4 @@
-import type { Interfaces } from '@steppe/values';
-import { privateAddress } from '@steppe/values';
+import { privateAddress, type Interfaces } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 import { configError } from '../errors.js';

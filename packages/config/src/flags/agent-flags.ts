@@ -2,9 +2,15 @@ import { LOG_LEVELS } from '@steppe/runtime';
 import { configError } from '../errors.js';
 import { INTEGRATION_FLAGS, integrationSettings } from './integration-flags.js';
 import type { Layer } from '../schema/layer.js';
-import { parseGoFlags } from '@steppe/values';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { goQuote, isSteppeError, parseGoDuration, Secret } from '@steppe/values';
+import {
+  goQuote,
+  isSteppeError,
+  parseGoDuration,
+  parseGoFlags,
+  Secret,
+  type FlagTable,
+  type FlagValues,
+} from '@steppe/values';
 
 /** The flags of `steppe agent`, named as in Nomad. */
 export const AGENT_FLAGS = {

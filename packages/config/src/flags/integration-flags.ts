@@ -1,5 +1,4 @@
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { Secret } from '@steppe/values';
+import { Secret, type FlagTable, type FlagValues } from '@steppe/values';
 
 /** Flags for Consul, which set the keys of the same names in the block `consul`. */
 const CONSUL_FLAGS = {

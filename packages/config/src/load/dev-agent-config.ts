@@ -1,7 +1,6 @@
 import { machineInterfaces } from '../addresses/machine-interfaces.js';
 import { resolveAddresses } from '../addresses/resolve-addresses.js';
-import type { AgentConfig } from '../schema/agent-schema.js';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import type { AgentSettings } from '../schema/agent-settings.js';
 import { mergeLayers } from '../schema/merge.js';
 import { DEV_LAYER } from './dev-mode.js';

@@ -1,8 +1,6 @@
 import { Secret } from '@steppe/values';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { AgentConfig } from '../schema/agent-schema.js';
-import type { Block, BlockField, Field } from '../schema/field.js';
-import { defaultsOf, fieldName } from '../schema/field.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
+import { defaultsOf, fieldName, type Block, type BlockField, type Field } from '../schema/field.js';
 
 /** Dotted keys of the settings that differ, without their values. */
 export interface ConfigDiff {

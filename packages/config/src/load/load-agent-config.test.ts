@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { consulSettings } from '../schema/consul-settings.js';
-import type { LoadSetting } from '../testing/load.js';
-import { load, loadText } from '../testing/load.js';
+import { load, loadText, type LoadSetting } from '../testing/load.js';
 
 test('zero turns off backups, compaction and the limit on counts', () => {
   const { server } = loadText(`server {

@@ -1,10 +1,7 @@
-import type { Interfaces } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type Interfaces } from '@steppe/values';
 import { resolveAddresses, resolveExampleAddresses } from '../addresses/resolve-addresses.js';
-import type { AgentFlags } from '../flags/agent-flags.js';
-import { environmentLayer, flagsLayer, overridingEnvironmentLayer } from '../flags/agent-flags.js';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { AgentConfig } from '../schema/agent-schema.js';
+import { environmentLayer, flagsLayer, overridingEnvironmentLayer, type AgentFlags } from '../flags/agent-flags.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import { CONSUL_ADDRESS, consulSettings } from '../schema/consul-settings.js';
 import { defaultsOf } from '../schema/field.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';

@@ -1,9 +1,7 @@
-import { similarWord } from '@steppe/values';
-import { Secret } from '@steppe/values';
+import { Secret, similarWord } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { Block, Field, NamedBlocksField } from '../schema/field.js';
-import { fieldName } from '../schema/field.js';
+import { fieldName, type Block, type Field, type NamedBlocksField } from '../schema/field.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
 import {
   checkNamed,

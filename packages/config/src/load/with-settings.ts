@@ -1,5 +1,4 @@
-import type { AgentConfig } from '../schema/agent-schema.js';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import type { CheckedSettings } from '../schema/agent-settings.js';
 import type { Layer } from '../schema/layer.js';
 import { mergeLayers } from '../schema/merge.js';

@@ -1,7 +1,6 @@
 import { LOG_LEVELS } from '@steppe/runtime';
 import { ARTIFACT_SETTINGS } from './artifact-settings.js';
 import { CONSUL_SETTINGS } from './consul-settings.js';
-import type { ConfigOf } from './field.js';
 import { DNS_SETTINGS, SERVICE_DISCOVERY_SETTINGS } from './discovery-settings.js';
 import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
@@ -24,6 +23,7 @@ import {
   string,
   stringMap,
   strings,
+  type ConfigOf,
 } from './field.js';
 
 const TLS_VERSIONS = ['tls12', 'tls13'];

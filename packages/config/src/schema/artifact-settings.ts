@@ -1,5 +1,4 @@
-import type { ConfigOf, FreeForm } from './field.js';
-import { bool, duration, int, noEffect, size, string, strings } from './field.js';
+import { bool, duration, int, noEffect, size, string, strings, type ConfigOf, type FreeForm } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** What `client { artifact { … } }` may contain. */

@@ -1,5 +1,4 @@
-import type { ConfigOf } from './field.js';
-import { duration, free, int, noEffect, nullableBool, secret, string, strings } from './field.js';
+import { duration, free, int, noEffect, nullableBool, secret, string, strings, type ConfigOf } from './field.js';
 
 /** The keys of a `consul` block. Services have no identities in Consul. */
 export const CONSUL_SETTINGS = {

@@ -1,5 +1,4 @@
-import type { ConfigOf } from './field.js';
-import { bool, defaultsOf, duration, int, nullableBool, secret, string, strings } from './field.js';
+import { bool, defaultsOf, duration, int, nullableBool, secret, string, strings, type ConfigOf } from './field.js';
 
 /** The keys of the `service_discovery` block. */
 export const SERVICE_DISCOVERY_SETTINGS = {

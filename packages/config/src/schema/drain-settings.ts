@@ -1,5 +1,4 @@
-import type { ConfigOf, FreeForm } from './field.js';
-import { bool, duration } from './field.js';
+import { bool, duration, type ConfigOf, type FreeForm } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** Keys of `client { drain_on_shutdown { … } }`. */

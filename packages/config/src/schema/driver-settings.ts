@@ -1,5 +1,4 @@
-import type { Block } from './field.js';
-import { block, bool, duration, int, noEffect, string, stringMap, strings } from './field.js';
+import { block, bool, duration, int, noEffect, string, stringMap, strings, type Block } from './field.js';
 
 /** Drivers accept no numbers for these. */
 const flag = () => bool({ isStrict: true });

@@ -1,6 +1,5 @@
 import { parseByteSize } from '@steppe/domain';
-import { parseGoDuration, Secret as SecretValue } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import { parseGoDuration, Secret as SecretValue, type Secret } from '@steppe/values';
 
 /** A free-form setting in its JSON form. */
 export type FreeForm = null | boolean | number | string | readonly FreeForm[] | { readonly [key: string]: FreeForm };

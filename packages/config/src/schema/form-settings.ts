@@ -1,7 +1,6 @@
 import { parseHcl1 } from '@steppe/hcl';
 import { decodeDocument } from './decode.js';
-import type { Block, ConfigOf, FreeForm } from './field.js';
-import { defaultsOf } from './field.js';
+import { defaultsOf, type Block, type ConfigOf, type FreeForm } from './field.js';
 import type { Layer } from './layer.js';
 import { mergeLayers } from './merge.js';
 

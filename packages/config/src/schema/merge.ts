@@ -1,7 +1,14 @@
 import { Secret } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
-import type { Block, Field, FreeForm, NamedBlocksField, StringsField } from './field.js';
-import { defaultsOf, fieldName } from './field.js';
+import {
+  defaultsOf,
+  fieldName,
+  type Block,
+  type Field,
+  type FreeForm,
+  type NamedBlocksField,
+  type StringsField,
+} from './field.js';
 import type { Layer, NamedLayer } from './layer.js';
 import { mergePlain } from './plain-form.js';
 

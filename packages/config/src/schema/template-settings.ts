@@ -1,5 +1,4 @@
-import type { ConfigOf, FreeForm } from './field.js';
-import { block, bool, duration, int, strings } from './field.js';
+import { block, bool, duration, int, strings, type ConfigOf, type FreeForm } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** Zero attempts means unlimited. */

@@ -1,5 +1,4 @@
-import type { ConfigOf, FreeForm } from './field.js';
-import { duration, nullableBool, string, stringMap, strings } from './field.js';
+import { duration, nullableBool, string, stringMap, strings, type ConfigOf, type FreeForm } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** Keys of `vault { default_identity { … } }`. */

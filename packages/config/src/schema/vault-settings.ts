@@ -1,5 +1,4 @@
-import type { ConfigOf } from './field.js';
-import { duration, free, noEffect, nullableBool, secret, string } from './field.js';
+import { duration, free, noEffect, nullableBool, secret, string, type ConfigOf } from './field.js';
 import { VAULT_IDENTITY_SETTINGS } from './vault-identity-settings.js';
 
 /** The keys of a `vault` block. */

@@ -1,8 +1,7 @@
 import type { Interfaces } from '@steppe/values';
 import { parseAgentFlags } from '../flags/agent-flags.js';
 import type { ConfigFiles } from '../load/config-files.js';
-import type { LoadedConfig } from '../load/load-agent-config.js';
-import { loadAgentConfig } from '../load/load-agent-config.js';
+import { loadAgentConfig, type LoadedConfig } from '../load/load-agent-config.js';
 
 /** In-memory files by absolute path. A path is a directory if other paths are below it. */
 function memoryFiles(texts: Readonly<Record<string, string>>): ConfigFiles {

@@ -1,9 +1,7 @@
 import { isObject } from '@steppe/values/internal';
 import { configError } from '../errors.js';
-import type { AgentConfig } from '../schema/agent-schema.js';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { Block } from '../schema/field.js';
-import { fieldName } from '../schema/field.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
+import { fieldName, type Block } from '../schema/field.js';
 import type { Layer } from '../schema/layer.js';
 import { checkNamed, checkValue, OUTSIDE_SCHEMA, refuseUnknownKeys } from './setting-checks.js';
 

@@ -1,6 +1,5 @@
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { Block, Field, FreeForm, NamedBlocksField } from '../schema/field.js';
-import { fieldName } from '../schema/field.js';
+import { fieldName, type Block, type Field, type FreeForm, type NamedBlocksField } from '../schema/field.js';
 import { formLayer } from '../schema/form-settings.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
 

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
-import type { AgentConfig } from '../schema/agent-schema.js';
-import { AGENT_SCHEMA } from '../schema/agent-schema.js';
+import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 
 /** Checks the settings with which agents issue and renew certificates. */
 export function issuingProblem({ tls, server }: AgentConfig): readonly [key: string, message: string] | undefined {

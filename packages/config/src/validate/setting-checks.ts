@@ -1,11 +1,8 @@
 import { parseLogLevel } from '@steppe/runtime';
-import { similarWord } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { goQuote, similarWord } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
-import type { ConfigError } from '../errors.js';
-import { configError } from '../errors.js';
-import type { Block, Field } from '../schema/field.js';
-import { fieldName } from '../schema/field.js';
+import { configError, type ConfigError } from '../errors.js';
+import { fieldName, type Block, type Field } from '../schema/field.js';
 import type { Layer } from '../schema/layer.js';
 
 /** The keys of a configuration that no file can set. */

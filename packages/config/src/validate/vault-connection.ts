@@ -1,6 +1,5 @@
 import type { AgentConfig } from '../schema/agent-schema.js';
-import type { VaultSettings } from '../schema/vault-settings.js';
-import { VAULT_SETTINGS, vaultSettings, vaultUrl } from '../schema/vault-settings.js';
+import { VAULT_SETTINGS, vaultSettings, vaultUrl, type VaultSettings } from '../schema/vault-settings.js';
 
 /** Only client agents connect to Vault. */
 const connectionOf = (config: AgentConfig): VaultSettings | undefined =>

@@ -1,12 +1,10 @@
 import type { AgentConfig } from '@steppe/config';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { ConsulClient } from '../client/consul-client.js';
 import { statusIn } from '../client/read-consul.js';
-import type { AdvertisedAgent, AgentService } from './agent-services.js';
-import { agentServices } from './agent-services.js';
+import { agentServices, type AdvertisedAgent, type AgentService } from './agent-services.js';
 import { Registrations } from './registrations.js';
 
 interface AdvertiserDeps {

@@ -3,8 +3,7 @@ import type { AgentConfig, ConsulSettings } from '@steppe/config';
 import type { Member } from '@steppe/domain';
 import { joinHostPort } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
-import type { PortTag, Role } from '../agent-names.js';
-import { idPrefix, REGION_KEY } from '../agent-names.js';
+import { idPrefix, REGION_KEY, type PortTag, type Role } from '../agent-names.js';
 
 /** Facts that only a started agent knows. */
 interface StartedAgent {

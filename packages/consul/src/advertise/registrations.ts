@@ -4,8 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import type { ConsulClient } from '../client/consul-client.js';
 import { readConsul } from '../client/read-consul.js';
-import type { AgentService } from './agent-services.js';
-import { ownerOf } from './agent-services.js';
+import { ownerOf, type AgentService } from './agent-services.js';
 
 interface RegistrationsDeps {
   readonly client: Pick<ConsulClient, 'read' | 'write'>;

@@ -1,10 +1,8 @@
 import type { ConsulApi, TaskApiReply } from '@steppe/client';
-import type { ConsulSettings } from '@steppe/config';
-import { consulUrl } from '@steppe/config';
+import { consulUrl, type ConsulSettings } from '@steppe/config';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';
-import type { HttpRequest } from '@steppe/runtime/http/internal';
-import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
+import { clientTls, httpRequest, type HttpRequest } from '@steppe/runtime/http/internal';
 import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';

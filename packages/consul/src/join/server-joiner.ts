@@ -1,8 +1,7 @@
 import type { ConsulSettings } from '@steppe/config';
 import type { Member } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';

@@ -1,5 +1,11 @@
-import type { AgentConfig, ConsulSettings } from '@steppe/config';
-import { consulSettings, defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+import {
+  consulSettings,
+  defaultAgentConfig,
+  resolveAddresses,
+  withSettings,
+  type AgentConfig,
+  type ConsulSettings,
+} from '@steppe/config';
 
 type Settings = Parameters<typeof withSettings>[1];
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { SocketContext } from './default-socket.js';
-import { dockerSocket, podmanSocket } from './default-socket.js';
+import { dockerSocket, podmanSocket, type SocketContext } from './default-socket.js';
 
 const SYSTEM = '/var/run/docker.sock';
 const machine = (uid: number, sockets: Readonly<Record<string, 'allowed' | 'denied'>>): SocketContext => ({

@@ -1,19 +1,15 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import type { HttpRequest } from '@steppe/runtime/http/internal';
-import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
-import type { Deadline } from '@steppe/runtime/internal';
-import { AbortScope, raceDeadline } from '@steppe/runtime/internal';
+import { clientTls, openHttpRequest, readBody, type HttpRequest } from '@steppe/runtime/http/internal';
+import { AbortScope, raceDeadline, type Deadline } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { IncomingMessage } from 'node:http';
-import type { Readable } from 'node:stream';
-import { Duplex } from 'node:stream';
+import { Duplex, type Readable } from 'node:stream';
 import { createSecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { containersError } from '../errors.js';
 import { connectionProblem } from './connection-problem.js';
-import type { EngineEndpoint } from './endpoint.js';
-import { invalidEndpoint } from './endpoint.js';
+import { invalidEndpoint, type EngineEndpoint } from './endpoint.js';
 import { REFUSAL } from './engine-replies.js';
 
 export interface EngineCall {

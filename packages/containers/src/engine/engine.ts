@@ -17,8 +17,12 @@ import {
   PODMAN_INFO,
   STATS,
   VERSION,
+  type EngineInfo,
+  type EngineNetworks,
+  type EngineVersion,
+  type ImageReport,
+  type PodmanInfo,
 } from './engine-replies.js';
-import type { EngineInfo, EngineNetworks, EngineVersion, ImageReport, PodmanInfo } from './engine-replies.js';
 import { readJsonLines } from './lines.js';
 
 /** State of a container. */

@@ -1,8 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { once } from 'node:events';
-import type { AddressInfo, Server, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { dockerDriver } from '../docker-driver.js';
 import { podmanDriver } from '../podman/podman-driver.js';
 import { DriverUnderTest } from '../testing/driver-under-test.js';

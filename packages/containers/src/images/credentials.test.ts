@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { CredentialSources } from './credentials.js';
-import { authHeader, findCredentials } from './credentials.js';
+import { authHeader, findCredentials, type CredentialSources } from './credentials.js';
 import { imageName } from './image-name.js';
 
 const NO_AUTH = { auth: { username: '', password: '', email: '', serverAddress: '' } };

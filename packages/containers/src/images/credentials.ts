@@ -4,8 +4,7 @@ import type * as v from 'valibot';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
-import type { ImageName } from './image-name.js';
-import { DEFAULT_REGISTRY } from './image-name.js';
+import { DEFAULT_REGISTRY, type ImageName } from './image-name.js';
 
 /** Credentials for a registry. */
 export interface Credentials {

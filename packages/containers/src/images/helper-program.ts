@@ -1,7 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
-import type { ExecFileException } from 'node:child_process';
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import type { CredentialSources } from './credentials.js';
 
 export interface HelperContext {

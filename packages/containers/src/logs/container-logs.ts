@@ -1,15 +1,12 @@
-import type { TaskStart } from '@steppe/client';
-import { RotatingFile } from '@steppe/client';
-import type { Clock, Logger } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { RotatingFile, type TaskStart } from '@steppe/client';
+import { Backoff, sleep, type Clock, type Logger } from '@steppe/runtime';
 import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 import { Backlog, MIN_FOLLOWED_BYTES } from './backlog.js';
 import type { LogEntry } from './log-decoder.js';
 import { readLog } from './log-reader.js';
 import { stampedOutput } from './stamped-output.js';
-import type { LogPosition } from './task-log.js';
-import { TaskLog } from './task-log.js';
+import { TaskLog, type LogPosition } from './task-log.js';
 
 /** Positions of stdout and stderr, to resume from after a restart of the agent. */
 export interface LogPositions {

@@ -1,7 +1,6 @@
 import { finished } from 'node:stream/promises';
 import type { LogResponse } from '../engine/engine.js';
-import type { LogEntry } from './log-decoder.js';
-import { FrameDecoder, logEntry } from './log-decoder.js';
+import { FrameDecoder, logEntry, type LogEntry } from './log-decoder.js';
 import { TerminalDecoder } from './terminal-decoder.js';
 
 /**

@@ -3,8 +3,7 @@ import { RotatingFile } from '@steppe/client';
 import { createTempDirectory, SeededRandom } from '@steppe/testing';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogEntry } from './log-decoder.js';
-import { FrameDecoder, logEntry } from './log-decoder.js';
+import { FrameDecoder, logEntry, type LogEntry } from './log-decoder.js';
 import { TaskLog } from './task-log.js';
 
 let directory = '';

@@ -1,7 +1,6 @@
 import type { TaskExit } from '@steppe/client';
 import type { ContainerDriver } from '../container-driver.js';
-import type { ContainerDriverSettings, ContainerRuntimeDeps } from '../docker-driver.js';
-import { createContainerDriver } from '../docker-driver.js';
+import { createContainerDriver, type ContainerDriverSettings, type ContainerRuntimeDeps } from '../docker-driver.js';
 import { podmanSocket } from '../engine/default-socket.js';
 import type { Container } from '../engine/engine.js';
 import { isRootless } from '../fingerprint/engine-abilities.js';

@@ -2,10 +2,8 @@ import { parseByteSize } from '@steppe/domain';
 import { errorMessage } from '@steppe/values';
 import { isIPv4, isIPv6 } from 'node:net';
 import { containersError } from '../errors.js';
-import { SettingsReader } from '../settings/settings-reader.js';
-import type { Fields } from '../settings/settings-reader.js';
-import type { TaskSettings } from '../settings/task-settings.js';
-import { assertValid, plainTaskSettings } from '../settings/task-settings.js';
+import { SettingsReader, type Fields } from '../settings/settings-reader.js';
+import { assertValid, plainTaskSettings, type TaskSettings } from '../settings/task-settings.js';
 
 export interface PodmanTaskContext {
   readonly allocId: string;

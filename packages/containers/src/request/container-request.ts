@@ -1,5 +1,4 @@
-import type { TaskStart, AllocContext } from '@steppe/client';
-import { resolverText } from '@steppe/client';
+import { resolverText, type AllocContext, type TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/values';
 import { join } from 'node:path';
@@ -8,7 +7,6 @@ import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { capabilities } from './capabilities.js';
 import { enforceableLimits } from './enforceable-limits.js';
-import type { FileContext } from './files.js';
 import {
   bindMount,
   binds,
@@ -18,16 +16,15 @@ import {
   requireFewMounts,
   volumeMounts,
   withoutSeparators,
+  type FileContext,
 } from './files.js';
 import { requireHostAccess } from './host-access.js';
 import { ignoredSettings } from './ignored-settings.js';
 import { taskLabels } from './labels.js';
-import type { Machine } from './limits.js';
-import { cpuLimits, memoryLimits, pidsLimit, ulimits } from './limits.js';
+import { cpuLimits, memoryLimits, pidsLimit, ulimits, type Machine } from './limits.js';
 import { logConfig } from './log-config.js';
 import { hostsFile } from './name-files.js';
-import type { ContainerNetwork } from './network.js';
-import { checkedServers, containerNetwork } from './network.js';
+import { checkedServers, containerNetwork, type ContainerNetwork } from './network.js';
 import { namespaceModes, securityOptions } from './security.js';
 
 export interface ContainerRequestInput {

@@ -1,5 +1,4 @@
-import type { TaskSettings } from '../settings/task-settings.js';
-import { durationMs } from '../settings/task-settings.js';
+import { durationMs, type TaskSettings } from '../settings/task-settings.js';
 
 export interface NameContext {
   /** Whether the container joins the network of its group. */

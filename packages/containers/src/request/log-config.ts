@@ -1,7 +1,6 @@
 import { parseByteSize } from '@steppe/domain';
 import type { EngineAbilities } from '../fingerprint/engine-abilities.js';
-import type { PluginSettings } from '../settings/plugin-settings.js';
-import { DEFAULT_LOGGING } from '../settings/plugin-settings.js';
+import { DEFAULT_LOGGING, type PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 
 type Logging = TaskSettings['logging'];

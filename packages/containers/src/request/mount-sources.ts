@@ -1,6 +1,13 @@
 import { OWN_FOLDER } from '@steppe/client';
-import type { ResolvedPath } from '@steppe/client/files';
-import { Directory, listNamesSync, namesBelow, PinnedMounts, resolvePath, using } from '@steppe/client/files';
+import {
+  Directory,
+  listNamesSync,
+  namesBelow,
+  PinnedMounts,
+  resolvePath,
+  using,
+  type ResolvedPath,
+} from '@steppe/client/files';
 import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 import { basename, dirname, join } from 'node:path';

@@ -2,8 +2,7 @@ import type { AllocContext } from '@steppe/client';
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { startRefused } from '../errors.js';
 import type { TaskSettings } from '../settings/task-settings.js';
-import type { PublishedPorts } from './ports.js';
-import { portsToPublish, publish } from './ports.js';
+import { portsToPublish, publish, type PublishedPorts } from './ports.js';
 
 export interface ContainerNetwork {
   readonly mode: string;

@@ -1,8 +1,7 @@
 import { isObject } from '@steppe/values/internal';
 import { containersError } from '../errors.js';
 import { DEFAULT_CAPABILITIES } from '@steppe/client';
-import { SettingsReader } from './settings-reader.js';
-import type { Fields } from './settings-reader.js';
+import { SettingsReader, type Fields } from './settings-reader.js';
 import { durationMs } from './task-settings.js';
 
 /** The `config` block of `plugin "docker"`. Durations are in milliseconds. */

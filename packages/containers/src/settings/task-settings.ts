@@ -1,7 +1,6 @@
 import { nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { containersError } from '../errors.js';
-import { SettingsReader } from './settings-reader.js';
-import type { Fields } from './settings-reader.js';
+import { SettingsReader, type Fields } from './settings-reader.js';
 
 /** The `config` block of a task with the `docker` driver. Settings that are not set are empty, 0 or false. */
 export type TaskSettings = ReturnType<typeof settingsFrom>;

@@ -1,9 +1,7 @@
 import type { RunningCommand, TaskCommand } from '@steppe/client';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { readFileSync } from 'node:fs';
-import type { Duplex } from 'node:stream';
-import { PassThrough } from 'node:stream';
+import { PassThrough, type Duplex } from 'node:stream';
 import type { Engine } from '../engine/engine.js';
 import { FrameDecoder } from '../logs/log-decoder.js';
 

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';

@@ -1,6 +1,5 @@
 import type { TaskStart } from '@steppe/client';
-import type { Clock } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 

@@ -1,7 +1,6 @@
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { ServerResponse } from 'node:http';
-import type { EngineServer, ReceivedCall } from './engine-server.js';
-import { serveEngine } from './engine-server.js';
+import { serveEngine, type EngineServer, type ReceivedCall } from './engine-server.js';
 
 const CREATE_REQUEST = lenient.object({ Tty: lenient.flag, Labels: lenient.map(lenient.text) });
 

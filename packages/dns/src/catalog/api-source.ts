@@ -2,8 +2,14 @@ import type { TaskApi } from '@steppe/client';
 import { isHealthyService } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
 import * as v from 'valibot';
-import type { BlockingRead, Instance, ServiceSource, Versioned } from './service-source.js';
-import { AccessDenied, WAIT_MS } from './service-source.js';
+import {
+  AccessDenied,
+  WAIT_MS,
+  type BlockingRead,
+  type Instance,
+  type ServiceSource,
+  type Versioned,
+} from './service-source.js';
 
 const NAMESPACES = v.array(v.object({ Services: v.array(v.object({ ServiceName: v.string() })) }));
 const INSTANCES = v.array(

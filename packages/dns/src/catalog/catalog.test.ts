@@ -4,8 +4,7 @@ import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulat
 import { once } from 'node:events';
 import { instance } from '../testing/example-zone.js';
 import { Catalog } from './catalog.js';
-import type { BlockingRead } from './service-source.js';
-import { AccessDenied } from './service-source.js';
+import { AccessDenied, type BlockingRead } from './service-source.js';
 
 /** A catalog of the namespaces `a` and `b`. @param services - the address of each `namespace/name` */
 function create(services: Record<string, string>) {

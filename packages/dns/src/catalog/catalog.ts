@@ -2,8 +2,7 @@ import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { DNS_METRICS } from '../metrics.js';
-import type { Instance, ServiceSource } from './service-source.js';
-import { AccessDenied } from './service-source.js';
+import { AccessDenied, type Instance, type ServiceSource } from './service-source.js';
 import { Watch } from './watch.js';
 
 const MAX_WATCHED = 512;

@@ -1,9 +1,15 @@
 import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
-import type { StateSnapshot, StateStore, WatchTarget } from '@steppe/state';
-import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import {
+  NODES,
+  SERVICE_INSTANCES,
+  serviceKey,
+  SERVICES,
+  type StateSnapshot,
+  type StateStore,
+  type WatchTarget,
+} from '@steppe/state';
 import { SERVICE_EXISTENCE } from '@steppe/state/internal';
-import type { BlockingRead, Instance, ServiceSource, Versioned } from './service-source.js';
-import { WAIT_MS } from './service-source.js';
+import { WAIT_MS, type BlockingRead, type Instance, type ServiceSource, type Versioned } from './service-source.js';
 
 /** Reads services from a server's own copy of the state. */
 export class StateSource implements ServiceSource {

@@ -1,8 +1,6 @@
-import type { Clock, Random } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock, type Random } from '@steppe/runtime';
 import { AbortScope, backoffMs } from '@steppe/runtime/internal';
-import type { BlockingRead, Versioned } from './service-source.js';
-import { AccessDenied, WAIT_MS } from './service-source.js';
+import { AccessDenied, WAIT_MS, type BlockingRead, type Versioned } from './service-source.js';
 
 /** Limits the reads of something that changes all the time. */
 const MIN_INTERVAL_MS = 100;

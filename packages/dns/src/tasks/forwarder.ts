@@ -1,7 +1,6 @@
 import type { Clock, Random } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
-import type { Answer, Question } from 'dns-packet';
-import dnsPacket from 'dns-packet';
+import dnsPacket, { type Answer, type Question } from 'dns-packet';
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { connect, isIPv6 } from 'node:net';

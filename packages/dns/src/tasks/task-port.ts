@@ -5,8 +5,7 @@ import { errorMessage } from '@steppe/values';
 import { Responder } from '../responder.js';
 import { Listener } from '../transport/listener.js';
 import type { Zone } from '../zone/zone.js';
-import type { Recursor } from './forwarder.js';
-import { Forwarder } from './forwarder.js';
+import { Forwarder, type Recursor } from './forwarder.js';
 import { TaskAddresses } from './task-addresses.js';
 
 /** `resolv.conf` cannot name another. */

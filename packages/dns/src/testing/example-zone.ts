@@ -1,10 +1,8 @@
 import { noMetrics } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import type { Packet, RecordType } from 'dns-packet';
-import dnsPacket from 'dns-packet';
+import dnsPacket, { type Packet, type RecordType } from 'dns-packet';
 import type { Instance } from '../catalog/service-source.js';
-import type { ResponderDeps } from '../responder.js';
-import { Responder } from '../responder.js';
+import { Responder, type ResponderDeps } from '../responder.js';
 import { Zone } from '../zone/zone.js';
 
 export const instance = (address: string, changes: Partial<Instance> = {}): Instance => ({

@@ -1,11 +1,9 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { FairQuota } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
-import { createSocket } from 'node:dgram';
+import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Server, Socket } from 'node:net';
-import { createServer, isIPv6 } from 'node:net';
+import { createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { framed, readMessages } from './framing.js';
 import type { Protocol } from './messages.js';

@@ -1,5 +1,4 @@
-import type { Answer, OptAnswer, Packet, Question } from 'dns-packet';
-import dnsPacket from 'dns-packet';
+import dnsPacket, { type Answer, type OptAnswer, type Packet, type Question } from 'dns-packet';
 
 const RCODES = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 } as const;
 type Rcode = keyof typeof RCODES;

@@ -4,14 +4,11 @@ import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import { EventEmitter, once } from 'node:events';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
-import type { Recursor } from '../tasks/forwarder.js';
-import { Forwarder } from '../tasks/forwarder.js';
+import { connect, type Socket } from 'node:net';
+import { Forwarder, type Recursor } from '../tasks/forwarder.js';
 import { exampleResponder, instance, queryFor, summaryOf } from '../testing/example-zone.js';
 import { framed, readMessages } from './framing.js';
-import type { ListenerDeps } from './listener.js';
-import { Listener } from './listener.js';
+import { Listener, type ListenerDeps } from './listener.js';
 
 const host = ownLoopbackHost();
 const clock = new SimClock();

@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, object, text } from '../wire/wire-schema.js';
+import { integer, object, text, type WireOf } from '../wire/wire-schema.js';
 import { aclWireSchema, digest, encoderWithout } from './acl-wire.js';
 
 const JOB_ACL_WIRE = aclWireSchema('JobACL', {

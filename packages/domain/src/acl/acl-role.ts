@@ -1,7 +1,5 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, list, text } from '../wire/wire-schema.js';
-import type { AclWireSchema } from './acl-wire.js';
-import { aclWireSchema, digest } from './acl-wire.js';
+import { integer, list, text, type WireOf } from '../wire/wire-schema.js';
+import { aclWireSchema, digest, type AclWireSchema } from './acl-wire.js';
 
 const POLICY_LINK_WIRE = aclWireSchema('ACLRolePolicyLink', { name: text('Name') });
 

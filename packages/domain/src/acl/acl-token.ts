@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, text, textList } from '../wire/wire-schema.js';
+import { flag, integer, list, text, textList, type WireOf } from '../wire/wire-schema.js';
 import {
   aclWireSchema,
   digest,

@@ -18,8 +18,7 @@ import {
   WireFields,
   wireInvalid,
 } from '../wire/wire-fields.js';
-import type { AnyWireField, TypedField, WireSchema, WireType } from '../wire/wire-schema.js';
-import { wireSchema } from '../wire/wire-schema.js';
+import { wireSchema, type AnyWireField, type TypedField, type WireSchema, type WireType } from '../wire/wire-schema.js';
 
 export interface AclWireSchema<T, Json extends Record<string, unknown>> extends WireSchema<T> {
   /** @param path - name of the object in errors; default: that of the schema. @throws WIRE_INVALID */

@@ -2,8 +2,7 @@ import { Secret } from '@steppe/values';
 import { computed, field } from '../wire/computed-object.js';
 import { encoderOf, FLAG, INTEGER, oneOf, TEXT } from '../wire/json-schema.js';
 import { WireFields } from '../wire/wire-fields.js';
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, object, text, textList, textMap } from '../wire/wire-schema.js';
+import { flag, integer, object, text, textList, textMap, type WireOf } from '../wire/wire-schema.js';
 import { aclWireSchema, digest, durationNs, secret, timestampNs } from './acl-wire.js';
 
 const ASSERTION_KEY_WIRE = aclWireSchema('OIDCClientAssertionKey', {

@@ -1,6 +1,5 @@
 import { WireFields } from '../wire/wire-fields.js';
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, text } from '../wire/wire-schema.js';
+import { integer, text, type WireOf } from '../wire/wire-schema.js';
 import { aclWireSchema, digest, encoderWithout, timestampNs } from './acl-wire.js';
 
 export const BINDING_RULE_WIRE = aclWireSchema('ACLBindingRule', {

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   decimal,
   decimalMap,
@@ -9,6 +8,7 @@ import {
   optional,
   text,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { PLACEMENT_CAUSE_WIRE, STORED_PLACEMENT_CAUSE_WIRE } from './placement-cause.js';
 

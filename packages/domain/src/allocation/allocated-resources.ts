@@ -1,8 +1,6 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, map, object, optional, text, wireSchema } from '../wire/wire-schema.js';
-import type { JobNetwork } from '../job/resources.js';
+import { flag, integer, list, map, object, optional, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { integerList } from '../job/integer-list.js';
-import { NETWORK_WIRE } from '../job/resources.js';
+import { NETWORK_WIRE, type JobNetwork } from '../job/resources.js';
 
 const TASK_WIRE = wireSchema('AllocatedTaskResources', {
   cpu: object(

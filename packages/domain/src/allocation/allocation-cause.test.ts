@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { CauseSource } from './allocation-cause.js';
-import { allocationCause, RECOVERY_MS } from './allocation-cause.js';
+import { allocationCause, RECOVERY_MS, type CauseSource } from './allocation-cause.js';
 import { checkDetails } from './check-events.js';
-import type { TaskEvent, TaskState } from './task-state.js';
-import { TASK_STATE_WIRE } from './task-state.js';
+import { TASK_STATE_WIRE, type TaskEvent, type TaskState } from './task-state.js';
 
 const NOW_MS = 1_000_000;
 

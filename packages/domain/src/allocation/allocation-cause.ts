@@ -1,6 +1,5 @@
 import type { Allocation } from './allocation.js';
-import type { FailingCheck } from './check-events.js';
-import { CHECK_PASSING, checkOf, failingCheckText, openCheckEvents } from './check-events.js';
+import { CHECK_PASSING, checkOf, failingCheckText, openCheckEvents, type FailingCheck } from './check-events.js';
 import { hasDisconnectStop } from './disconnect-stop.js';
 import type { TaskEvent, TaskState } from './task-state.js';
 

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   duration,
   flag,
@@ -12,6 +11,7 @@ import {
   timestamp,
   unixTime,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { ALLOC_METRIC_WIRE } from './alloc-metric.js';
 import { ALLOCATED_RESOURCES_WIRE } from './allocated-resources.js';

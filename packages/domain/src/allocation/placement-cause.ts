@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, optional, text, wireSchema } from '../wire/wire-schema.js';
+import { flag, integer, list, optional, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 const FIELDS = {
   /** What is missing, such as `driver`, `constraint`, `memory` or `port`. */

@@ -1,5 +1,14 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, text, textMap, timestamp, unixTime, wireSchema } from '../wire/wire-schema.js';
+import {
+  flag,
+  integer,
+  list,
+  text,
+  textMap,
+  timestamp,
+  unixTime,
+  wireSchema,
+  type WireOf,
+} from '../wire/wire-schema.js';
 
 /** An event in the life of a task. */
 export const TASK_EVENT_WIRE = wireSchema('TaskEvent', {

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   duration,
   flag,
@@ -11,6 +10,7 @@ import {
   timestamp,
   unixTime,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 
 export type DeploymentStatus =

@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, wireSchema } from '../wire/wire-schema.js';
+import { integer, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 /** Number of changes to a group's allocations that a plan contains. The names are the API's. */
 export const DESIRED_UPDATES_WIRE = wireSchema('DesiredUpdates', {

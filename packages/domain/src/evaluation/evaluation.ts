@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   duration,
   flag,
@@ -14,6 +13,7 @@ import {
   timestamp,
   unixTime,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { FAILED_METRIC_WIRE, STORED_FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
 import { DESIRED_UPDATES_WIRE } from './desired-updates.js';

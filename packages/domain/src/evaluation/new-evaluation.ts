@@ -1,6 +1,5 @@
 import type { Job } from '../job/job.js';
-import type { Evaluation, EvaluationStatus, EvaluationTrigger } from './evaluation.js';
-import { EVALUATION_WIRE } from './evaluation.js';
+import { EVALUATION_WIRE, type Evaluation, type EvaluationStatus, type EvaluationTrigger } from './evaluation.js';
 
 /** The fields of a job that an evaluation needs. */
 export type EvaluatedJob = Pick<Job, 'namespace' | 'id' | 'type' | 'priority' | 'jobModifyIndex'>;

@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { canonicalJob } from './canonical-job.js';
 import { fillJob } from './document/fill-job.js';
-import type { Job } from './job.js';
-import { JOB_WIRE } from './job.js';
+import { JOB_WIRE, type Job } from './job.js';
 import { EXCEPTIONS } from './testing/exceptions.js';
 import { vectorNames, vectorText, withoutNulls, writtenJob } from './testing/recorded-jobs.js';
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ClaimVariables } from './claim-variables.js';
-import { interpolateClaim, unknownClaimVariables } from './claim-variables.js';
+import { interpolateClaim, unknownClaimVariables, type ClaimVariables } from './claim-variables.js';
 
 test('a value that a job has chosen is not interpolated again', () => {
   const variables = { 'vault.role': '${node.pool}$&', 'node.pool': 'secure' } as ClaimVariables;

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   anyMap,
   duration,
@@ -10,6 +9,7 @@ import {
   textList,
   textMap,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { always, named } from '../wire/written-form.js';
 import { GATEWAY_WIRE } from './gateway.js';

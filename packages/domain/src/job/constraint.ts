@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, list, text, wireSchema } from '../wire/wire-schema.js';
+import { integer, list, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, labelled, named, ofBits } from '../wire/written-form.js';
 
 /** A condition that nodes must meet. */

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   anyMap,
   duration,
@@ -12,6 +11,7 @@ import {
   textList,
   textMap,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { always, labelled, named } from '../wire/written-form.js';
 

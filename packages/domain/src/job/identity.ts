@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { duration, flag, text, textList, wireSchema } from '../wire/wire-schema.js';
+import { duration, flag, text, textList, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, named } from '../wire/written-form.js';
 
 /** A workload identity, and how the task receives its token. */

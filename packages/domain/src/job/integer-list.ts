@@ -1,4 +1,3 @@
-import type { WireField } from '../wire/wire-schema.js';
-import { integer, listOf } from '../wire/wire-schema.js';
+import { integer, listOf, type WireField } from '../wire/wire-schema.js';
 
 export const integerList = (name: string): WireField<readonly number[]> => listOf(name, integer(''));

@@ -1,9 +1,6 @@
-import type { Allocation } from '../allocation/allocation.js';
-import { isTerminalAllocation } from '../allocation/allocation.js';
-import type { Deployment } from '../deployment/deployment.js';
-import { isActiveDeployment } from '../deployment/deployment.js';
-import type { Evaluation } from '../evaluation/evaluation.js';
-import { isTerminalEvaluation } from '../evaluation/evaluation.js';
+import { isTerminalAllocation, type Allocation } from '../allocation/allocation.js';
+import { isActiveDeployment, type Deployment } from '../deployment/deployment.js';
+import { isTerminalEvaluation, type Evaluation } from '../evaluation/evaluation.js';
 import type { Job, JobStatus } from './job.js';
 import { isLaunchedOnly } from './launches.js';
 

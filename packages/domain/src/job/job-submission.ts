@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { text, textMap, wireSchema } from '../wire/wire-schema.js';
+import { text, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 /** Original source of a job. Servers store it unchanged and do not read it. */
 export const JOB_SUBMISSION_WIRE = wireSchema('JobSubmission', {

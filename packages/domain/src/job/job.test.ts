@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { canonicalJob } from './canonical-job.js';
-import type { Job } from './job.js';
-import { JOB_WIRE, sameSpecification } from './job.js';
+import { JOB_WIRE, sameSpecification, type Job } from './job.js';
 import { identitiesOf } from './task-identities.js';
 
 const DEFAULTS = { priority: 50, region: 'global' };

@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   bytes,
   decimal,
@@ -11,6 +10,7 @@ import {
   textMap,
   unixTime,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { always, asArgument, filledLate, jsonOnly, labelled, named } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE, SPREAD_WIRE } from './constraint.js';

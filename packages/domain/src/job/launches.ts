@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, object, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import { flag, integer, list, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, jsonOnly, labelled, named } from '../wire/written-form.js';
 
 /** Schedule of a periodic job. */

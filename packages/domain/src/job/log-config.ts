@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, optional, wireSchema } from '../wire/wire-schema.js';
+import { flag, integer, optional, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { named } from '../wire/written-form.js';
 
 /** Limits for a task's log files. */

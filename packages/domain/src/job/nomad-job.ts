@@ -1,8 +1,7 @@
 import type { Constraint } from './constraint.js';
 import { fillJob } from './document/fill-job.js';
 import { readJobDocument } from './document/read-job-document.js';
-import type { Job } from './job.js';
-import { JOB_WIRE } from './job.js';
+import { JOB_WIRE, type Job } from './job.js';
 
 /**
  * Decodes a job that Nomad has stored, without the constraint that Nomad adds for services with the provider `consul`.

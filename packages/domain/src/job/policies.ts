@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { duration, flag, integer, nullIfZero, text, wireSchema } from '../wire/wire-schema.js';
+import { duration, flag, integer, nullIfZero, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { filledLate } from '../wire/written-form.js';
 
 /** Whether and when a task that has exited is restarted on its node. */

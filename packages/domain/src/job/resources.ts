@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, list, object, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import { flag, integer, list, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, asArgument, filledLate, labelled, named } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from './constraint.js';
 

@@ -1,5 +1,4 @@
-import { anyMap, flag, integer, optional, text, unixTime, wireSchema } from '../wire/wire-schema.js';
-import type { WireOf } from '../wire/wire-schema.js';
+import { anyMap, flag, integer, optional, text, unixTime, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 /** Record of a scaling action on a group, or of a failed attempt. */
 export const SCALING_EVENT_WIRE = wireSchema('ScalingEvent', {

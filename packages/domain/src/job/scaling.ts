@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { anyMap, flag, integer, optional, text, textMap, wireSchema } from '../wire/wire-schema.js';
+import { anyMap, flag, integer, optional, text, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, jsonOnly, required } from '../wire/written-form.js';
 
 /** Limits within which an autoscaler may change a group's count or a task's resources. Servers only store it. */

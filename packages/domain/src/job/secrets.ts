@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { anyMap, flag, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import { anyMap, flag, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always } from '../wire/written-form.js';
 
 /** How a task gets a Vault token. */

@@ -1,5 +1,15 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { duration, flag, integer, object, optional, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import {
+  duration,
+  flag,
+  integer,
+  object,
+  optional,
+  text,
+  textList,
+  textMap,
+  wireSchema,
+  type WireOf,
+} from '../wire/wire-schema.js';
 import { always, named } from '../wire/written-form.js';
 
 /** A file or directory that is downloaded before the task starts. */

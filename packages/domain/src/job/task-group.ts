@@ -1,4 +1,3 @@
-import type { WireOf } from '../wire/wire-schema.js';
 import {
   duration,
   flag,
@@ -11,6 +10,7 @@ import {
   text,
   textMap,
   wireSchema,
+  type WireOf,
 } from '../wire/wire-schema.js';
 import { filledLate, asArgument, labelled, named } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE, SPREAD_WIRE } from './constraint.js';

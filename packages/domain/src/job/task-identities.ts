@@ -1,6 +1,5 @@
-import type { TaskIdentity } from './identity.js';
 import type { Task } from './task.js';
-import { IDENTITY_WIRE } from './identity.js';
+import { IDENTITY_WIRE, type TaskIdentity } from './identity.js';
 
 /** The identity that every task has, even if its job does not mention it. */
 export const DEFAULT_IDENTITY = 'default';

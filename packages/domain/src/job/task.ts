@@ -1,5 +1,15 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { anyMap, duration, flag, list, object, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import {
+  anyMap,
+  duration,
+  flag,
+  list,
+  object,
+  text,
+  textList,
+  textMap,
+  wireSchema,
+  type WireOf,
+} from '../wire/wire-schema.js';
 import { always, asArgument, labelled, named, required } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from './constraint.js';
 import { IDENTITY_WIRE } from './identity.js';

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { jobSpec } from '@steppe/testing';
 import { canonicalJob } from './canonical-job.js';
-import type { Job } from './job.js';
-import { JOB_WIRE } from './job.js';
+import { JOB_WIRE, type Job } from './job.js';
 import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
 
 const jobWith = (group: object, task: object = {}, job: object = {}): Job => {

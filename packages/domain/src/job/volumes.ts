@@ -1,7 +1,5 @@
-import type { Allocation } from '../allocation/allocation.js';
-import { allocationIndex } from '../allocation/allocation.js';
-import type { WireOf } from '../wire/wire-schema.js';
-import { duration, flag, object, text, textList, wireSchema } from '../wire/wire-schema.js';
+import { allocationIndex, type Allocation } from '../allocation/allocation.js';
+import { duration, flag, object, text, textList, wireSchema, type WireOf } from '../wire/wire-schema.js';
 import { always, filledLate, named } from '../wire/written-form.js';
 
 const MOUNT_OPTIONS_WIRE = wireSchema('CSIMountOptions', {

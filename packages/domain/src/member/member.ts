@@ -1,7 +1,6 @@
 import type { Member, MemberStatus } from '@steppe/values/internal';
 import { computed, field } from '../wire/computed-object.js';
-import type { JsonType } from '../wire/json-schema.js';
-import { encoderOf, INTEGER, mapOf, oneOf, orNull, TEXT } from '../wire/json-schema.js';
+import { encoderOf, INTEGER, mapOf, oneOf, orNull, TEXT, type JsonType } from '../wire/json-schema.js';
 
 export const MEMBER_STATUS = oneOf<MemberStatus>('none', 'alive', 'leaving', 'left', 'failed');
 const TAGS: JsonType<Member['tags']> = mapOf(TEXT);

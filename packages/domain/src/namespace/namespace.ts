@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, object, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import { integer, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 /** Task drivers and network modes that the jobs of a namespace may use. Disabled ones take precedence. */
 const CAPABILITIES_WIRE = wireSchema('NamespaceCapabilities', {

@@ -1,8 +1,6 @@
 import { parseHcl1, syntaxError } from '@steppe/hcl';
-import type { BlockRule } from '../specification/block-reader.js';
-import { readBlock } from '../specification/block-reader.js';
-import type { Namespace } from './namespace.js';
-import { NAMESPACE_WIRE } from './namespace.js';
+import { readBlock, type BlockRule } from '../specification/block-reader.js';
+import { NAMESPACE_WIRE, type Namespace } from './namespace.js';
 
 const NAMESPACE_RULE: BlockRule = {
   keys: {

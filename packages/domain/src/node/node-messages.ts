@@ -3,8 +3,7 @@ import * as v from 'valibot';
 import type { Allocation } from '../allocation/allocation.js';
 import type { Job } from '../job/job.js';
 import type { SignedIdentity } from '../job/task-identities.js';
-import type { Infer, Schema } from '../schema/schema-parts.js';
-import { count, fields, list, name, truncatedText } from '../schema/schema-parts.js';
+import { count, fields, list, name, truncatedText, type Infer, type Schema } from '../schema/schema-parts.js';
 import type { StoredVolume } from '../volume/stored-volume.js';
 import type { NodeStatus, SchedulingEligibility } from './node-status.js';
 

@@ -1,5 +1,14 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { duration, flag, integer, object, optional, text, textMap, wireSchema } from '../wire/wire-schema.js';
+import {
+  duration,
+  flag,
+  integer,
+  object,
+  optional,
+  text,
+  textMap,
+  wireSchema,
+  type WireOf,
+} from '../wire/wire-schema.js';
 
 const SCHEDULER_WIRE = wireSchema('NodePoolSchedulerConfiguration', {
   /** Empty for the region's setting. */

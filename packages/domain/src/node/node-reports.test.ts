@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import * as v from 'valibot';
 import type { TaskState } from '../allocation/task-state.js';
 import { jsonBytes } from '../schema/schema-parts.js';
-import type { AllocReport } from './node-reports.js';
-import { ALLOC_REPORT } from './node-reports.js';
+import { ALLOC_REPORT, type AllocReport } from './node-reports.js';
 
 function reportOf(tasks: readonly string[], text: string): AllocReport {
   const event = { type: 'Driver', timeMs: 1.5, message: text, displayMessage: text, details: { driver_message: text } };

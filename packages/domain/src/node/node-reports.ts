@@ -1,7 +1,6 @@
 import * as v from 'valibot';
 import type { ClientStatus, NetworkStatus } from '../allocation/allocation.js';
 import type { TaskEvent, TaskState } from '../allocation/task-state.js';
-import type { Infer, Schema } from '../schema/schema-parts.js';
 import {
   amount,
   count,
@@ -13,6 +12,8 @@ import {
   record,
   time,
   truncatedText,
+  type Infer,
+  type Schema,
 } from '../schema/schema-parts.js';
 import type { ConsulServiceParts } from '../service/service-registration.js';
 import { VOLUME_STEPS } from '../volume/dynamic-volume.js';

@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import type { Infer, Schema } from '../schema/schema-parts.js';
 import {
   amount,
   count,
@@ -12,6 +11,8 @@ import {
   record,
   text,
   time,
+  type Infer,
+  type Schema,
 } from '../schema/schema-parts.js';
 import type { VolumeCapability } from '../volume/dynamic-volume.js';
 import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from './node-status.js';

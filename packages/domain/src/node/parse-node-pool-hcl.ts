@@ -1,8 +1,6 @@
 import { parseHcl1, syntaxError } from '@steppe/hcl';
-import type { BlockRule } from '../specification/block-reader.js';
-import { readBlock } from '../specification/block-reader.js';
-import type { NodePool } from './node-pool.js';
-import { NODE_POOL_WIRE } from './node-pool.js';
+import { readBlock, type BlockRule } from '../specification/block-reader.js';
+import { NODE_POOL_WIRE, type NodePool } from './node-pool.js';
 
 const NODE_POOL_RULE: BlockRule = {
   keys: {

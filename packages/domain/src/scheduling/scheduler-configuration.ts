@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { flag, integer, object, text, wireSchema } from '../wire/wire-schema.js';
+import { flag, integer, object, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 const PREEMPTION_WIRE = wireSchema('PreemptionConfig', {
   system: flag('SystemSchedulerEnabled', true),

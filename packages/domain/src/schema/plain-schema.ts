@@ -1,7 +1,6 @@
 import * as v from 'valibot';
 import type { AnyWireField, AnyWireSchema, WireSchema, WireType } from '../wire/wire-schema.js';
-import type { Schema } from './schema-parts.js';
-import { record } from './schema-parts.js';
+import { record, type Schema } from './schema-parts.js';
 
 export interface PlainSchema<T> extends Schema<T> {
   readonly entries: {

@@ -1,7 +1,6 @@
 import { quote } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
-import type { WireField, WireOf } from '../wire/wire-schema.js';
-import { duration, fieldInvalid, flag, integer, wireSchema } from '../wire/wire-schema.js';
+import { duration, fieldInvalid, flag, integer, wireSchema, type WireField, type WireOf } from '../wire/wire-schema.js';
 
 /** The region's settings for its servers, `/v1/operator/autopilot/configuration`. */
 export const AUTOPILOT_CONFIGURATION_WIRE = wireSchema('AutopilotConfiguration', {

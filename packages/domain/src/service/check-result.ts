@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, text, wireSchema } from '../wire/wire-schema.js';
+import { integer, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 /** The latest result of a check that a node runs for one of its services. */
 export const CHECK_RESULT_WIRE = wireSchema('CheckResult', {

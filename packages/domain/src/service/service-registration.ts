@@ -1,5 +1,4 @@
-import type { WireField, WireOf } from '../wire/wire-schema.js';
-import { integer, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+import { integer, text, textList, textMap, wireSchema, type WireField, type WireOf } from '../wire/wire-schema.js';
 
 /** Written as `[]` if there are none, where other lists are `null`. */
 const TAGS: WireField<readonly string[]> = {

@@ -1,8 +1,7 @@
 import * as v from 'valibot';
 import { REPORTED_SERVICE } from '../node/node-reports.js';
 import { plainSchema } from '../schema/plain-schema.js';
-import type { Infer } from '../schema/schema-parts.js';
-import { fields } from '../schema/schema-parts.js';
+import { fields, type Infer } from '../schema/schema-parts.js';
 import { SERVICE_REGISTRATION_WIRE } from './service-registration.js';
 
 export const STORED_SERVICE = fields({

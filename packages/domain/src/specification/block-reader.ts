@@ -1,8 +1,6 @@
-import { syntaxError } from '@steppe/hcl';
-import type { Hcl1Entry, Hcl1Object } from '@steppe/hcl';
+import { syntaxError, type Hcl1Entry, type Hcl1Object } from '@steppe/hcl';
 import { goQuote } from '@steppe/values';
-import type { ValueKind } from './hcl-values.js';
-import { readValue } from './hcl-values.js';
+import { readValue, type ValueKind } from './hcl-values.js';
 
 /** A block in JSON. */
 export type JsonBlock = Record<string, unknown>;

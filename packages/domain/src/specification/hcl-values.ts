@@ -1,5 +1,4 @@
-import { syntaxError } from '@steppe/hcl';
-import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
+import { syntaxError, type Hcl1Entry, type Hcl1Value, type Position } from '@steppe/hcl';
 import { goQuote, parseGoDuration } from '@steppe/values';
 
 /** Types of values in a block. */

@@ -1,7 +1,6 @@
 import type { Hcl1SyntaxDetail } from '@steppe/hcl';
 import { parseJsonDocument } from '@steppe/hcl/internal';
-import type { SteppeError } from '@steppe/values';
-import { isSteppeError } from '@steppe/values';
+import { isSteppeError, type SteppeError } from '@steppe/values';
 
 /**
  * Finds the first syntax error in a text that should be a JSON object. The errors of `JSON.parse` have no line, and may

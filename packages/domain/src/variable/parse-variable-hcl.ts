@@ -1,6 +1,5 @@
 import { parseHcl1 } from '@steppe/hcl';
-import type { BlockRule } from '../specification/block-reader.js';
-import { readBlock } from '../specification/block-reader.js';
+import { readBlock, type BlockRule } from '../specification/block-reader.js';
 
 const VARIABLE_RULE: BlockRule = {
   keys: {

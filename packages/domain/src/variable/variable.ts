@@ -1,8 +1,17 @@
 import { quote, SteppeError } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { DomainErrorDetail } from '../errors/errors.js';
-import type { WireField, WireOf } from '../wire/wire-schema.js';
-import { duration, integer, mapOf, object, text, unixTime, wireSchema } from '../wire/wire-schema.js';
+import {
+  duration,
+  integer,
+  mapOf,
+  object,
+  text,
+  unixTime,
+  wireSchema,
+  type WireField,
+  type WireOf,
+} from '../wire/wire-schema.js';
 
 /** Identifies a variable. */
 export interface VariableKey {

@@ -1,6 +1,5 @@
 import { CONSTRAINT_WIRE } from '../job/constraint.js';
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, list, text, textMap, unixTime, wireSchema } from '../wire/wire-schema.js';
+import { integer, list, text, textMap, unixTime, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 const CAPABILITY_WIRE = wireSchema('Capability', {
   accessMode: text('AccessMode'),

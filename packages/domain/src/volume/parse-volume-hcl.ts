@@ -1,9 +1,7 @@
 import { parseHcl1 } from '@steppe/hcl';
-import type { BlockRule, JsonBlock } from '../specification/block-reader.js';
-import { readBlock } from '../specification/block-reader.js';
+import { readBlock, type BlockRule, type JsonBlock } from '../specification/block-reader.js';
 import { parseByteSize } from '../values/byte-size.js';
-import type { DynamicVolume } from './dynamic-volume.js';
-import { DYNAMIC_VOLUME_WIRE } from './dynamic-volume.js';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from './dynamic-volume.js';
 
 const text = (json: string) => ({ json, kind: 'text' }) as const;
 

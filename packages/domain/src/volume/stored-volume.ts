@@ -1,7 +1,6 @@
 import * as v from 'valibot';
 import { plainSchema } from '../schema/plain-schema.js';
-import type { Infer } from '../schema/schema-parts.js';
-import { fields } from '../schema/schema-parts.js';
+import { fields, type Infer } from '../schema/schema-parts.js';
 import { DYNAMIC_VOLUME_WIRE, VOLUME_STEPS } from './dynamic-volume.js';
 
 export const STORED_VOLUME = fields({

@@ -1,5 +1,4 @@
-import type { WireOf } from '../wire/wire-schema.js';
-import { integer, optional, text, wireSchema } from '../wire/wire-schema.js';
+import { integer, optional, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
 const FIELDS = {
   /** UUID. */

@@ -1,10 +1,12 @@
-import type { AllocatedResources } from '../allocation/allocated-resources.js';
-import { ALLOCATED_RESOURCES_WIRE, allPortsOf, totalsOf } from '../allocation/allocated-resources.js';
+import {
+  ALLOCATED_RESOURCES_WIRE,
+  allPortsOf,
+  totalsOf,
+  type AllocatedResources,
+} from '../allocation/allocated-resources.js';
 import { ALLOC_METRIC_WIRE } from '../allocation/alloc-metric.js';
-import type { Allocation } from '../allocation/allocation.js';
-import { ALLOCATION_WIRE } from '../allocation/allocation.js';
-import type { JobNetwork } from '../job/resources.js';
-import { NETWORK_WIRE } from '../job/resources.js';
+import { ALLOCATION_WIRE, type Allocation } from '../allocation/allocation.js';
+import { NETWORK_WIRE, type JobNetwork } from '../job/resources.js';
 import { encodeTaskStates } from './task-states.js';
 
 /** Encodes an allocation for the API, without its job. */

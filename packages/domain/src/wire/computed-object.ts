@@ -1,6 +1,5 @@
 import { compareBytes } from '@steppe/values';
-import type { JsonSchema, JsonType } from './json-schema.js';
-import { encoderOf, hasEncoder, orNull, withEncoder } from './json-schema.js';
+import { encoderOf, hasEncoder, orNull, withEncoder, type JsonSchema, type JsonType } from './json-schema.js';
 
 export interface ComputedField<Source, Json> {
   readonly schema: JsonSchema;

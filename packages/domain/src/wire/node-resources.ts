@@ -1,8 +1,6 @@
 import type { Node, NodeAddress, NodeInterface, NodeNetwork, NodeResources, ReservedResources } from '../node/node.js';
-import type { ComputedField } from './computed-object.js';
-import { absent, computed, field, nested } from './computed-object.js';
-import type { JsonType } from './json-schema.js';
-import { encoderOf, FLAG, INTEGER, listOf, orNull, TEXT } from './json-schema.js';
+import { absent, computed, field, nested, type ComputedField } from './computed-object.js';
+import { encoderOf, FLAG, INTEGER, listOf, orNull, TEXT, type JsonType } from './json-schema.js';
 
 type Sizes = Pick<NodeResources, 'cpuShares' | 'diskMb' | 'memoryMb'>;
 

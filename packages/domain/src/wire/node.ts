@@ -2,9 +2,7 @@ import { msToNanoseconds } from '@steppe/values';
 import { drainDeadlineMs } from '../node/drain-deadline.js';
 import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
-import type { ComputedField } from './computed-object.js';
-import { absent, computed, field, sharedFields } from './computed-object.js';
-import type { JsonType } from './json-schema.js';
+import { absent, computed, field, sharedFields, type ComputedField } from './computed-object.js';
 import {
   ANYTHING,
   described,
@@ -19,6 +17,7 @@ import {
   orNull,
   TEXT,
   TIME,
+  type JsonType,
 } from './json-schema.js';
 import { LEGACY_RESOURCES, NODE_RESOURCES, RESERVED_RESOURCES } from './node-resources.js';
 import { GO_ZERO_TIME_MS } from './timestamp.js';

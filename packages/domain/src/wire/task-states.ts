@@ -1,7 +1,6 @@
 import { parseGoDuration } from '@steppe/values';
 import type { TaskEvent, TaskState } from '../allocation/task-state.js';
-import type { ComputedField } from './computed-object.js';
-import { computed, field } from './computed-object.js';
+import { computed, field, type ComputedField } from './computed-object.js';
 import {
   encoderOf,
   FLAG,

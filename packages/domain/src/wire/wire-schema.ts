@@ -1,8 +1,16 @@
-import { compareBytes, msToNanoseconds, parseGoDuration, SteppeError } from '@steppe/values';
+import {
+  compareBytes,
+  encodeJson,
+  encodeNumber,
+  msToNanoseconds,
+  parseGoDuration,
+  quote,
+  sortedKeys,
+  SteppeError,
+} from '@steppe/values';
 import type { DomainErrorDetail } from '../errors/errors.js';
 import { isBase64 } from './base64.js';
 import type { WrittenForm } from './job-file-form.js';
-import { encodeJson, encodeNumber, quote, sortedKeys } from '@steppe/values';
 import { encodeTimestamp, GO_ZERO_TIME_MS } from './timestamp.js';
 
 /** Type of a field, for anything derived from a schema, such as the job file form or API descriptions. */

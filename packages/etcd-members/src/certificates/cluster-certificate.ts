@@ -1,6 +1,5 @@
 import { createHash, createPrivateKey, createPublicKey, hkdfSync, sign } from 'node:crypto';
-import { der, encodePem } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import { der, encodePem, type Secret } from '@steppe/values';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 
 const { bitString, field, integer, objectId, octetString, sequence, set, time, utf8String, yes } = der;

@@ -1,8 +1,7 @@
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import type { EtcdMember } from '@steppe/state';
 import { peerUrl, serverIdOf } from './etcd-arguments.js';
-import type { Peer } from './bootstrap.js';
-import { nextBootstrapStep } from './bootstrap.js';
+import { nextBootstrapStep, type Peer } from './bootstrap.js';
 import type { Cluster, MemberRecord } from './member-state-file.js';
 
 export interface ClusterDiscoveryOptions {

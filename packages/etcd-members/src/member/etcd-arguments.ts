@@ -1,6 +1,5 @@
 import { socketName } from '../supervisor/supervisor-messages.js';
-import type { MemberRecord } from './member-state-file.js';
-import { DATA_DIR } from './member-state-file.js';
+import { DATA_DIR, type MemberRecord } from './member-state-file.js';
 
 export interface EtcdOptions {
   /** etcd's backend quota, in bytes. */

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import type { Peer } from './bootstrap.js';
 
 export interface LocalEtcd {

@@ -1,22 +1,22 @@
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
-import type { EngineFault, EtcdMemberStatus } from '@steppe/state';
-import { EtcdMembership } from '@steppe/state';
+import { EtcdMembership, type EngineFault, type EtcdMemberStatus } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { SupervisorClient } from '../supervisor/supervisor-client.js';
-import type { EtcdCommand, EtcdExit, PeerRequest, TunnelTls } from '../supervisor/supervisor-messages.js';
-import { socketName } from '../supervisor/supervisor-messages.js';
+import {
+  socketName,
+  type EtcdCommand,
+  type EtcdExit,
+  type PeerRequest,
+  type TunnelTls,
+} from '../supervisor/supervisor-messages.js';
 import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
-import type { BootstrapProposal } from './cluster-discovery.js';
-import { ClusterDiscovery } from './cluster-discovery.js';
-import type { EtcdOptions } from './etcd-arguments.js';
-import { etcdArguments } from './etcd-arguments.js';
+import { ClusterDiscovery, type BootstrapProposal } from './cluster-discovery.js';
+import { etcdArguments, type EtcdOptions } from './etcd-arguments.js';
 import { findEtcd } from './etcd-program.js';
 import type { MemberReport, Peer } from './bootstrap.js';
-import type { Cluster, MemberRecord } from './member-state-file.js';
-import { MemberStateFile } from './member-state-file.js';
+import { MemberStateFile, type Cluster, type MemberRecord } from './member-state-file.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { RecoveryRequest } from './recovery-request.js';
 import type { KnownServer } from './known-server.js';

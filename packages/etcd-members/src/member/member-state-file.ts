@@ -1,5 +1,4 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { decodeStored, fields, list, record } from '@steppe/domain/schema/internal';
+import { decodeStored, fields, list, record, type Infer } from '@steppe/domain/schema/internal';
 import { renameDurablySync, replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, rmSync } from 'node:fs';

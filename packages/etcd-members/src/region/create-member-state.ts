@@ -1,16 +1,18 @@
 import { WakeableSleep } from '@steppe/runtime/internal';
-import type {
-  EtcdStateOptions,
-  ServerState,
-  ServerStateDeps,
-  SingleServerOptions,
-  StoragePeer,
-  StoragePeers,
+import {
+  createEtcdState,
+  LmdbEngine,
+  SingleServerLeadership,
+  storagePeerNeeded,
+  type EtcdStateOptions,
+  type ServerState,
+  type ServerStateDeps,
+  type SingleServerOptions,
+  type StoragePeer,
+  type StoragePeers,
 } from '@steppe/state';
-import { createEtcdState, LmdbEngine, SingleServerLeadership, storagePeerNeeded } from '@steppe/state';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
-import type { LocalMemberOptions } from '../member/local-member.js';
-import { LocalMember } from '../member/local-member.js';
+import { LocalMember, type LocalMemberOptions } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
 import { DeferredState } from './deferred-state.js';
 import { MembershipReconciler } from './membership-reconciler.js';

@@ -8,8 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import { RecoveryRequest } from '../member/recovery-request.js';
-import type { Server } from '../testing/member-region.js';
-import { KEY, Region } from '../testing/member-region.js';
+import { KEY, Region, type Server } from '../testing/member-region.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const readCertificate = (name: string): TunnelTls => {

@@ -1,14 +1,26 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { retry, SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
-import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
-import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
+import {
+  EtcdMembership,
+  storagePeerNeeded,
+  type EtcdMember,
+  type EtcdMemberStatus,
+  type StoragePeer,
+  type StoragePeers,
+} from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import type { MemberReport } from '../member/bootstrap.js';
 import { peerUrl, serverIdOf } from '../member/etcd-arguments.js';
 import type { LocalMember } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
-import type { MembershipChange, MembershipRules, MemberView, ServerView } from './next-change.js';
-import { hasQuorumWithout, nextChange } from './next-change.js';
+import {
+  hasQuorumWithout,
+  nextChange,
+  type MembershipChange,
+  type MembershipRules,
+  type MemberView,
+  type ServerView,
+} from './next-change.js';
 
 export interface MembershipReconcilerDeps {
   readonly clock: Clock;

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
-import type { MembershipRules, MemberView, ServerView } from './next-change.js';
-import { nextChange } from './next-change.js';
+import { nextChange, type MembershipRules, type MemberView, type ServerView } from './next-change.js';
 
 const RULES: MembershipRules = { cleanupDeadServers: true, minQuorum: 0, stabilizationMs: 10_000 };
 const member = (serverId: string, more: Partial<MemberView> = {}): MemberView => ({

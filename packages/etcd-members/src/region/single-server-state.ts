@@ -1,7 +1,6 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { renameDurablySync, WakeableSleep } from '@steppe/runtime/internal';
-import type { EngineSink, ServerState, StateImage } from '@steppe/state';
-import { LmdbEngine } from '@steppe/state';
+import { LmdbEngine, type EngineSink, type ServerState, type StateImage } from '@steppe/state';
 import { existsSync, rmSync } from 'node:fs';
 
 /** The LMDB state of a single server. */

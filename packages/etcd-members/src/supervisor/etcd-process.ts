@@ -1,10 +1,8 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import type { Clock, ProcessId, Timer } from '@steppe/runtime';
-import { Backoff, isSameProcess, processId, sleep } from '@steppe/runtime';
+import { Backoff, isSameProcess, processId, sleep, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
 import { SerialQueue, titledShell } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';

@@ -3,8 +3,15 @@ import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { EtcdProcess } from './etcd-process.js';
 import { JsonCalls } from './json-calls.js';
-import type { EtcdCommand, PeerRequest, SupervisorOptions, TunnelSettings } from './supervisor-messages.js';
-import { SUPERVISOR_PROTOCOL, SUPERVISOR_SOCKET, socketName } from './supervisor-messages.js';
+import {
+  socketName,
+  SUPERVISOR_PROTOCOL,
+  SUPERVISOR_SOCKET,
+  type EtcdCommand,
+  type PeerRequest,
+  type SupervisorOptions,
+  type TunnelSettings,
+} from './supervisor-messages.js';
 import { Tunnels } from './tunnels.js';
 
 export interface EtcdSupervisorDeps {

@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Deferred, jsonLine } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { Duplex } from 'node:stream';
-import type { Handle } from './json-calls.js';
-import { JsonCalls, noCalls } from './json-calls.js';
+import { JsonCalls, noCalls, type Handle } from './json-calls.js';
 
 /** A connection whose remote end sends `input`, and reads only the first reply. */
 function receiving(input: string, handle: Handle = noCalls): { calls: JsonCalls; reply: Promise<string> } {

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { jsonLine, jsonLines } from '@steppe/runtime';
+import { jsonLine, jsonLines, type Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Duplex } from 'node:stream';

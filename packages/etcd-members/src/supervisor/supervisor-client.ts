@@ -1,15 +1,21 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { makePrivateFolder, programFile, SocketFolder } from '@steppe/runtime';
+import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { spawn } from 'node:child_process';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { OutboundRequest, SupervisorWarning } from './etcd-supervisor.js';
 import { JsonCalls } from './json-calls.js';
-import type { EtcdCommand, EtcdExit, PeerRequest, SupervisorOptions, TunnelSettings } from './supervisor-messages.js';
-import { SUPERVISOR_PROTOCOL, SUPERVISOR_SOCKET, UNCHECKED_SUPERVISOR_PROTOCOL } from './supervisor-messages.js';
+import {
+  SUPERVISOR_PROTOCOL,
+  SUPERVISOR_SOCKET,
+  UNCHECKED_SUPERVISOR_PROTOCOL,
+  type EtcdCommand,
+  type EtcdExit,
+  type PeerRequest,
+  type SupervisorOptions,
+  type TunnelSettings,
+} from './supervisor-messages.js';
 import { logEtcdLine } from './log-etcd-line.js';
 
 export interface SupervisorClientDeps {

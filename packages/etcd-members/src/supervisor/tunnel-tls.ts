@@ -1,8 +1,14 @@
 import { checkCertificateNames } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import type { ConnectionOptions, PeerCertificate, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls';
-import { connect } from 'node:tls';
+import {
+  connect,
+  type ConnectionOptions,
+  type PeerCertificate,
+  type SecureContext,
+  type SecureContextOptions,
+  type TLSSocket,
+} from 'node:tls';
 import type { TunnelSettings, TunnelTls } from './supervisor-messages.js';
 
 /** ALPN identifier of the tunnels. */

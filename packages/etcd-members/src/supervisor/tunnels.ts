@@ -1,20 +1,21 @@
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
-import type { Clock, LogFields } from '@steppe/runtime';
-import { jsonLine, sleep } from '@steppe/runtime';
+import { jsonLine, sleep, type Clock, type LogFields } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { rmSync } from 'node:fs';
-import type { Server, Socket } from 'node:net';
-import { connect, createServer } from 'node:net';
-import type { SecureContext, Server as TlsServer, TLSSocket } from 'node:tls';
-import { createSecureContext, createServer as createTlsServer } from 'node:tls';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import {
+  createSecureContext,
+  createServer as createTlsServer,
+  type SecureContext,
+  type Server as TlsServer,
+  type TLSSocket,
+} from 'node:tls';
 import * as v from 'valibot';
 import { readFirstLine } from './first-line.js';
 import { PendingHandshakes } from './pending-handshakes.js';
 import { pipeSockets } from './pipe-sockets.js';
-import type { Handle } from './json-calls.js';
-import { JsonCalls, noCalls } from './json-calls.js';
-import type { PeerRequest, TunnelSettings } from './supervisor-messages.js';
-import { socketName } from './supervisor-messages.js';
+import { JsonCalls, noCalls, type Handle } from './json-calls.js';
+import { socketName, type PeerRequest, type TunnelSettings } from './supervisor-messages.js';
 import { contextOptions, dialSupervisor, refusedCertificate, TUNNEL_PROTOCOL } from './tunnel-tls.js';
 
 export interface TunnelsDeps {

@@ -1,6 +1,5 @@
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { ServerState } from '@steppe/state';
-import { defineTable, EngineStateStore } from '@steppe/state';
+import { defineTable, EngineStateStore, type ServerState } from '@steppe/state';
 import { createTempDirectory, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { deepStrictEqual } from 'node:assert';

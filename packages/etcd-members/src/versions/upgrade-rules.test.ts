@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { etcdEnvironment } from '../supervisor/etcd-version.js';
-import type { DataVersions } from './upgrade-rules.js';
-import { dataRefusal, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
+import { dataRefusal, joinRefusal, peerRefusal, recordAfter, type DataVersions } from './upgrade-rules.js';
 
 test.each<[string, DataVersions]>([
   ['3.6.5', {}],

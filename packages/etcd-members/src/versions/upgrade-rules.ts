@@ -1,6 +1,5 @@
 import { parseVersion } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields } from '@steppe/domain/schema/internal';
+import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 
 export const VERSION_RECORD = fields({

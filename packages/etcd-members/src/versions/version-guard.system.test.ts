@@ -5,8 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { join } from 'node:path';
 import { findEtcd } from '../member/etcd-program.js';
 import type { MemberRecord } from '../member/member-state-file.js';
-import type { Server } from '../testing/member-region.js';
-import { Region } from '../testing/member-region.js';
+import { Region, type Server } from '../testing/member-region.js';
 import { readClusterVersion } from './cluster-version.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');

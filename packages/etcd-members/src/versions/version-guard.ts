@@ -2,11 +2,17 @@ import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { join } from 'node:path';
 import type { Peer } from '../member/bootstrap.js';
-import type { MemberStateFile } from '../member/member-state-file.js';
-import { DATA_DIR } from '../member/member-state-file.js';
+import { DATA_DIR, type MemberStateFile } from '../member/member-state-file.js';
 import { readClusterVersion } from './cluster-version.js';
-import type { PeerVersion } from './upgrade-rules.js';
-import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
+import {
+  dataRefusal,
+  isSameMinor,
+  isUntested,
+  joinRefusal,
+  peerRefusal,
+  recordAfter,
+  type PeerVersion,
+} from './upgrade-rules.js';
 
 export interface VersionGuardOptions {
   /** The member's directory. */

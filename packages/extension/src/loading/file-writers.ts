@@ -1,6 +1,5 @@
 import type { LogFields } from '@steppe/runtime';
-import type { Stats } from 'node:fs';
-import { statSync } from 'node:fs';
+import { statSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 
 const OTHERS_WRITE = 0o002;

@@ -4,8 +4,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Package } from 'resolve.exports';
-import { exports as exportsOf } from 'resolve.exports';
+import { exports as exportsOf, type Package } from 'resolve.exports';
 import * as v from 'valibot';
 import type { ExtensionSource, LoadedExtension } from '../definition/extension.js';
 

@@ -1,7 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
-import type { Coordinate } from './coordinate.js';
-import { ORIGIN, applyGravity, estimateRttMs, isPlausible, observe, rawDistance } from './coordinate.js';
+import {
+  applyGravity,
+  estimateRttMs,
+  isPlausible,
+  observe,
+  ORIGIN,
+  rawDistance,
+  type Coordinate,
+} from './coordinate.js';
 import { CoordinateClient } from './coordinate-client.js';
 
 const at = (x: number, fields: Partial<Coordinate> = {}): Coordinate => ({

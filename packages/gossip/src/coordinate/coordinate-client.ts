@@ -1,6 +1,5 @@
 import type { Random } from '@steppe/runtime';
-import type { Coordinate } from './coordinate.js';
-import { ORIGIN, applyGravity, isPlausible, observe, rawDistance } from './coordinate.js';
+import { applyGravity, isPlausible, observe, ORIGIN, rawDistance, type Coordinate } from './coordinate.js';
 
 const ADJUSTMENT_SAMPLES = 20;
 const LATENCY_SAMPLES = 3;

@@ -1,8 +1,7 @@
 import type { Logger, Metrics, Random } from '@steppe/runtime';
 import { GOSSIP_METRICS } from '../metrics.js';
 import { decodeCoordinate, encodeCoordinate } from '../wire/serf-codec.js';
-import type { Coordinate } from './coordinate.js';
-import { estimateRttMs } from './coordinate.js';
+import { estimateRttMs, type Coordinate } from './coordinate.js';
 import { CoordinateClient } from './coordinate-client.js';
 
 export interface NodeCoordinatesDeps {

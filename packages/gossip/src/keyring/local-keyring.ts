@@ -1,5 +1,4 @@
-import { KEY_BYTES, noKeyStorage } from './key-storage.js';
-import type { KeyStorage } from './key-storage.js';
+import { KEY_BYTES, noKeyStorage, type KeyStorage } from './key-storage.js';
 
 /** Every key is tried on each packet of a stranger. A rotation needs two. */
 const MAX_KEYS = 256;

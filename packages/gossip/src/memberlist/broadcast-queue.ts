@@ -1,5 +1,4 @@
-import { BroadcastTier } from './broadcast-tier.js';
-import type { Taken } from './broadcast-tier.js';
+import { BroadcastTier, type Taken } from './broadcast-tier.js';
 
 /**
  * Why a broadcast left its queue: `sent` as often as required, `replaced` by a newer one with the same key, or

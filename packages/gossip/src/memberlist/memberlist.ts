@@ -10,8 +10,7 @@ import { PacketCodec } from '../wire/packet-codec.js';
 import { StreamCodec } from '../wire/stream-codec.js';
 import { AckRegistry } from './ack-registry.js';
 import { Awareness } from './awareness.js';
-import { BroadcastQueue } from './broadcast-queue.js';
-import type { Broadcast } from './broadcast-queue.js';
+import { BroadcastQueue, type Broadcast } from './broadcast-queue.js';
 import type { GossipNode, MemberlistDelegate } from './delegate.js';
 import { Gossiper } from './gossiper.js';
 import { GuardedDelegate } from './guarded-delegate.js';
@@ -21,16 +20,14 @@ import type { MembershipContext } from './membership-context.js';
 import { MAX_META_BYTES } from '../wire/tags.js';
 import { NodeStates } from './node-states.js';
 import { NodeTable } from './node-table.js';
-import { NOMAD_VERSIONS, wireOptions } from './options.js';
-import type { MemberlistOptions } from './options.js';
+import { NOMAD_VERSIONS, wireOptions, type MemberlistOptions } from './options.js';
 import { PacketPort } from './packet-port.js';
 import { PacketReceiver } from './packet-receiver.js';
 import { PingResponder } from './ping-responder.js';
 import { Prober } from './prober.js';
 import { PushPull } from './push-pull.js';
 import { StateExchange } from './state-exchange.js';
-import { StreamPort } from './stream-port.js';
-import type { InboundRequest } from './stream-port.js';
+import { StreamPort, type InboundRequest } from './stream-port.js';
 import type { SuspicionRecord } from './suspicion.js';
 
 export interface MemberlistDeps {

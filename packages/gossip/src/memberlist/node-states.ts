@@ -13,14 +13,12 @@ import { isValidText, textByteLength } from '../wire/text.js';
 import type { GossipNode } from './delegate.js';
 import { SeenBroadcasts } from './seen-broadcasts.js';
 import { hostOf } from './ip-address.js';
-import { sameVersions } from './local-node.js';
-import type { LocalNode } from './local-node.js';
+import { sameVersions, type LocalNode } from './local-node.js';
 import { MAX_META_BYTES } from '../wire/tags.js';
 import type { MembershipContext } from './membership-context.js';
 import type { NodeRecord } from './node-table.js';
 import type { MemberlistTiming } from './options.js';
-import { Suspicion, suspicionBounds } from './suspicion.js';
-import type { SuspicionBounds, SuspicionOutcome } from './suspicion.js';
+import { Suspicion, suspicionBounds, type SuspicionBounds, type SuspicionOutcome } from './suspicion.js';
 
 const MAX_NAME_BYTES = 128;
 /** Number of past suspicions remembered per node. */

@@ -7,8 +7,7 @@ import type { AckRegistry } from './ack-registry.js';
 import type { GuardedDelegate } from './guarded-delegate.js';
 import type { NodeStates } from './node-states.js';
 import type { PingResponder } from './ping-responder.js';
-import { ReceiveQueue } from './receive-queue.js';
-import type { QueuedMessage } from './receive-queue.js';
+import { ReceiveQueue, type QueuedMessage } from './receive-queue.js';
 
 /** Number of queued messages handled at a time, so that pings can be answered in between. */
 const DRAIN_BATCH = 256;

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ReceiveQueue } from './receive-queue.js';
-import type { QueuedMessage } from './receive-queue.js';
+import { ReceiveQueue, type QueuedMessage } from './receive-queue.js';
 
 const suspect = (node: string): QueuedMessage => ({ type: 'suspect', node, incarnation: 1, from: 'x' });
 const alive = (node: string): QueuedMessage => ({

@@ -6,8 +6,7 @@ import type { GossipAddress } from '../transport/transport.js';
 import type { PushPullMessage } from '../wire/memberlist-message.js';
 import type { LocalNode } from './local-node.js';
 import type { NodeTable } from './node-table.js';
-import { pushPullIntervalMs } from './push-pull.js';
-import type { PushPull } from './push-pull.js';
+import { pushPullIntervalMs, type PushPull } from './push-pull.js';
 import type { InboundRequest, StreamPort } from './stream-port.js';
 
 /** Maximum number of concurrent exchanges started by peers. Further ones are closed without a reply. */

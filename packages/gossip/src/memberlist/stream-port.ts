@@ -5,8 +5,7 @@ import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress, GossipStream, Transport } from '../transport/transport.js';
 import type { PingMessage, StreamMessage } from '../wire/memberlist-message.js';
-import { MAX_STREAM_BYTES } from '../wire/stream-codec.js';
-import type { StreamCodec, StreamDirection } from '../wire/stream-codec.js';
+import { MAX_STREAM_BYTES, type StreamCodec, type StreamDirection } from '../wire/stream-codec.js';
 
 /** Maximum number of open streams from peers. Further ones are closed unread. */
 const MAX_INBOUND = 1024;

@@ -3,11 +3,9 @@ import { Secret } from '@steppe/values';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import { closedPort, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { LOCAL_TIMING } from '../memberlist/options.js';
-import type { GossipPoolDeps, GossipPoolOptions } from './gossip-pool.js';
-import { GossipPool } from './gossip-pool.js';
+import { GossipPool, type GossipPoolDeps, type GossipPoolOptions } from './gossip-pool.js';
 
 const closed = await closedPort();
 const running: GossipPool[] = [];

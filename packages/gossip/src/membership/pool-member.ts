@@ -1,6 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import type { Member } from '@steppe/values/internal';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, type Member } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import type { Serf } from '../serf/serf.js';
 import type { EventLoss, MemberEvent } from '../serf/serf-event.js';

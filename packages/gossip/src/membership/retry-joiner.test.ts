@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Member } from '@steppe/values/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
-import type { RetryJoinerOptions } from './retry-joiner.js';
-import { RetryJoiner } from './retry-joiner.js';
+import { RetryJoiner, type RetryJoinerOptions } from './retry-joiner.js';
 import type { JoinResult } from './membership.js';
 
 const FAILED: JoinResult = { joined: 0, errors: ['failed to join a: nobody'] };

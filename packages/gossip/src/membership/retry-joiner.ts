@@ -1,6 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Logger, type Phase, type Random, type Startable, type Timer } from '@steppe/runtime';
 import { gossipError } from '../errors.js';
 import type { Membership } from './membership.js';
 

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
-import type { CoalesceStrategy } from './coalescer.js';
-import { Coalescer } from './coalescer.js';
+import { Coalescer, type CoalesceStrategy } from './coalescer.js';
 import { MemberCoalescing } from './member-coalescing.js';
 import type { MemberEvent, MemberEventType, UserEvent } from './serf-event.js';
 import { UserCoalescing } from './user-coalescing.js';

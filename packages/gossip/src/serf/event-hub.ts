@@ -1,7 +1,6 @@
 import { errorMessage } from '@steppe/values';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { CoalesceTiming } from './coalescer.js';
-import { Coalescer } from './coalescer.js';
+import { Coalescer, type CoalesceTiming } from './coalescer.js';
 import { MemberCoalescing } from './member-coalescing.js';
 import type { MemberEvent, SerfEvent, UserEvent } from './serf-event.js';
 import { UserCoalescing } from './user-coalescing.js';

@@ -1,8 +1,7 @@
 import type { Logger } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';
 import type { Member } from '@steppe/values/internal';
-import type { GossipError } from '../errors.js';
-import { gossipError } from '../errors.js';
+import { gossipError, type GossipError } from '../errors.js';
 import type { KeyringReply } from '../keyring/key-operations.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { decodeKeyResponse, encodeKeyRequest } from '../wire/serf-codec.js';

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { SerfCluster } from '../simulation/serf-cluster.js';
-import type { SerfClusterOptions } from '../simulation/serf-cluster.js';
+import { SerfCluster, type SerfClusterOptions } from '../simulation/serf-cluster.js';
 import { MemorySnapshotStore } from '../snapshot/memory-snapshot-store.js';
 
 /** Several rounds of push/pulls. */

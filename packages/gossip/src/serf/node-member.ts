@@ -1,5 +1,4 @@
-import type { Member, MemberStatus } from '@steppe/values/internal';
-import { LRUCache } from '@steppe/values/internal';
+import { LRUCache, type Member, type MemberStatus } from '@steppe/values/internal';
 import type { GossipNode } from '../memberlist/delegate.js';
 import type { NodeVersions } from '../wire/memberlist-message.js';
 import { decodeTags } from '../wire/tags.js';

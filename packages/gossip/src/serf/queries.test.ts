@@ -8,8 +8,7 @@ import { decodeSerfMessage, encodeSerfMessage } from '../wire/serf-codec.js';
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from '../wire/serf-message.js';
 import { LamportClock } from './lamport-clock.js';
 import { Queries, defaultQueryTimeoutMs } from './queries.js';
-import type { IncomingQuery } from './query-handler.js';
-import { QueryHandler } from './query-handler.js';
+import { QueryHandler, type IncomingQuery } from './query-handler.js';
 import { QueryReplies } from './query-replies.js';
 import { nodeOf } from './testing/node-of.js';
 

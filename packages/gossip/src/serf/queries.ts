@@ -5,8 +5,7 @@ import { GOSSIP_METRICS } from '../metrics.js';
 import { encodeSerfMessage } from '../wire/serf-codec.js';
 import type { QueryFilter, QueryMessage, QueryResponseMessage } from '../wire/serf-message.js';
 import type { LamportClock } from './lamport-clock.js';
-import type { Query } from './query-collector.js';
-import { QueryCollector } from './query-collector.js';
+import { QueryCollector, type Query } from './query-collector.js';
 
 /** Maximum size of an encoded query. */
 const QUERY_MAX_BYTES = 1024;

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { QueryAnswer } from './query-collector.js';
-import { QueryCollector } from './query-collector.js';
+import { QueryCollector, type QueryAnswer } from './query-collector.js';
 
 function newCollector({ numNodes = 2, ackRequested = true } = {}) {
   let closes = 0;

@@ -1,10 +1,9 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
-import type { QueryMessage } from '../wire/serf-message.js';
+import type { LamportTime, QueryMessage } from '../wire/serf-message.js';
 import type { LamportClock } from './lamport-clock.js';
 import { LamportWindow } from './lamport-window.js';
-import type { LamportTime } from '../wire/serf-message.js';
 import { passesFilters } from './query-filters.js';
 import type { QueryReplies } from './query-replies.js';
 import type { QueryEvent } from './serf-event.js';

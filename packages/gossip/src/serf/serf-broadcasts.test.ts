@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
-import type { SerfBroadcastsOptions } from './serf-broadcasts.js';
-import { SerfBroadcasts } from './serf-broadcasts.js';
+import { SerfBroadcasts, type SerfBroadcastsOptions } from './serf-broadcasts.js';
 
 const bytesOf = (fill: number, length = 10): Uint8Array => new Uint8Array(length).fill(fill);
 

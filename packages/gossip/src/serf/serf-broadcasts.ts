@@ -1,6 +1,5 @@
 import type { Logger, Metrics } from '@steppe/runtime';
-import type { BroadcastOutcome } from '../memberlist/broadcast-queue.js';
-import { BroadcastQueue } from '../memberlist/broadcast-queue.js';
+import { BroadcastQueue, type BroadcastOutcome } from '../memberlist/broadcast-queue.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 
 /** Each kind has its own queue, in order of priority. */

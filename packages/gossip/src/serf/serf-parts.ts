@@ -17,16 +17,14 @@ import { LamportClock } from './lamport-clock.js';
 import { LossReports } from './loss-reports.js';
 import { MemberTable } from './member-table.js';
 import { NameConflict } from './name-conflict.js';
-import type { SerfOptions, SerfTiming } from './options.js';
-import { SERF_TIMING } from './options.js';
+import { SERF_TIMING, type SerfOptions, type SerfTiming } from './options.js';
 import { PushPullState } from './push-pull-state.js';
 import { Queries } from './queries.js';
 import { QueryHandler } from './query-handler.js';
 import { QueryReplies } from './query-replies.js';
 import { Reaper } from './reaper.js';
 import { SerfBroadcasts } from './serf-broadcasts.js';
-import type { MemberGuard } from './serf-delegate.js';
-import { SerfDelegate } from './serf-delegate.js';
+import { SerfDelegate, type MemberGuard } from './serf-delegate.js';
 import type { MemberEvent } from './serf-event.js';
 import { UserEvents } from './user-events.js';
 

@@ -5,8 +5,7 @@ import { MemorySnapshotStore } from '../snapshot/memory-snapshot-store.js';
 import { SIM_PORT, simHost } from '../simulation/sim-cluster.js';
 import { encodeSerfMessage } from '../wire/serf-codec.js';
 import type { QueryEvent, UserEvent } from './serf-event.js';
-import { SerfCluster } from '../simulation/serf-cluster.js';
-import type { SerfClusterOptions } from '../simulation/serf-cluster.js';
+import { SerfCluster, type SerfClusterOptions } from '../simulation/serf-cluster.js';
 
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
 

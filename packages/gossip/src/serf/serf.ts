@@ -15,8 +15,7 @@ import type { QueryOptions } from './queries.js';
 import type { Query } from './query-collector.js';
 import { Reconnector } from './reconnector.js';
 import type { EventLoss, SerfEvent } from './serf-event.js';
-import type { SerfDeps, SerfParts } from './serf-parts.js';
-import { assembleSerf } from './serf-parts.js';
+import { assembleSerf, type SerfDeps, type SerfParts } from './serf-parts.js';
 
 export interface SerfJoinOptions {
   /** Whether to ignore events that the pool had before the join. Default: no. */

@@ -1,5 +1,4 @@
-import type { Member } from '@steppe/values/internal';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, type Member } from '@steppe/values/internal';
 
 /** A server, as described by its member's tags. */
 export interface ServerMember {

@@ -1,8 +1,7 @@
 import { COMPOUND_OVERHEAD_BYTES, PART_OVERHEAD_BYTES } from '../wire/compound.js';
 import { decodePacketMessage } from '../wire/memberlist-codec.js';
 import type { PacketMessage } from '../wire/memberlist-message.js';
-import { PacketCodec } from '../wire/packet-codec.js';
-import type { DecodedPacket } from '../wire/packet-codec.js';
+import { PacketCodec, type DecodedPacket } from '../wire/packet-codec.js';
 
 /**
  * Datagrams whose messages have at most this size are really encoded. Of larger ones, only one in {@link SAMPLE} is.

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { LAN_TIMING } from '../memberlist/options.js';
-import type { MemberlistTiming } from '../memberlist/options.js';
+import { LAN_TIMING, type MemberlistTiming } from '../memberlist/options.js';
 import { simulate } from './simulate.js';
 
 /** Faster than LAN timing, so that the simulation has to cover less time. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SERVER_TIMING } from '../memberlist/options.js';
-import { SerfCluster } from './serf-cluster.js';
-import type { SerfClusterOptions } from './serf-cluster.js';
+import { SerfCluster, type SerfClusterOptions } from './serf-cluster.js';
 
 const options: SerfClusterOptions = { size: 20, seed: 3, network: { lossRate: 0.05 } };
 

@@ -1,5 +1,4 @@
-import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { Logger, Metrics } from '@steppe/runtime';
+import { noMetrics, silentLogger, type Logger, type Metrics } from '@steppe/runtime';
 import type { Member, MemberStatus } from '@steppe/values/internal';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import type { LocalKeyring } from '../keyring/local-keyring.js';

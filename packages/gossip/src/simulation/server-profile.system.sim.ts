@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SERVER_TIMING, WAN_TIMING } from '../memberlist/options.js';
-import type { MemberlistTiming } from '../memberlist/options.js';
+import { SERVER_TIMING, WAN_TIMING, type MemberlistTiming } from '../memberlist/options.js';
 import { simulate } from './simulate.js';
 
 const CONDITIONS = [

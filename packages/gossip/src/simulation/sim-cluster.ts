@@ -1,10 +1,8 @@
-import { silentLogger, noMetrics } from '@steppe/runtime';
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { noMetrics, silentLogger, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import type { GossipNode, MemberlistDelegate } from '../memberlist/delegate.js';
 import { Memberlist } from '../memberlist/memberlist.js';
-import { LAN_TIMING } from '../memberlist/options.js';
-import type { MemberlistOptions } from '../memberlist/options.js';
+import { LAN_TIMING, type MemberlistOptions } from '../memberlist/options.js';
 import { PausableClock } from './pausable-clock.js';
 import { SimNetwork } from './sim-network.js';
 import type { LinkConditions } from './link-conditions.js';

@@ -1,9 +1,7 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { GossipAddress } from '../transport/transport.js';
-import { PERFECT_LINK } from './link-conditions.js';
-import type { LinkConditions, TrafficCounters } from './link-conditions.js';
-import { SimTransport } from './sim-transport.js';
-import type { SimWire } from './sim-transport.js';
+import { PERFECT_LINK, type LinkConditions, type TrafficCounters } from './link-conditions.js';
+import { SimTransport, type SimWire } from './sim-transport.js';
 
 export interface SimNetworkDeps {
   readonly clock: Clock;

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { LAN_TIMING, SERVER_TIMING } from '../memberlist/options.js';
-import { simulate } from './simulate.js';
-import type { SimulationOptions } from './simulate.js';
+import { simulate, type SimulationOptions } from './simulate.js';
 
 const OPTIONS: SimulationOptions = {
   nodes: 50,

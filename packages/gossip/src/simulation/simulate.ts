@@ -4,12 +4,10 @@ import { GOSSIP_METRICS } from '../metrics.js';
 import type { SerfEvent } from '../serf/serf-event.js';
 import { CountingMetrics } from './counting-metrics.js';
 import { expectedDetection, expectedDisseminationMs } from './expectations.js';
-import { SerfCluster } from './serf-cluster.js';
+import { SerfCluster, type SerfMember } from './serf-cluster.js';
 import { simHost } from './sim-cluster.js';
-import type { SerfMember } from './serf-cluster.js';
 import type { LinkConditions } from './link-conditions.js';
-import { distributionOf } from './simulation-report.js';
-import type { SimulationReport, TrafficRate } from './simulation-report.js';
+import { distributionOf, type SimulationReport, type TrafficRate } from './simulation-report.js';
 
 /** A temporary partition. */
 export interface SimulatedPartition {

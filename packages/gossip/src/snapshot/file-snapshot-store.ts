@@ -1,7 +1,6 @@
 import { replaceFile } from '@steppe/runtime/internal';
 import { createReadStream } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir, open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import type { SnapshotStore } from './snapshot-store.js';

@@ -3,8 +3,15 @@ import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';
 import type { LamportTime } from '../wire/serf-message.js';
-import type { SnapshotState } from './snapshot-text.js';
-import { LEAVE_LINE, aliveLine, clockLine, formatSnapshot, notAliveLine, parseSnapshot } from './snapshot-text.js';
+import {
+  aliveLine,
+  clockLine,
+  formatSnapshot,
+  LEAVE_LINE,
+  notAliveLine,
+  parseSnapshot,
+  type SnapshotState,
+} from './snapshot-text.js';
 import type { SnapshotStore } from './snapshot-store.js';
 
 const FLUSH_INTERVAL_MS = 500;

@@ -1,7 +1,6 @@
 import { SeededRandom } from '@steppe/runtime/simulation';
 import { LAN_TIMING } from '../memberlist/options.js';
-import { SerfCluster } from '../simulation/serf-cluster.js';
-import type { SerfClusterOptions } from '../simulation/serf-cluster.js';
+import { SerfCluster, type SerfClusterOptions } from '../simulation/serf-cluster.js';
 import { SerfInvariants } from '../simulation/serf-invariants.js';
 
 /** A split pool depends on reconnect attempts, which only some members make every half minute. */

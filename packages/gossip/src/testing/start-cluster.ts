@@ -1,6 +1,5 @@
 import { SeededRandom, SimClock } from '@steppe/testing';
-import { SimCluster } from '../simulation/sim-cluster.js';
-import type { SimClusterOptions } from '../simulation/sim-cluster.js';
+import { SimCluster, type SimClusterOptions } from '../simulation/sim-cluster.js';
 
 /** Maximum number of timers per step, enough for a thousand members in a storm of messages. */
 const MAX_EVENTS = 50_000_000;

@@ -1,13 +1,10 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { SystemClock, noMetrics, silentLogger } from '@steppe/runtime';
-import type { Clock, Metrics } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, type Clock, type Metrics } from '@steppe/runtime';
 import { ownLoopbackHost, SimClock, skipUnless } from '@steppe/testing';
 import { createSocket, Socket as UdpSocket } from 'node:dgram';
-import { createServer } from 'node:net';
-import type { AddressInfo, Server } from 'node:net';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { NetTransport } from './net-transport.js';
-import type { NetTransportOptions } from './net-transport.js';
+import { NetTransport, type NetTransportOptions } from './net-transport.js';
 import type { GossipAddress, GossipStream } from './transport.js';
 
 /** Some containers do not support IPv6. */

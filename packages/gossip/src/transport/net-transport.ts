@@ -1,9 +1,7 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import { createSocket } from 'node:dgram';
-import type { Socket as UdpSocket } from 'node:dgram';
-import { connect, createServer, isIP } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import { createSocket, type Socket as UdpSocket } from 'node:dgram';
+import { connect, createServer, isIP, type AddressInfo, type Server, type Socket } from 'node:net';
 import { GOSSIP_METRICS } from '../metrics.js';
 import { NetStream } from './net-stream.js';
 import { dialFailure, listenFailure } from './network-error.js';

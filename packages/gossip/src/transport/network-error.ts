@@ -1,7 +1,6 @@
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
-import { gossipError } from '../errors.js';
-import type { GossipError } from '../errors.js';
+import { gossipError, type GossipError } from '../errors.js';
 import type { GossipAddress } from './transport.js';
 
 /** Descriptions of socket errors, as in agents written in Go. */

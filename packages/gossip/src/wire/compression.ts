@@ -3,8 +3,7 @@ import { MEMBERLIST_TYPE } from './memberlist-codec.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import { StructReader, fieldName } from './struct.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection } from './wire-rejection.js';
+import { rejected, type WireRejection } from './wire-rejection.js';
 
 /** The only algorithm in the protocol. */
 const LZW = 0;

@@ -1,5 +1,4 @@
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
-import type { CipherGCMTypes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, randomBytes, type CipherGCMTypes } from 'node:crypto';
 
 /** Version 0 pads to 16 bytes (protocol 1 only), version 1 does not. */
 export type EncryptionVersion = 0 | 1;

@@ -21,10 +21,8 @@ import type {
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import { internAddress, internName } from './intern.js';
-import { StructReader, fieldName } from './struct.js';
-import type { Draft } from './struct.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection } from './wire-rejection.js';
+import { fieldName, StructReader, type Draft } from './struct.js';
+import { rejected, type WireRejection } from './wire-rejection.js';
 
 /** First byte of a memberlist message or wrapper. */
 export const MEMBERLIST_TYPE = {

@@ -2,16 +2,14 @@ import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { CHECKSUM_BYTES, addChecksum, verifyChecksum, writeChecksum } from './checksum.js';
 import { compoundLength, splitCompound, writeCompound } from './compound.js';
 import { compressIfSmaller, decompressBody } from './compression.js';
-import { ENCRYPTION_OVERHEAD_BYTES, decrypt, encrypt, randomNonce } from './encryption.js';
-import type { EncryptionVersion } from './encryption.js';
+import { decrypt, encrypt, ENCRYPTION_OVERHEAD_BYTES, randomNonce, type EncryptionVersion } from './encryption.js';
 import { copyTo } from './copy-bytes.js';
 import { Label } from './label.js';
 import { MEMBERLIST_TYPE, decodePacketMessage } from './memberlist-codec.js';
 import type { PacketMessage } from './memberlist-message.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import type { WireDeps, WireOptions } from './wire-options.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection, WireRejectionReason } from './wire-rejection.js';
+import { rejected, type WireRejection, type WireRejectionReason } from './wire-rejection.js';
 
 /** Maximum nesting of compressions and compounds. serf agents have no limit; honest ones use two levels. */
 const MAX_DEPTH = 4;

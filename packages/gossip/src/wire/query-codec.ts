@@ -2,8 +2,7 @@ import { isIpBytes } from './ip-bytes.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import type { QueryFilter, QueryMessage } from './serf-message.js';
-import { StructReader, fieldName, readList } from './struct.js';
-import type { Draft } from './struct.js';
+import { fieldName, readList, StructReader, type Draft } from './struct.js';
 
 const NO_BYTES = new Uint8Array(0);
 const NANOSECONDS_PER_MS = 1_000_000;

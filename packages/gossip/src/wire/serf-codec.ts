@@ -18,11 +18,9 @@ import type {
   UserEventMessage,
 } from './serf-message.js';
 import { internName } from './intern.js';
-import { StructReader, fieldName, readList } from './struct.js';
-import type { Draft } from './struct.js';
+import { fieldName, readList, StructReader, type Draft } from './struct.js';
 import { readTags, writeTags } from './tags.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection } from './wire-rejection.js';
+import { rejected, type WireRejection } from './wire-rejection.js';
 
 /**
  * First byte of a serf message in a user message, in the user state of a push/pull, or in the payload of a query or

@@ -6,12 +6,11 @@ import {
   readPushPullHeader,
   readPushPullNode,
   readUserHeader,
+  type PushPullHeader,
 } from './memberlist-codec.js';
-import type { PushPullHeader } from './memberlist-codec.js';
 import type { PushPullNode, StreamMessage } from './memberlist-message.js';
 import { MsgpackReader } from './msgpack-reader.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection, WireRejectionReason } from './wire-rejection.js';
+import { rejected, type WireRejection, type WireRejectionReason } from './wire-rejection.js';
 
 /** Maximum size of a header, a node entry or a small message. Those of serf agents are far smaller. */
 export const MAX_ENTRY_BYTES = 16_384;

@@ -1,17 +1,14 @@
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { ByteAccumulator } from './byte-accumulator.js';
 import { compressIfSmaller, decompressBody } from './compression.js';
-import { decrypt, encrypt, encryptedLength, randomNonce } from './encryption.js';
-import type { EncryptionVersion } from './encryption.js';
+import { decrypt, encrypt, encryptedLength, randomNonce, type EncryptionVersion } from './encryption.js';
 import { Label } from './label.js';
 import { MEMBERLIST_TYPE, encodeStreamMessage } from './memberlist-codec.js';
 import type { StreamMessage } from './memberlist-message.js';
 import { MsgpackReader } from './msgpack-reader.js';
-import { MAX_ENTRY_BYTES, StreamBody } from './stream-body.js';
-import type { StreamBodyLimits } from './stream-body.js';
+import { MAX_ENTRY_BYTES, StreamBody, type StreamBodyLimits } from './stream-body.js';
 import type { WireDeps, WireOptions } from './wire-options.js';
-import { rejected } from './wire-rejection.js';
-import type { WireRejection, WireRejectionReason } from './wire-rejection.js';
+import { rejected, type WireRejection, type WireRejectionReason } from './wire-rejection.js';
 
 /** `request` is sent by the dialler, `reply` by the listener. Only a request has a label. */
 export type StreamDirection = 'request' | 'reply';

@@ -1,6 +1,5 @@
 import { shareClass, shortenQuoted } from '@steppe/values';
-import type { SourceRange } from '../source/source-text.js';
-import { characters } from '../source/source-text.js';
+import { characters, type SourceRange } from '../source/source-text.js';
 
 /** An error or warning in a source text. */
 export interface Diagnostic {

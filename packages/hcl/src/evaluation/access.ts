@@ -1,9 +1,7 @@
 import { isWhole, toDouble } from '../values/big-float.js';
 import { ConversionError, convert } from '../values/convert.js';
-import { NUMBER, TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { unknown } from '../values/value.js';
-import { ANY } from '../values/type.js';
+import { ANY, NUMBER, TEXT } from '../values/type.js';
+import { unknown, type Value } from '../values/value.js';
 
 /** An attribute or element of a value cannot be accessed. */
 export class AccessError extends Error {

@@ -1,12 +1,10 @@
 import { formatRange } from '../diagnostics/diagnostic.js';
-import type { HclFunction, Parameter } from '../functions/hcl-function.js';
-import { FunctionError } from '../functions/hcl-function.js';
+import { FunctionError, type HclFunction, type Parameter } from '../functions/hcl-function.js';
 import type { Call, Expression, Span } from '../syntax/nodes.js';
 import { openingOf, placeOf } from '../syntax/place-of.js';
 import { ConversionError } from '../values/convert.js';
 import { ANY } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { bool, unknown } from '../values/value.js';
+import { bool, unknown, type Value } from '../values/value.js';
 import type { Evaluation } from './evaluation.js';
 import type { Scope } from './scope.js';
 import { similarName } from './suggestion.js';

@@ -1,25 +1,22 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { DiagnosticError, errorAt, hasErrors } from '../diagnostics/diagnostic.js';
-import type {
-  Binary,
-  Conditional,
-  Expression,
-  ForExpression,
-  Interpolation,
-  ObjectConstructor,
-  Span,
-  Splat,
-  Template,
-  TemplatePart,
+import { DiagnosticError, errorAt, hasErrors, type Diagnostic } from '../diagnostics/diagnostic.js';
+import {
+  rootOf,
+  type Binary,
+  type Conditional,
+  type Expression,
+  type ForExpression,
+  type Interpolation,
+  type ObjectConstructor,
+  type Span,
+  type Splat,
+  type Template,
+  type TemplatePart,
 } from '../syntax/nodes.js';
-import { rootOf } from '../syntax/nodes.js';
 import { ConversionError, convert } from '../values/convert.js';
-import type { Type } from '../values/type.js';
-import { ANY, TEXT } from '../values/type.js';
+import { ANY, TEXT, type Type } from '../values/type.js';
 import { typeName } from '../values/type-name.js';
 import { commonType, unify } from '../values/unify.js';
-import type { Value } from '../values/value.js';
-import { NULL, object, text, tuple, typeOf, unknown, weightOf } from '../values/value.js';
+import { NULL, object, text, tuple, typeOf, unknown, weightOf, type Value } from '../values/value.js';
 import { AccessError, attributeOf, elementOf } from './access.js';
 import { BudgetError } from './budget.js';
 import type { Evaluation, EvaluationOptions } from './evaluation.js';

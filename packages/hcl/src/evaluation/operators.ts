@@ -1,12 +1,9 @@
 import type { Binary, Expression, Unary } from '../syntax/nodes.js';
-import type { BigFloat } from '../values/big-float.js';
-import { add, compare, divide, multiply, negate, remainder, subtract } from '../values/big-float.js';
+import { add, compare, divide, multiply, negate, remainder, subtract, type BigFloat } from '../values/big-float.js';
 import { ConversionError } from '../values/convert.js';
 import { equals } from '../values/equal.js';
-import type { Type } from '../values/type.js';
-import { BOOL, NUMBER } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { bool, number, unknown } from '../values/value.js';
+import { BOOL, NUMBER, type Type } from '../values/type.js';
+import { bool, number, unknown, type Value } from '../values/value.js';
 import type { Evaluation } from './evaluation.js';
 
 type Numeric = (a: BigFloat, b: BigFloat) => BigFloat | undefined;

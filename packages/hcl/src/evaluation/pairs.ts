@@ -1,6 +1,5 @@
 import { fromInteger } from '../values/big-float.js';
-import type { Value } from '../values/value.js';
-import { number, text } from '../values/value.js';
+import { number, text, type Value } from '../values/value.js';
 
 /** Keys and values of a collection; `undefined` for other values. The values of a set are also its keys. */
 export function pairsOf(value: Value): readonly (readonly [key: Value, item: Value])[] | undefined {

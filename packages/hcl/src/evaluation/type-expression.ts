@@ -1,7 +1,6 @@
 import { shareClass } from '@steppe/values';
 import type { Expression, Span } from '../syntax/nodes.js';
-import type { Type } from '../values/type.js';
-import { BOOL, NUMBER, TEXT } from '../values/type.js';
+import { BOOL, NUMBER, TEXT, type Type } from '../values/type.js';
 
 /** An expression is not a type. */
 export class TypeExpressionError extends Error {

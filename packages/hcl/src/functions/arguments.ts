@@ -1,11 +1,9 @@
 import type { Budget } from '../evaluation/budget.js';
-import type { BigFloat } from '../values/big-float.js';
-import { toInteger } from '../values/big-float.js';
+import { toInteger, type BigFloat } from '../values/big-float.js';
 import { ConversionError, convert } from '../values/convert.js';
 import type { Type } from '../values/type.js';
 import { commonType } from '../values/unify.js';
-import type { ListValue, Value } from '../values/value.js';
-import { list, NULL, text, typeOf } from '../values/value.js';
+import { list, NULL, text, typeOf, type ListValue, type Value } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
 /** The value of a string argument. */

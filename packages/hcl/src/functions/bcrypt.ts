@@ -3,8 +3,7 @@ import { BudgetError } from '../evaluation/budget.js';
 import { NUMBER, TEXT } from '../values/type.js';
 import { text } from '../values/value.js';
 import { countAt, stringArgument } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 import { loadBcrypt } from './libraries.cjs';
 
 export interface BcryptOptions {

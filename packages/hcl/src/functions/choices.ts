@@ -2,8 +2,7 @@ import { ANY } from '../values/type.js';
 import { unify } from '../values/unify.js';
 import type { Value } from '../values/value.js';
 import { itemsOf } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 /** Converts all arguments to one type, and returns the first one that meets a condition. */
 const firstOf = (counts: (value: Value) => boolean): HclFunction => ({

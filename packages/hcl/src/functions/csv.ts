@@ -1,8 +1,6 @@
 import type { Budget } from '../evaluation/budget.js';
-import type { ObjectType } from '../values/type.js';
-import { TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { list, object, text } from '../values/value.js';
+import { TEXT, type ObjectType } from '../values/type.js';
+import { list, object, text, type Value } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
 /**

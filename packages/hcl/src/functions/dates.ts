@@ -2,10 +2,8 @@ import { formatRfc3339, isSteppeError, parseGoDuration, parseRfc3339 } from '@st
 import { TEXT } from '../values/type.js';
 import type { Value } from '../values/value.js';
 import { stringArgument, textWithin } from './arguments.js';
-import type { ClockTime } from './date-format.js';
-import { formatDate } from './date-format.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { formatDate, type ClockTime } from './date-format.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 export const DATE_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   formatdate: {

@@ -2,8 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { TEXT } from '../values/type.js';
 import { text } from '../values/value.js';
 import { stringArgument } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 const NAMESPACES: Readonly<Record<string, string>> = {
   dns: '6ba7b810-9dad-11d1-80b4-00c04fd430c8',

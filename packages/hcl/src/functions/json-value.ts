@@ -1,8 +1,6 @@
-import type { Budget } from '../evaluation/budget.js';
-import { BudgetError } from '../evaluation/budget.js';
+import { BudgetError, type Budget } from '../evaluation/budget.js';
 import { parseNumber } from '../values/big-float.js';
-import type { Value } from '../values/value.js';
-import { FALSE, NULL, number, object, text, TRUE, tuple } from '../values/value.js';
+import { FALSE, NULL, number, object, text, TRUE, tuple, type Value } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
 const BLANK = /[ \t\r\n]*/y;

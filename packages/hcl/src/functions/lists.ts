@@ -4,11 +4,9 @@ import { fromInteger } from '../values/big-float.js';
 import { compareValues, equals } from '../values/equal.js';
 import { sameType } from '../values/same-type.js';
 import { ANY, BOOL, listOf, NUMBER, TEXT } from '../values/type.js';
-import type { ListValue, TupleValue, Value } from '../values/value.js';
-import { bool, list, NULL, number, tuple } from '../values/value.js';
+import { bool, list, NULL, number, tuple, type ListValue, type TupleValue, type Value } from '../values/value.js';
 import { convertedAt, countAt, itemsOf, listAt, stringArgument } from './arguments.js';
-import type { HclFunction, Parameter } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction, type Parameter } from './hcl-function.js';
 
 const LIST: Parameter = { name: 'list', type: ANY };
 const TEXTS: Parameter = { name: 'list', type: listOf(TEXT) };

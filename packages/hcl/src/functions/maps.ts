@@ -1,10 +1,8 @@
 import { sameType } from '../values/same-type.js';
 import { ANY, listOf, TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { list, map, object, text, tuple } from '../values/value.js';
+import { list, map, object, text, tuple, type Value } from '../values/value.js';
 import { convertedAt, entriesOf, itemsOf, stringArgument } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 export const MAP_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   lookup: {

@@ -1,5 +1,4 @@
 import { BudgetError } from '../evaluation/budget.js';
-import type { BigFloat } from '../values/big-float.js';
 import {
   add,
   bitLength,
@@ -10,12 +9,12 @@ import {
   negate,
   signOf,
   toDouble,
+  type BigFloat,
 } from '../values/big-float.js';
 import { NUMBER, TEXT, listOf } from '../values/type.js';
 import { list, number } from '../values/value.js';
 import { countAt, integerAt, numberOf, stringArgument } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 const numberFunction = (work: (value: BigFloat) => BigFloat): HclFunction => ({
   parameters: [{ name: 'num', type: NUMBER }],

@@ -1,9 +1,7 @@
-import type { CompiledPattern } from '@steppe/values';
-import { patternOrProblem } from '@steppe/values';
+import { patternOrProblem, type CompiledPattern } from '@steppe/values';
 import { TEXT } from '../values/type.js';
 import { stringArgument, textWithin } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 /** Shorter results are created without calculating their length first. */
 const SHORT = 100_000;

@@ -1,11 +1,9 @@
-import { constants, createPrivateKey, privateDecrypt } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
+import { constants, createPrivateKey, privateDecrypt, type KeyObject } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { decodeBase64 } from '@steppe/values';
 import { TEXT } from '../values/type.js';
 import { stringArgument, textWithin } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 const TYPE = 'RSA PRIVATE KEY';
 

@@ -1,14 +1,11 @@
 import type { Budget } from '../evaluation/budget.js';
 import { convert } from '../values/convert.js';
 import { compareValues, setOfValues } from '../values/equal.js';
-import type { Type } from '../values/type.js';
-import { ANY, setOf } from '../values/type.js';
+import { ANY, setOf, type Type } from '../values/type.js';
 import { commonType } from '../values/unify.js';
-import type { Value } from '../values/value.js';
-import { list, tuple } from '../values/value.js';
+import { list, tuple, type Value } from '../values/value.js';
 import { itemsOf, listAt } from './arguments.js';
-import type { HclFunction } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction } from './hcl-function.js';
 
 /** Creates a function that receives the sorted, distinct items of each set. */
 const setFunction = (combine: (sets: readonly (readonly Value[])[]) => Iterable<Value>): HclFunction => ({

@@ -2,11 +2,9 @@ import { capitalize, lowerCase, trimCharacters, trimSpace, upperCase } from '@st
 import { characters, countCharacters } from '../source/source-text.js';
 import { fromInteger } from '../values/big-float.js';
 import { listOf, NUMBER, TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { list, number, text } from '../values/value.js';
+import { list, number, text, type Value } from '../values/value.js';
 import { countAt, itemsOf, stringArgument, textWithin } from './arguments.js';
-import type { HclFunction, Parameter } from './hcl-function.js';
-import { FunctionError } from './hcl-function.js';
+import { FunctionError, type HclFunction, type Parameter } from './hcl-function.js';
 
 const STR: Parameter = { name: 'str', type: TEXT };
 

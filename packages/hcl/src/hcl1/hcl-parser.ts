@@ -1,10 +1,16 @@
 import { cleanText, isSteppeError, shorten } from '@steppe/values';
-import type { Hcl1Entry, Hcl1Object, Hcl1SyntaxDetail, Hcl1Value, Position } from './document.js';
-import { MAX_DEPTH, MAX_SOURCE_LENGTH, syntaxError } from './document.js';
-import { parseJsonDocument } from './json-parser.js';
-import type { JsonDocumentOptions } from './json-parser.js';
-import type { Token, TokenKind } from './scanner.js';
-import { Scanner } from './scanner.js';
+import {
+  MAX_DEPTH,
+  MAX_SOURCE_LENGTH,
+  syntaxError,
+  type Hcl1Entry,
+  type Hcl1Object,
+  type Hcl1SyntaxDetail,
+  type Hcl1Value,
+  type Position,
+} from './document.js';
+import { parseJsonDocument, type JsonDocumentOptions } from './json-parser.js';
+import { Scanner, type Token, type TokenKind } from './scanner.js';
 
 /** Whether a text is parsed as JSON rather than HCL: its first non-whitespace character is a brace. */
 export function isJsonDocument(text: string): boolean {

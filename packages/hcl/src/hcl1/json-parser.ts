@@ -1,6 +1,5 @@
 import { Cursor } from './cursor.js';
-import type { Hcl1Entry, Hcl1Object, Hcl1Value } from './document.js';
-import { MAX_DEPTH, syntaxError } from './document.js';
+import { MAX_DEPTH, syntaxError, type Hcl1Entry, type Hcl1Object, type Hcl1Value } from './document.js';
 
 const BLANK = /[ \t\r\n]+/y;
 // JSON strings must not contain unescaped control characters.

@@ -1,6 +1,5 @@
 import { Cursor } from './cursor.js';
-import type { Position } from './document.js';
-import { syntaxError } from './document.js';
+import { syntaxError, type Position } from './document.js';
 import { readHeredoc, readQuoted } from './string-literal.js';
 
 /** Kinds of tokens, as named in error texts. */

@@ -1,6 +1,5 @@
 import type { Cursor } from './cursor.js';
-import { syntaxError } from './document.js';
-import type { Position } from './document.js';
+import { syntaxError, type Position } from './document.js';
 
 const NAMED: Readonly<Record<string, string>> = {
   a: '\u0007',

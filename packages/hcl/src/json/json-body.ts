@@ -1,13 +1,11 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { DiagnosticError, errorAt } from '../diagnostics/diagnostic.js';
+import { DiagnosticError, errorAt, type Diagnostic } from '../diagnostics/diagnostic.js';
 import { similarName } from '../evaluation/suggestion.js';
 import type { BlockShape, ContentShape, NestedShape } from '../reading/block-shape.js';
 import type { SourceText } from '../source/source-text.js';
 import type { Attribute, Block, Body, Label } from '../syntax/nodes.js';
 import type { ParsedBody } from '../syntax/body-parser.js';
 import { JsonExpressions } from './json-expressions.js';
-import type { JsonMember, JsonNode } from './json-tree.js';
-import { parseJson } from './json-tree.js';
+import { parseJson, type JsonMember, type JsonNode } from './json-tree.js';
 
 /**
  * Reads HCL in its JSON form: blocks are objects, their labels are the keys of surrounding objects, and a list stands

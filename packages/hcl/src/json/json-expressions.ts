@@ -1,5 +1,4 @@
-import type { DecodedText } from '../source/source-text.js';
-import { SourceText } from '../source/source-text.js';
+import { SourceText, type DecodedText } from '../source/source-text.js';
 import { ExpressionParser } from '../syntax/expression-parser.js';
 import type { Expression } from '../syntax/nodes.js';
 import { TokenReader } from '../syntax/token-reader.js';

@@ -1,5 +1,4 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { DiagnosticError, errorAt } from '../diagnostics/diagnostic.js';
+import { DiagnosticError, errorAt, type Diagnostic } from '../diagnostics/diagnostic.js';
 import type { SourceText } from '../source/source-text.js';
 import type { Span } from '../syntax/nodes.js';
 

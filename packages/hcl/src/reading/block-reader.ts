@@ -2,8 +2,17 @@ import { formatRange } from '../diagnostics/diagnostic.js';
 import type { Evaluator } from '../evaluation/evaluator.js';
 import type { Scope } from '../evaluation/scope.js';
 import { similarName } from '../evaluation/suggestion.js';
-import type { Attribute, Block, Body, Expression, Span } from '../syntax/nodes.js';
-import { headOf, nameOf, openBraceOf, typeSpanOf } from '../syntax/nodes.js';
+import {
+  headOf,
+  nameOf,
+  openBraceOf,
+  typeSpanOf,
+  type Attribute,
+  type Block,
+  type Body,
+  type Expression,
+  type Span,
+} from '../syntax/nodes.js';
 import { placeOf } from '../syntax/place-of.js';
 import { ConversionError } from '../values/convert.js';
 import type { BlockContent, GivenBlock, GivenValue } from './block-content.js';

@@ -1,13 +1,11 @@
 import type { Evaluator } from '../evaluation/evaluator.js';
 import { pairsOf } from '../evaluation/pairs.js';
 import type { Scope } from '../evaluation/scope.js';
-import type { Attribute, Block, Body, Label } from '../syntax/nodes.js';
-import { nameOf, openBraceOf } from '../syntax/nodes.js';
+import { nameOf, openBraceOf, type Attribute, type Block, type Body, type Label } from '../syntax/nodes.js';
 import { placeOf } from '../syntax/place-of.js';
 import { ConversionError, convert } from '../values/convert.js';
 import { TEXT } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { object } from '../values/value.js';
+import { object, type Value } from '../values/value.js';
 import type { BlockShape } from './block-shape.js';
 
 /** A block with the names that it can use. */

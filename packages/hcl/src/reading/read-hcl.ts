@@ -1,7 +1,5 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { DiagnosticError, hasErrors } from '../diagnostics/diagnostic.js';
-import type { BudgetLimits } from '../evaluation/budget.js';
-import { Budget } from '../evaluation/budget.js';
+import { DiagnosticError, hasErrors, type Diagnostic } from '../diagnostics/diagnostic.js';
+import { Budget, type BudgetLimits } from '../evaluation/budget.js';
 import { Evaluator } from '../evaluation/evaluator.js';
 import { Scope } from '../evaluation/scope.js';
 import type { HclFunction } from '../functions/hcl-function.js';

@@ -3,10 +3,8 @@ import { toInteger } from '../values/big-float.js';
 import { ConversionError, convert } from '../values/convert.js';
 import { toPlain } from '../values/plain.js';
 import { typeName } from '../values/type-name.js';
-import type { Type } from '../values/type.js';
-import { NUMBER } from '../values/type.js';
-import type { Value } from '../values/value.js';
-import { typeOf } from '../values/value.js';
+import { NUMBER, type Type } from '../values/type.js';
+import { typeOf, type Value } from '../values/value.js';
 import type { AttributeShape } from './block-shape.js';
 
 /** An argument does not accept a value, for a specific reason. */

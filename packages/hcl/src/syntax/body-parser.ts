@@ -1,9 +1,7 @@
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { formatRange } from '../diagnostics/diagnostic.js';
+import { formatRange, type Diagnostic } from '../diagnostics/diagnostic.js';
 import type { SourceText } from '../source/source-text.js';
 import { ExpressionParser } from './expression-parser.js';
-import type { Attribute, Block, Body, Label, Span } from './nodes.js';
-import { nameOf } from './nodes.js';
+import { nameOf, type Attribute, type Block, type Body, type Label, type Span } from './nodes.js';
 import type { TokenKind } from './scanner.js';
 import { SyntaxProblem, TokenProblem, TokenReader, TooComplexError } from './token-reader.js';
 

@@ -1,21 +1,20 @@
 import { parseNumber } from '../values/big-float.js';
 import { FALSE, NULL, number as numberValue, text as textValue, TRUE } from '../values/value.js';
 import { BudgetError } from '../evaluation/budget.js';
-import type {
-  BinaryOperator,
-  Call,
-  Expression,
-  ForExpression,
-  Index,
-  ObjectConstructor,
-  Span,
-  Splat,
+import {
+  rootOf,
+  type BinaryOperator,
+  type Call,
+  type Expression,
+  type ForExpression,
+  type Index,
+  type ObjectConstructor,
+  type Span,
+  type Splat,
 } from './nodes.js';
-import { rootOf } from './nodes.js';
 import type { TokenKind } from './scanner.js';
 import { TemplateParser } from './template-parser.js';
-import type { TokenReader } from './token-reader.js';
-import { SyntaxProblem, TooComplexError } from './token-reader.js';
+import { SyntaxProblem, TooComplexError, type TokenReader } from './token-reader.js';
 
 /** Precedence of binary operators. */
 const BINDING = new Map<TokenKind, number>([

@@ -1,10 +1,8 @@
 import { similarName } from '../evaluation/suggestion.js';
 import { text as textValue } from '../values/value.js';
 import type { Expression, Literal, Span, Template } from './nodes.js';
-import type { TemplateItem } from './template-structure.js';
-import { flushIndentation, structureOf, trimItems } from './template-structure.js';
-import type { TokenReader } from './token-reader.js';
-import { SyntaxProblem } from './token-reader.js';
+import { flushIndentation, structureOf, trimItems, type TemplateItem } from './template-structure.js';
+import { SyntaxProblem, type TokenReader } from './token-reader.js';
 
 /** Where the current string ends. */
 interface Ending {

@@ -1,7 +1,6 @@
 import { formatRange } from '../diagnostics/diagnostic.js';
 import type { Expression, Span, TemplatePart } from './nodes.js';
-import type { TokenReader } from './token-reader.js';
-import { SyntaxProblem } from './token-reader.js';
+import { SyntaxProblem, type TokenReader } from './token-reader.js';
 
 /** A part of a template before its directives are matched. */
 export type TemplateItem = { readonly kind: 'text'; readonly text: string } | Sequence;

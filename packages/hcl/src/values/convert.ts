@@ -5,8 +5,7 @@ import { formatNumber } from './format-number.js';
 import { sameType } from './same-type.js';
 import { typeName } from './type-name.js';
 import type { CollectionType, ObjectType, TupleType, Type } from './type.js';
-import type { Value } from './value.js';
-import { FALSE, list, map, number, object, text, TRUE, tuple, typeOf, unknown } from './value.js';
+import { FALSE, list, map, number, object, text, TRUE, tuple, typeOf, unknown, type Value } from './value.js';
 
 /** A value does not fit a type. The message names what is required, without a full stop. */
 export class ConversionError extends Error {}

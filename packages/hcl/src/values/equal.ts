@@ -1,8 +1,7 @@
 import { compareBytes } from '@steppe/values';
 import { compare } from './big-float.js';
 import type { Type } from './type.js';
-import type { ListValue, Value } from './value.js';
-import { sequence } from './value.js';
+import { sequence, type ListValue, type Value } from './value.js';
 
 /** Implements `==`: values of different kinds are never equal, and collections are compared by content. */
 export const equals = (a: Value, b: Value): boolean => compareValues(a, b) === 0;

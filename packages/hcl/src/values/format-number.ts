@@ -1,5 +1,4 @@
-import type { BigFloat } from './big-float.js';
-import { bitLength, negate } from './big-float.js';
+import { bitLength, negate, type BigFloat } from './big-float.js';
 
 /** Formats a number with the fewest decimal digits that are parsed as the same number at its precision, without an exponent. */
 export function formatNumber(value: BigFloat): string {

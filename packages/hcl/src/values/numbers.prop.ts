@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { BigFloat } from './big-float.js';
 import {
   add,
   compare,
@@ -15,6 +14,7 @@ import {
   subtract,
   toDouble,
   toInteger,
+  type BigFloat,
 } from './big-float.js';
 import { formatNumber } from './format-number.js';
 

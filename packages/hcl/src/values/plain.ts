@@ -1,8 +1,7 @@
 import { BudgetError } from '../evaluation/budget.js';
 import { fromDouble, fromInteger, toDouble, toInteger } from './big-float.js';
 import { ConversionError } from './convert.js';
-import type { NumberValue, Value } from './value.js';
-import { bool, NULL, number, object, text, tuple } from './value.js';
+import { bool, NULL, number, object, text, tuple, type NumberValue, type Value } from './value.js';
 
 /**
  * Converts a value to plain JavaScript, as used in free-form maps. 64-bit integers stay exact, as a `bigint` if

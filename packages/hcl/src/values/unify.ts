@@ -1,9 +1,7 @@
 import { convert } from './convert.js';
 import { sameType } from './same-type.js';
-import type { Type } from './type.js';
-import { ANY, listOf, mapOf, setOf, TEXT } from './type.js';
-import type { Value } from './value.js';
-import { typeOf } from './value.js';
+import { ANY, listOf, mapOf, setOf, TEXT, type Type } from './type.js';
+import { typeOf, type Value } from './value.js';
 
 /** Converts values to their common type; `undefined` if there is none. */
 export function unify(values: readonly Value[]): readonly Value[] | undefined {

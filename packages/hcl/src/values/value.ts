@@ -1,8 +1,7 @@
 import { compareBytes } from '@steppe/values';
 import { BudgetError } from '../evaluation/budget.js';
 import type { BigFloat } from './big-float.js';
-import type { Type } from './type.js';
-import { ANY, BOOL, NUMBER, TEXT } from './type.js';
+import { ANY, BOOL, NUMBER, TEXT, type Type } from './type.js';
 
 /** A value of the language. Collections are immutable. */
 export type Value =

@@ -1,16 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { BudgetError } from '../evaluation/budget.js';
-import { divide, fromInteger, parseNumber, remainder, toDouble, toInteger } from './big-float.js';
-import type { BigFloat } from './big-float.js';
+import { divide, fromInteger, parseNumber, remainder, toDouble, toInteger, type BigFloat } from './big-float.js';
 import { convert } from './convert.js';
 import { equals, setOfValues } from './equal.js';
 import { formatNumber } from './format-number.js';
 import { fromPlain, toPlain } from './plain.js';
-import type { Type } from './type.js';
-import { ANY, BOOL, listOf, mapOf, NUMBER, setOf, TEXT } from './type.js';
+import { ANY, BOOL, listOf, mapOf, NUMBER, setOf, TEXT, type Type } from './type.js';
 import { unify } from './unify.js';
-import type { Value } from './value.js';
-import { list, NULL, number, object, text, tuple, typeOf, weightOf } from './value.js';
+import { list, NULL, number, object, text, tuple, typeOf, weightOf, type Value } from './value.js';
 
 const read = (source: string): BigFloat => parseNumber(source) as BigFloat;
 

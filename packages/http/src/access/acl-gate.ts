@@ -1,11 +1,23 @@
-import type { AclCheck, CallerWatch, ResolvedCaller, TokenResolver } from '@steppe/acl';
-import { allows, callerLabel } from '@steppe/acl';
-import type { Acl } from '@steppe/acl';
+import {
+  allows,
+  callerLabel,
+  type Acl,
+  type AclCheck,
+  type CallerWatch,
+  type ResolvedCaller,
+  type TokenResolver,
+} from '@steppe/acl';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
-import type { AclRule, RequestTarget, Requirement, RuleRequirement, TokenErrorStyle } from './acl-rule.js';
-import { requirementOf } from './acl-rule.js';
+import {
+  requirementOf,
+  type AclRule,
+  type RequestTarget,
+  type Requirement,
+  type RuleRequirement,
+  type TokenErrorStyle,
+} from './acl-rule.js';
 import { checkArguments } from './check-arguments.js';
 import { missingPermission } from './missing-permission.js';
 import type { ApiCall } from '../request/api-call.js';

@@ -1,6 +1,5 @@
 import type { AclCheck, PlainCheckName, ResolvedCaller } from '@steppe/acl';
-import type { RequestTarget } from './acl-rule.js';
-import { namespaceOf } from './acl-rule.js';
+import { namespaceOf, type RequestTarget } from './acl-rule.js';
 
 const MAX_NAME = 128;
 

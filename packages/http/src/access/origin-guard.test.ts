@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import type { IncomingHttpHeaders } from 'node:http';
 import { AGENT_READ } from './acl-rule.js';
-import type { BrowserRequest } from './origin-guard.js';
-import { OriginGuard } from './origin-guard.js';
+import { OriginGuard, type BrowserRequest } from './origin-guard.js';
 import type { ReplyHeaders } from '../reply/reply.js';
 
 const ROUTES = {

@@ -1,8 +1,13 @@
-import type { Acl, AclCheck, PlainCheckName } from '@steppe/acl';
-import { allows } from '@steppe/acl';
+import { allows, type Acl, type AclCheck, type PlainCheckName } from '@steppe/acl';
 import type { ApiRequest } from '../request/api-request.js';
-import type { AclRule, HandlerCheck, RequestRequirement, RequestTarget } from './acl-rule.js';
-import { anyOf, namespaceOf } from './acl-rule.js';
+import {
+  anyOf,
+  namespaceOf,
+  type AclRule,
+  type HandlerCheck,
+  type RequestRequirement,
+  type RequestTarget,
+} from './acl-rule.js';
 import { checkLabel } from './route-permissions.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { ErrorTable } from './error-table.js';
-import { errorFactory, inMib } from './error-table.js';
+import { errorFactory, inMib, type ErrorTable } from './error-table.js';
 
 /** Errors of the request pipeline, with the exact texts that Nomad clients match on. */
 export const HTTP_ERRORS = {

@@ -1,9 +1,7 @@
-import type { Contribution, Logger } from '@steppe/runtime';
-import { inOrder } from '@steppe/runtime';
+import { inOrder, type Contribution, type Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { ErrorRequestHandler, Express } from 'express';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { STATUS_CODES } from 'node:http';
+import { STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
 import loadExpress from './load-express.cjs';
 import type { RequestHandler } from './request-handler.js';
 

@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Deferred, silentLogger } from '@steppe/runtime';
 import { MockServer, SimClock } from '@steppe/testing';
 import { MountedApi } from './mounted-api.js';
-import type { RequestHandler } from './request-handler.js';
-import { mountPath } from './request-handler.js';
+import { mountPath, type RequestHandler } from './request-handler.js';
 
 /** An API with the single route `/v1/path`, which replies where it was found; `/v1/endless` never ends by itself. */
 const answer: RequestHandler = (request, response, next) => {

@@ -2,8 +2,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { apiError } from '../errors/api-error.js';
 import { ConnectionGuard } from '../listener/connection-guard.js';
-import type { RequestHandler } from './request-handler.js';
-import { mountPath } from './request-handler.js';
+import { mountPath, type RequestHandler } from './request-handler.js';
 
 export interface MountedApiDeps {
   readonly handler: RequestHandler;

@@ -2,15 +2,17 @@ import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/ru
 import { FairQuota } from '@steppe/runtime/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
-import { createServer as createHttpServer } from 'node:http';
-import type { IncomingMessage, Server as HttpServer, ServerOptions, ServerResponse } from 'node:http';
-import { createServer as createHttpsServer } from 'node:https';
-import type { Server as HttpsServer } from 'node:https';
-import { createServer as createTcpServer } from 'node:net';
-import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  type Server as HttpServer,
+  type ServerOptions,
+  type ServerResponse,
+} from 'node:http';
+import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
+import { createServer as createTcpServer, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { TLSSocket, createSecureContext } from 'node:tls';
-import type { TlsOptions } from 'node:tls';
+import { createSecureContext, TLSSocket, type TlsOptions } from 'node:tls';
 import { HTTP_METRICS } from '../metrics.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
@@ -20,8 +22,7 @@ import { ConnectionLimiter } from './connection-limiter.js';
 import { ConnectionMistakes } from './connection-mistakes.js';
 import { rawResponse } from './raw-reply.js';
 import { rawSocket } from './raw-socket.js';
-import type { TlsSettings } from './tls-settings.js';
-import { loadTlsOptions } from './tls-settings.js';
+import { loadTlsOptions, type TlsSettings } from './tls-settings.js';
 
 export interface HttpListenerOptions {
   /** IP addresses, one TCP listener each. */

@@ -1,5 +1,4 @@
-import type { QuotaShare } from '@steppe/runtime/internal';
-import { FairQuota } from '@steppe/runtime/internal';
+import { FairQuota, type QuotaShare } from '@steppe/runtime/internal';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { SMALL_BODY } from '../request/body.js';

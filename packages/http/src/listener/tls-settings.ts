@@ -1,8 +1,7 @@
 import { opensslCiphers } from '@steppe/config';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
-import type { SecureContextOptions, TlsOptions } from 'node:tls';
-import { createSecureContext } from 'node:tls';
+import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 
 /** TLS settings of the HTTP listener. */
 export interface TlsSettings {

@@ -1,12 +1,9 @@
 import type { AnyHttpRoute } from '../routing/route.js';
 import { permissionsOf } from '../access/route-permissions.js';
-import type { PlainSchema } from './components.js';
-import { Components } from './components.js';
-import { ANYTHING, FLAG, INTEGER, TEXT } from './json-schema.js';
-import type { Shape } from './json-schema.js';
+import { Components, type PlainSchema } from './components.js';
+import { ANYTHING, FLAG, INTEGER, TEXT, type Shape } from './json-schema.js';
 import { queryOf } from './parameters.js';
-import type { OtherContent, RouteDescription } from './route-description.js';
-import { isOtherContent } from './route-description.js';
+import { isOtherContent, type OtherContent, type RouteDescription } from './route-description.js';
 
 type Operation = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,5 @@
 import type { AnyHttpRoute } from '../routing/route.js';
-import { FLAG, TEXT } from './json-schema.js';
-import type { JsonSchema } from './json-schema.js';
+import { FLAG, TEXT, type JsonSchema } from './json-schema.js';
 import type { ParameterDescription, RouteDescription } from './route-description.js';
 
 type Parameters = Readonly<Record<string, ParameterDescription>>;

@@ -9,15 +9,12 @@ import { OriginGuard } from '../access/origin-guard.js';
 import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js';
 import { mountPath } from '../hosting/request-handler.js';
 import { chooseEncoding } from '../reply/content-encoding.js';
-import type { Reply, ReplyHeaders } from '../reply/reply.js';
-import { empty } from '../reply/reply.js';
-import type { WriteOptions } from '../reply/reply-writer.js';
-import { discardHeaders, setHeaders, writeReply } from '../reply/reply-writer.js';
+import { empty, type Reply, type ReplyHeaders } from '../reply/reply.js';
+import { discardHeaders, setHeaders, writeReply, type WriteOptions } from '../reply/reply-writer.js';
 import { HttpCall } from '../request/api-call.js';
 import { Query } from '../request/query.js';
 import { RequestSignals } from '../request/request-signals.js';
-import type { PathMatch, RouteTable } from '../routing/route-table.js';
-import { routeFor } from '../routing/route-table.js';
+import { routeFor, type PathMatch, type RouteTable } from '../routing/route-table.js';
 
 export interface ApiDispatcherOptions {
   /** `http_api_response_headers`: added to every reply of a route, including errors. */

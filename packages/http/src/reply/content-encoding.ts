@@ -1,6 +1,15 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { createDeflateRaw, createGzip, constants, deflateRaw, deflateRawSync, gzip, gzipSync } from 'node:zlib';
-import type { DeflateRaw, Gzip } from 'node:zlib';
+import {
+  constants,
+  createDeflateRaw,
+  createGzip,
+  deflateRaw,
+  deflateRawSync,
+  gzip,
+  gzipSync,
+  type DeflateRaw,
+  type Gzip,
+} from 'node:zlib';
 import { promisify } from 'node:util';
 
 export type ContentEncoding = 'gzip' | 'deflate';

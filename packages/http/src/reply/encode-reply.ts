@@ -1,6 +1,5 @@
 import { encodeJson } from '@steppe/values';
-import type { Reply, ReplyHeaders } from './reply.js';
-import { JSON_TYPE } from './reply.js';
+import { JSON_TYPE, type Reply, type ReplyHeaders } from './reply.js';
 import { SinkQueue } from './sink-queue.js';
 
 /** A reply as status, headers and bytes, for transports other than HTTP. */

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { get } from 'node:http';
+import { get, type IncomingMessage, type ServerResponse } from 'node:http';
 import { writeReply } from './reply-writer.js';
 
 test('the signal of a chunked reply closes the connection of a caller that does not read', async () => {

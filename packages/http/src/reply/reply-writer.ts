@@ -1,10 +1,8 @@
 import { encodeJson, errorMessage, isSteppeError } from '@steppe/values';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
-import type { ContentEncoding } from './content-encoding.js';
-import { compress, compressOnce, createStreamCompressor } from './content-encoding.js';
-import type { ByteSink, ChunkedReply, Reply, ReplyHeaders } from './reply.js';
-import { JSON_TYPE } from './reply.js';
+import { compress, compressOnce, createStreamCompressor, type ContentEncoding } from './content-encoding.js';
+import { JSON_TYPE, type ByteSink, type ChunkedReply, type Reply, type ReplyHeaders } from './reply.js';
 import { SharedCompressor } from './shared-compressor.js';
 
 export interface WriteOptions {

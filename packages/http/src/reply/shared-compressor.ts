@@ -1,8 +1,6 @@
-import type { TransformCallback } from 'node:stream';
-import { Transform } from 'node:stream';
+import { Transform, type TransformCallback } from 'node:stream';
 import { constants, crc32, deflateRawSync } from 'node:zlib';
-import type { ContentEncoding } from './content-encoding.js';
-import { LEVEL } from './content-encoding.js';
+import { LEVEL, type ContentEncoding } from './content-encoding.js';
 
 /** RFC 1952: deflate, without a name, a time or an operating system. */
 const GZIP_HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]);

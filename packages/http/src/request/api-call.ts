@@ -1,8 +1,7 @@
 import type { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { BodyLimits } from './body.js';
-import { streamBody } from './body.js';
+import { streamBody, type BodyLimits } from './body.js';
 import { presentedToken } from './presented-token.js';
 
 /** Headers that are forwarded with a request to other agents. */

@@ -1,5 +1,4 @@
-import type { ResolvedCaller } from '@steppe/acl';
-import { ANONYMOUS_TOKEN, callerLabel } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerLabel, type ResolvedCaller } from '@steppe/acl';
 import { apiError } from '../errors/api-error.js';
 
 const MIB = 1_024 * 1_024;

@@ -4,10 +4,8 @@ import { readBody } from '@steppe/runtime/http/internal';
 import type { Secret } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import type { ApiCall, CallerConnection, ForwardedHeader, ReceivedCall } from './api-call.js';
-import type { BodyBudget } from './body-budget.js';
-import { authenticatedLabel } from './body-budget.js';
-import type { BodyLimits } from './body.js';
-import { SMALL_BODY } from './body.js';
+import { authenticatedLabel, type BodyBudget } from './body-budget.js';
+import { SMALL_BODY, type BodyLimits } from './body.js';
 
 const MAX_PATH_LENGTH = 16 * 1_024;
 const MAX_QUERY_LENGTH = 64 * 1_024;

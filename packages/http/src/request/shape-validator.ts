@@ -1,5 +1,4 @@
-import type { OutputUnit } from '@cfworker/json-schema';
-import { Validator } from '@cfworker/json-schema';
+import { Validator, type OutputUnit } from '@cfworker/json-schema';
 import { Components } from '../openapi/components.js';
 import type { Shape } from '../openapi/json-schema.js';
 

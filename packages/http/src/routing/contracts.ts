@@ -1,8 +1,7 @@
 import { apiError } from '../errors/api-error.js';
 import type { ApiRequest } from '../request/api-request.js';
 import type { AnsweredBy } from './answered-by.js';
-import type { AnyHttpRoute, HttpRoute, RouteContract } from './route.js';
-import { withBodyDescription } from './route.js';
+import { withBodyDescription, type AnyHttpRoute, type HttpRoute, type RouteContract } from './route.js';
 
 /** Contracts by name. A route that needs no service, such as one that always fails, can have its handler here. */
 export type RouteContracts = Readonly<Record<string, Omit<AnyHttpRoute, 'handle'> | AnyHttpRoute>>;

@@ -1,6 +1,5 @@
 import { escapeHtml } from '@steppe/values/internal';
-import { bytes } from '../reply/reply.js';
-import type { Reply } from '../reply/reply.js';
+import { bytes, type Reply } from '../reply/reply.js';
 
 /**
  * The redirect target of a path without a route: a path with `//`, `/./` or `/../` is normalized, a subtree gets its

@@ -20,6 +20,5 @@ export {
   written,
   writtenSparsely,
 } from '../openapi/json-schema.js';
-export type { JsonSchema, JsonType, Shape } from '../openapi/json-schema.js';
+export type { JsonSchema, JsonType, Shape, ObjectSchema, WireShape } from '../openapi/json-schema.js';
 export { AGENT, ALL, FILTER, NAMESPACE, PREFIX } from '../openapi/parameters.js';
-export type { ObjectSchema, WireShape } from '../openapi/json-schema.js';

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
-import type { LoggerOptions } from 'pino';
-import { pino, stdSerializers } from 'pino';
+import { pino, stdSerializers, type LoggerOptions } from 'pino';
 import { createLogStream } from '../create-log-stream.js';
 import { pinoDestination } from './pino-destination.js';
 

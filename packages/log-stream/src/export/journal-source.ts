@@ -1,7 +1,6 @@
 import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { errorMessage, formatGoDuration } from '@steppe/values';
-import { spawn } from 'node:child_process';
-import type { ChildProcessByStdio } from 'node:child_process';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { logStreamError } from '../errors.js';

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { collectByKey } from '@steppe/runtime';
+import { collectByKey, type Clock } from '@steppe/runtime';
 import { logStreamError } from '../errors.js';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import type { LogSource, LogSourceRequest } from './log-source.js';

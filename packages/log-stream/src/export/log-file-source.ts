@@ -1,6 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import { open } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { logStreamError } from '../errors.js';
 import type { LogSource, LogSourceRequest } from './log-source.js';
 

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { Gate } from '@steppe/runtime';
+import { Gate, type Clock } from '@steppe/runtime';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { FrameWriter } from '../monitor/frame-writer.js';
 import { openLogFile } from './log-file-source.js';

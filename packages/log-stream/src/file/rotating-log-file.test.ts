@@ -3,8 +3,7 @@ import { MetricsRegistry } from '@steppe/runtime';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import { mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RotatingLogFile, logFilePath } from './rotating-log-file.js';
-import type { LogFileOptions } from './rotating-log-file.js';
+import { logFilePath, RotatingLogFile, type LogFileOptions } from './rotating-log-file.js';
 
 const START = Date.UTC(2031, 4, 6, 7, 8, 9);
 const START_NANOSECONDS = BigInt(START) * 1_000_000n;

@@ -1,6 +1,5 @@
 import { errorMessage, msToNanoseconds } from '@steppe/values';
-import type { Clock, Metrics } from '@steppe/runtime';
-import { noMetrics } from '@steppe/runtime';
+import { noMetrics, type Clock, type Metrics } from '@steppe/runtime';
 import {
   closeSync,
   existsSync,
@@ -13,8 +12,7 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import sonic from 'sonic-boom';
-import type { SonicBoom } from 'sonic-boom';
+import sonic, { type SonicBoom } from 'sonic-boom';
 import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';

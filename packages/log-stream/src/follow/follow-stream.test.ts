@@ -3,8 +3,7 @@ import { compilePattern } from '@steppe/values';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import { closeRings, hubWith, readItems, ringIn, shown } from '../testing/feed-tools.js';
 import { MemorySink } from '../testing/memory-sink.js';
-import type { FollowOptions } from './follow-stream.js';
-import { FollowStream } from './follow-stream.js';
+import { FollowStream, type FollowOptions } from './follow-stream.js';
 import { LogFilter } from './log-filter.js';
 
 afterEach(closeRings);

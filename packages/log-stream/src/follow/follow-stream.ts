@@ -1,9 +1,7 @@
 import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { ByteSink } from '../monitor/byte-sink.js';
-import { createItemWriter } from './item-writer.js';
-import type { FollowEncoding } from './item-writer.js';
-import type { FeedDeps, FeedOptions } from './log-feed.js';
-import { LogFeed } from './log-feed.js';
+import { createItemWriter, type FollowEncoding } from './item-writer.js';
+import { LogFeed, type FeedDeps, type FeedOptions } from './log-feed.js';
 
 export interface FollowOptions extends Omit<FeedOptions, 'numbered'> {
   readonly encoding: FollowEncoding;

@@ -1,5 +1,4 @@
-import type { Clock, Timer } from '@steppe/runtime';
-import { Gate } from '@steppe/runtime';
+import { Gate, type Clock, type Timer } from '@steppe/runtime';
 import type { FeedGap, FeedItem } from '../hub/record-queue.js';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { FrameWriter } from '../monitor/frame-writer.js';

@@ -1,8 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
-import { closeRings, createFeed, hubWith, messageOf, ringIn } from '../testing/feed-tools.js';
-import type { FeedSetup } from '../testing/feed-tools.js';
+import { closeRings, createFeed, hubWith, messageOf, ringIn, type FeedSetup } from '../testing/feed-tools.js';
 import type { LogRing } from '../history/log-ring.js';
 import type { FeedItem } from '../hub/record-queue.js';
 

@@ -1,16 +1,13 @@
-import type { Clock, LogLevel } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import { TimeSlicer, type Clock, type LogLevel } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { FormattedRecord } from '../hub/formatted-record.js';
 import type { LogHub } from '../hub/log-hub.js';
 import type { LineStyle } from '../hub/published-record.js';
 import type { FeedGap, FeedItem, RecordQueue } from '../hub/record-queue.js';
-import type { LogHistory, SequenceRange } from '../history/log-history.js';
-import { SLICE_MS } from '../history/log-history.js';
+import { SLICE_MS, type LogHistory, type SequenceRange } from '../history/log-history.js';
 import type { StoredRecord } from '../history/stored-record.js';
 import { rankOf } from '../record/log-level.js';
-import { LogFilter } from './log-filter.js';
-import type { LogFilterOptions } from './log-filter.js';
+import { LogFilter, type LogFilterOptions } from './log-filter.js';
 
 /** The start position of a reader. */
 export type FeedStart =

@@ -14,10 +14,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { closeRings, createFeed, hubWith, readItems, ringIn, shown } from '../testing/feed-tools.js';
-import type { FeedSetup } from '../testing/feed-tools.js';
-import type { LogRing, LogRingOptions } from './log-ring.js';
-import { LogRing as Ring } from './log-ring.js';
+import { closeRings, createFeed, hubWith, readItems, ringIn, shown, type FeedSetup } from '../testing/feed-tools.js';
+import { LogRing as Ring, type LogRing, type LogRingOptions } from './log-ring.js';
 
 afterEach(closeRings);
 

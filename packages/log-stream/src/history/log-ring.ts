@@ -1,20 +1,15 @@
 import { errorMessage } from '@steppe/values';
-import type { Clock, LogLevel, Metrics, Timer } from '@steppe/runtime';
-import { noMetrics, TimeSlicer } from '@steppe/runtime';
+import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
 import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { logStreamError } from '../errors.js';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import { LOG_METRICS } from '../metrics.js';
-import type { LogHistory, SequenceRange, TailQuery } from './log-history.js';
-import { SLICE_MS } from './log-history.js';
-import { endLine, inspectSegment, MAX_LINE_BYTES, readSegment, segmentName } from './ring-segment.js';
-import type { RingSegment } from './ring-segment.js';
-import { encodeStoredRecord } from './stored-record.js';
-import type { StoredRecord } from './stored-record.js';
+import { SLICE_MS, type LogHistory, type SequenceRange, type TailQuery } from './log-history.js';
+import { endLine, inspectSegment, MAX_LINE_BYTES, readSegment, segmentName, type RingSegment } from './ring-segment.js';
+import { encodeStoredRecord, type StoredRecord } from './stored-record.js';
 
 /** The ring deletes whole segments. With this many, each deletion loses only a small part. */
 const SEGMENTS = 8;

@@ -2,8 +2,7 @@ import type { Clock, LogLevel } from '@steppe/runtime';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import type { LogHistory, SequenceRange, TailQuery } from './log-history.js';
-import type { StoredRecord } from './stored-record.js';
-import { decodeStoredRecord, encodeStoredRecord } from './stored-record.js';
+import { decodeStoredRecord, encodeStoredRecord, type StoredRecord } from './stored-record.js';
 
 /** Maximum number of records per batch. */
 const BATCH = 256;

@@ -1,8 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { decodeStoredRecord } from './stored-record.js';
-import type { StoredRecord } from './stored-record.js';
+import { decodeStoredRecord, type StoredRecord } from './stored-record.js';
 
 const CHUNK_BYTES = 64 * 1024;
 /** Maximum length of a line. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
-import { LOG_LEVELS } from '@steppe/runtime';
-import type { RecordLevel } from '@steppe/runtime';
+import { LOG_LEVELS, type RecordLevel } from '@steppe/runtime';
 import fc from 'fast-check';
 import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';

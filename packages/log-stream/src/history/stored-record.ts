@@ -1,5 +1,4 @@
-import type { RecordLevel } from '@steppe/runtime';
-import { LOG_LEVELS } from '@steppe/runtime';
+import { LOG_LEVELS, type RecordLevel } from '@steppe/runtime';
 import { encodeJsonValue } from '../format/json-value.js';
 import { RenderedValue } from '../format/rendered-value.js';
 import { isList, textValue } from '../format/text-value.js';

@@ -1,14 +1,10 @@
-import type { Clock, LogLevel } from '@steppe/runtime';
-import { LOG_LEVELS, parseLogLevel } from '@steppe/runtime';
-import type { HttpExchange } from '@steppe/runtime/internal';
-import { HttpRefusal } from '@steppe/runtime/internal';
+import { LOG_LEVELS, parseLogLevel, type Clock, type LogLevel } from '@steppe/runtime';
+import { HttpRefusal, type HttpExchange } from '@steppe/runtime/internal';
 import { parseGoBool } from '@steppe/values';
-import type { FollowOptions } from '../follow/follow-stream.js';
-import { FollowStream } from '../follow/follow-stream.js';
+import { FollowStream, type FollowOptions } from '../follow/follow-stream.js';
 import type { FollowEncoding } from '../follow/item-writer.js';
 import type { FeedDeps } from '../follow/log-feed.js';
-import type { FollowQuery, InvalidParameter } from './follow-parameters.js';
-import { parseFollowParameters } from './follow-parameters.js';
+import { parseFollowParameters, type FollowQuery, type InvalidParameter } from './follow-parameters.js';
 import { acceptedEncoding, CONTENT_TYPES, resumedAt, selectedRecords } from './follow-request.js';
 
 const FORMATS: ReadonlyMap<string, FollowEncoding> = new Map([

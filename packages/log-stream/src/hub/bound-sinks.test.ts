@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Metrics, RecordLevel } from '@steppe/runtime';
-import { noMetrics } from '@steppe/runtime';
+import { noMetrics, type Metrics, type RecordLevel } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { BoundSinks } from './bound-sinks.js';
 import type { LogSink, RecordSink } from './log-hub.js';

@@ -1,24 +1,27 @@
-import type { Clock, LogFields, Logger, LogLevel, Metrics, RecordLevel } from '@steppe/runtime';
 import { textValue } from '../format/text-value.js';
-import { noMetrics } from '@steppe/runtime';
+import {
+  noMetrics,
+  type Clock,
+  type LogFields,
+  type Logger,
+  type LogLevel,
+  type Metrics,
+  type RecordLevel,
+} from '@steppe/runtime';
 import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
-import type { LoggerLevel } from '../level/logger-levels.js';
-import { LoggerLevels } from '../level/logger-levels.js';
+import { LoggerLevels, type LoggerLevel } from '../level/logger-levels.js';
 import { LOG_METRICS } from '../metrics.js';
 import { CallSite } from '../record/call-site.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
 import { BufferedSubscription } from './buffered-subscription.js';
-import { FormattedRecord } from './formatted-record.js';
-import type { LineFormats } from './formatted-record.js';
+import { FormattedRecord, type LineFormats } from './formatted-record.js';
 import type { LineStyle } from './published-record.js';
-import { HubLogger } from './hub-logger.js';
+import { HubLogger, type RecordIntake, type RecordSource } from './hub-logger.js';
 import { pendingOf } from './paced-output.js';
-import type { RecordIntake, RecordSource } from './hub-logger.js';
 import type { LogHub, LogHubOptions, LogSink, RecordSink } from './log-hub.js';
-import type { QueueOptions, RecordQueue } from './record-queue.js';
-import { RecordQueueImpl } from './record-queue.js';
+import { RecordQueueImpl, type QueueOptions, type RecordQueue } from './record-queue.js';
 import type { LogSubscription, SubscribeOptions } from './subscription.js';
 
 export interface LogHubDeps {

@@ -4,8 +4,7 @@ import { SimClock } from '@steppe/testing';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
 import { MemorySink } from '../testing/memory-sink.js';
 import type { ByteSink } from './byte-sink.js';
-import { MonitorStream } from './monitor-stream.js';
-import type { MonitorOptions } from './monitor-stream.js';
+import { MonitorStream, type MonitorOptions } from './monitor-stream.js';
 
 const DROP_LINE = /\[WARN\] Monitor dropped (\d+) logs during monitor request\n/g;
 /** Length of `2031-05-06T07:08:09.123Z [INFO]  n: ` and the line feed. */

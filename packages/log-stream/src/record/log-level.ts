@@ -1,5 +1,4 @@
-import type { LogLevel } from '@steppe/runtime';
-import { LOG_LEVELS } from '@steppe/runtime';
+import { LOG_LEVELS, type LogLevel } from '@steppe/runtime';
 
 const RANKS = Object.fromEntries(LOG_LEVELS.map((level, rank) => [level, rank])) as Readonly<Record<LogLevel, number>>;
 

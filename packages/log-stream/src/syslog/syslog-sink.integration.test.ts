@@ -4,8 +4,7 @@ import { createTempDirectory } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
-import { SyslogSink } from './syslog-sink.js';
-import type { SyslogOptions } from './syslog-sink.js';
+import { SyslogSink, type SyslogOptions } from './syslog-sink.js';
 
 describe('SyslogSink', () => {
   let directory: string;

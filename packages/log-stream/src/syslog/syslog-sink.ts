@@ -1,8 +1,6 @@
-import type { Clock, Metrics, RecordLevel, Timer } from '@steppe/runtime';
-import { noMetrics } from '@steppe/runtime';
+import { noMetrics, type Clock, type Metrics, type RecordLevel, type Timer } from '@steppe/runtime';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
-import { spawn } from 'node:child_process';
-import type { ChildProcessByStdio } from 'node:child_process';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';

@@ -1,9 +1,7 @@
 import type { Clock } from '@steppe/runtime';
-import type { FeedOptions } from '../follow/log-feed.js';
-import { LogFeed } from '../follow/log-feed.js';
+import { LogFeed, type FeedOptions } from '../follow/log-feed.js';
 import type { LogHistory } from '../history/log-history.js';
-import type { LogRingOptions } from '../history/log-ring.js';
-import { LogRing } from '../history/log-ring.js';
+import { LogRing, type LogRingOptions } from '../history/log-ring.js';
 import type { RecordSink } from '../hub/log-hub.js';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
 import type { FeedItem } from '../hub/record-queue.js';

@@ -1,11 +1,9 @@
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { Profiler } from 'node:inspector';
-import { captureTime } from '../inspector/capture-time.js';
-import type { CaptureEnds } from '../inspector/capture-time.js';
+import { captureTime, type CaptureEnds } from '../inspector/capture-time.js';
 import { openSession } from '../inspector/inspector-session.js';
-import { WorkerSessions } from '../inspector/worker-sessions.js';
-import type { WorkerSession } from '../inspector/worker-sessions.js';
+import { WorkerSessions, type WorkerSession } from '../inspector/worker-sessions.js';
 
 /** Maximum time for a worker to return its samples; one that is stuck outside JavaScript never does. */
 const COLLECT_MS = 5_000;

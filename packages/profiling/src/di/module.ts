@@ -1,6 +1,5 @@
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
-import type { Bind } from 'inversify';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, type Bind } from 'inversify';
 import { ContentionProfile } from '../contention/contention-profile.js';
 import { GoroutineProfile as GoroutineProfileImpl } from '../goroutine/goroutine-profile.js';
 import { TaskRegistryImpl } from '../goroutine/task-registry.js';

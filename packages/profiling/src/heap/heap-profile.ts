@@ -4,8 +4,7 @@ import type { ProfileContribution, ProfileRequest } from '../profiler/profile-co
 import type { SourcePositions } from '../stack/source-positions.js';
 import type { StackProfile, StackSample } from '../stack/stack-profile.js';
 import { textRecords } from '../stack/text-records.js';
-import { HEAP_INTERVAL_BYTES } from './heap-sampler.js';
-import type { HeapSampler, HeapSnapshot } from './heap-sampler.js';
+import { HEAP_INTERVAL_BYTES, type HeapSampler, type HeapSnapshot } from './heap-sampler.js';
 import { heapSamples } from './heap-samples.js';
 
 export interface HeapProfileDeps {

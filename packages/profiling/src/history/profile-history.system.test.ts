@@ -6,8 +6,7 @@ import { ProfilerImpl } from '../profiler/profiler-impl.js';
 import { SourcePositions } from '../stack/source-positions.js';
 import { decodeProfile, totalOf } from '../testing/decode-profile.js';
 import { keepBusy } from '../testing/test-profiler.js';
-import { ProfileHistory } from './profile-history.js';
-import type { ProfileHistoryOptions } from './profile-history.js';
+import { ProfileHistory, type ProfileHistoryOptions } from './profile-history.js';
 
 const cleanups: (() => unknown)[] = [];
 

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { withSignals } from '@steppe/runtime/internal';
 
 /** Signals that end a capture: `signal` discards it, `enough` keeps what was captured so far. */

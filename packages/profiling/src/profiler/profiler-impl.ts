@@ -1,11 +1,9 @@
-import type { Clock } from '@steppe/runtime';
-import { collectByKey, sleep } from '@steppe/runtime';
+import { collectByKey, sleep, type Clock } from '@steppe/runtime';
 import { profileDifference } from '../compare/profile-difference.js';
 import { MAIN_THREAD, captureCpu } from '../cpu/cpu-capture.js';
 import { CPU_INTERVAL_MS, cpuProfile } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
-import { formatProfile, parseProfileFormat } from '../format/profile-format.js';
-import type { ProfileFormat, StackFormat } from '../format/profile-format.js';
+import { formatProfile, parseProfileFormat, type ProfileFormat, type StackFormat } from '../format/profile-format.js';
 import { v8CpuProfile } from '../format/v8-cpu-profile.js';
 import type { ProfileHistory } from '../history/profile-history.js';
 import type { StackProfile } from '../stack/stack-profile.js';

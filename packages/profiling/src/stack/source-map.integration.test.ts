@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { SourceMap as NodeSourceMap } from 'node:module';
-import type { SourceMapPayload } from 'node:module';
+import { SourceMap as NodeSourceMap, type SourceMapPayload } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SourceMapFiles } from './source-map-files.js';

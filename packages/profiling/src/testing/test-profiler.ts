@@ -6,8 +6,7 @@ import { TaskRegistryImpl } from '../goroutine/task-registry.js';
 import { HeapProfile } from '../heap/heap-profile.js';
 import { HeapSampler } from '../heap/heap-sampler.js';
 import { factsOf } from '../profiler/process-facts.js';
-import { ProfilerImpl } from '../profiler/profiler-impl.js';
-import type { ProfilerOptions } from '../profiler/profiler-impl.js';
+import { ProfilerImpl, type ProfilerOptions } from '../profiler/profiler-impl.js';
 import { SourcePositions } from '../stack/source-positions.js';
 import { ThreadcreateProfile } from '../threads/threadcreate-profile.js';
 

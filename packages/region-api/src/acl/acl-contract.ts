@@ -1,6 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import type { AclRule, AnyHttpRoute, RouteContract } from '@steppe/http';
-import { defineContract, defineRoute } from '@steppe/http';
+import { defineContract, defineRoute, type AclRule, type AnyHttpRoute, type RouteContract } from '@steppe/http';
 import { aclError } from './errors.js';
 
 /** Requires a management token; every other token gets `Permission denied`, whatever the reason. */

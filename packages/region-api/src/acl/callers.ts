@@ -1,6 +1,5 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import type { ApiRequest } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest } from '@steppe/http';
 import { isSteppeError } from '@steppe/values';
 import { aclError } from './errors.js';
 

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const ACL_ERRORS = {
   ACL_DISABLED: { status: 400, text: 'ACL support disabled' },

@@ -1,13 +1,10 @@
-import type { AclCheck, AclResource, Explanation, NamedPolicy } from '@steppe/acl';
-import { explain, parseCheck } from '@steppe/acl';
+import { explain, parseCheck, type AclCheck, type AclResource, type Explanation, type NamedPolicy } from '@steppe/acl';
 import { portableRules } from '@steppe/acl/internal';
 import type { AclToken } from '@steppe/domain';
-import type { ApiRequest, Reply, Requirement } from '@steppe/http';
-import { json, Query, requirementOf } from '@steppe/http';
+import { json, Query, requirementOf, type ApiRequest, type Reply, type Requirement } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
-import type { StateReader, StateStore } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type StateReader, type StateStore } from '@steppe/state';
 import { MANAGE } from '../shared/permissions.js';
 import { aclError } from './errors.js';
 import { EXPLAIN_BODY } from './requests.js';

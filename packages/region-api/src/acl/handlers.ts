@@ -1,8 +1,7 @@
 import type { AclResource } from '@steppe/acl';
 import { encodeAclToken } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
 import type { MountedRoutes } from '@steppe/http/internal';
-import { json } from '@steppe/http';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';

@@ -1,10 +1,7 @@
 import { encodeRules, parsePolicy } from '@steppe/acl';
-import type { AclPolicy } from '@steppe/domain';
-import { encodeAclPolicy, encodeAclPolicyStub, isUuid } from '@steppe/domain';
-import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json } from '@steppe/http';
-import type { AclPolicies, StateReads } from '@steppe/region';
-import { ownPolicyNames } from '@steppe/region';
+import { encodeAclPolicy, encodeAclPolicyStub, isUuid, type AclPolicy } from '@steppe/domain';
+import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
+import { ownPolicyNames, type AclPolicies, type StateReads } from '@steppe/region';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';

@@ -1,11 +1,7 @@
-import type { AclRole } from '@steppe/domain';
-import { encodeAclRole } from '@steppe/domain';
-import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json } from '@steppe/http';
-import type { AclRoles, StateReads } from '@steppe/region';
-import { ownRoleIds, roleByName } from '@steppe/region';
-import type { StateReader, WatchTarget } from '@steppe/state';
-import { ACL_ROLES } from '@steppe/state';
+import { encodeAclRole, type AclRole } from '@steppe/domain';
+import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
+import { ownRoleIds, roleByName, type AclRoles, type StateReads } from '@steppe/region';
+import { ACL_ROLES, type StateReader, type WatchTarget } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';

@@ -9,7 +9,6 @@ import {
   ONE_TIME_TOKEN_WIRE,
 } from '@steppe/domain/internal';
 import { checkArguments } from '@steppe/http/internal';
-import type { JsonSchema, JsonType, ObjectSchema, Shape } from '@steppe/http/schema';
 import {
   ANYTHING,
   called,
@@ -24,6 +23,10 @@ import {
   withFields,
   withoutFields,
   written,
+  type JsonSchema,
+  type JsonType,
+  type ObjectSchema,
+  type Shape,
 } from '@steppe/http/schema';
 
 const TOKEN_TYPE = { Type: oneOf('client', 'management') };

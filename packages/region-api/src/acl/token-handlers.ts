@@ -1,11 +1,29 @@
-import type { AclToken } from '@steppe/domain';
-import { encodeAclToken, encodeAclTokenStub, encodeOneTimeToken, isSameDigest, secretDigest } from '@steppe/domain';
-import type { ApiRequest, ChoosingHandler, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, empty, json } from '@steppe/http';
-import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
-import { withRoleNames } from '@steppe/region';
-import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
-import { ACL_ROLES, ACL_TOKENS, creationOrder } from '@steppe/state';
+import {
+  encodeAclToken,
+  encodeAclTokenStub,
+  encodeOneTimeToken,
+  isSameDigest,
+  secretDigest,
+  type AclToken,
+} from '@steppe/domain';
+import {
+  apiError,
+  empty,
+  json,
+  type ApiRequest,
+  type ChoosingHandler,
+  type Reply,
+  type RouteHandlers,
+} from '@steppe/http';
+import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region';
+import {
+  ACL_ROLES,
+  ACL_TOKENS,
+  creationOrder,
+  type StateReader,
+  type StateStore,
+  type WatchTarget,
+} from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';

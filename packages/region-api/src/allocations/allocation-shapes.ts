@@ -1,5 +1,4 @@
-import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE, type Allocation } from '@steppe/domain';
 import { jobOfAllocation } from '@steppe/region';
 import { allocationProblem } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';

@@ -1,7 +1,6 @@
 import type { Allocation } from '@steppe/domain';
 import { jobOfAllocation } from '@steppe/region';
-import type { StateReader, WatchTarget } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type WatchTarget } from '@steppe/state';
 import { ofJob } from '../shared/watch-targets.js';
 
 /** The jobs that `fullAllocation` includes: each allocation's version, or the current job once that is gone. */

@@ -1,11 +1,8 @@
 import type { Allocation } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
+import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import type { AllocationStops, StateReads } from '@steppe/region';
-import { regionError } from '@steppe/region';
-import type { StateStore, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { regionError, type AllocationStops, type StateReads } from '@steppe/region';
+import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS, type StateStore, type WatchTarget } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { shownAs } from '../shared/listing.js';
@@ -15,11 +12,9 @@ import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { inNamespace, listed } from '../shared/watch-targets.js';
-import type { StubOptions } from './allocation-shapes.js';
-import { encodeAllocationStub, encodeForFilter, fullAllocation } from './allocation-shapes.js';
+import { encodeAllocationStub, encodeForFilter, fullAllocation, type StubOptions } from './allocation-shapes.js';
 import { includedJobs } from './allocation-targets.js';
-import type { ALLOCATIONS_API } from './contract.js';
-import { READ_ALLOCATION, STOP_ALLOCATION } from './contract.js';
+import { READ_ALLOCATION, STOP_ALLOCATION, type ALLOCATIONS_API } from './contract.js';
 import { allocationError } from './errors.js';
 
 const ORDER = creationOrder<Allocation>('created');

@@ -1,6 +1,5 @@
 import { ALLOC_METRIC_WIRE, ALLOCATED_RESOURCES_WIRE, ALLOCATION_WIRE, JOB_WIRE, NETWORK_WIRE } from '@steppe/domain';
 import { computed, described, encoderOf, field, optionalField, TASK_STATE_JSON } from '@steppe/domain/internal';
-import type { Shape } from '@steppe/http/schema';
 import {
   called,
   FLAG,
@@ -17,6 +16,7 @@ import {
   withoutFields,
   written,
   writtenSparsely,
+  type Shape,
 } from '@steppe/http/schema';
 import type { AllocationProblem } from '@steppe/region/internal';
 import { CLIENT_STATUS } from '../shared/statuses.js';

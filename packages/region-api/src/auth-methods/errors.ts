@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const AUTH_METHOD_ERRORS = {
   ACL_AUTH_METHOD_CHANGED: { status: 409 },

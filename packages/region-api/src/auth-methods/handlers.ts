@@ -1,12 +1,12 @@
-import type { AuthMethodChange, BindingRuleChange } from '@steppe/domain/internal';
 import {
   encodeAuthMethod,
   encodeAuthMethodStub,
   encodeBindingRule,
   encodeBindingRuleStub,
+  type AuthMethodChange,
+  type BindingRuleChange,
 } from '@steppe/domain/internal';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json } from '@steppe/http';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import type { AuthMethods, BindingRules, Written } from '@steppe/region/internal';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
@@ -14,8 +14,7 @@ import { writeHeaders } from '../acl/write-headers.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import type { AUTH_METHODS_API } from './contract.js';
-import { METHOD_BODY, RULE_BODY } from './contract.js';
+import { METHOD_BODY, RULE_BODY, type AUTH_METHODS_API } from './contract.js';
 import { authMethodError } from './errors.js';
 
 interface AuthMethodHandlersDeps {

@@ -5,8 +5,7 @@ import {
   AUTH_METHOD_WIRE,
   BINDING_RULE_WIRE,
 } from '@steppe/domain/internal';
-import type { JsonSchema } from '@steppe/http/schema';
-import { listOf, oneOf, TEXT, withFields, withoutFields, written } from '@steppe/http/schema';
+import { listOf, oneOf, TEXT, withFields, withoutFields, written, type JsonSchema } from '@steppe/http/schema';
 import { partial } from '../acl/schemas.js';
 
 const KINDS = { Type: AUTH_METHOD_TYPE, TokenLocality: oneOf('local', 'global') };

@@ -1,7 +1,6 @@
 import { ErrorTable, HttpRouteContribution } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import type { RouteContracts, RouteHandlers } from '@steppe/http';
-import { routesOf } from '@steppe/http';
+import { routesOf, type RouteContracts, type RouteHandlers } from '@steppe/http';
 import { optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import type { AnyResourceContract } from '../resource.js';

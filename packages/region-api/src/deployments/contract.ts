@@ -1,12 +1,12 @@
-import type { RouteContract } from '@steppe/http';
-import { defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
-import type { Permission, RequestBody } from '@steppe/http/internal';
+import { defineContract, defineRoute, LEADER_OF_REGION, type RouteContract } from '@steppe/http';
 import {
   checkedLater,
   inRequestedNamespace,
   inSomeNamespace,
   namespacePermission,
   withChecks,
+  type Permission,
+  type RequestBody,
 } from '@steppe/http/internal';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';

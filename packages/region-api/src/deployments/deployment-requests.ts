@@ -1,5 +1,4 @@
-import type { RequestTarget } from '@steppe/http';
-import { jsonBody } from '@steppe/http';
+import { jsonBody, type RequestTarget } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
 import { deploymentError } from './errors.js';
 import {

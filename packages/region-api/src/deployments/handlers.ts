@@ -1,12 +1,16 @@
-import type { Allocation, Deployment } from '@steppe/domain';
-import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
-import type { Deployments, DeploymentWrite, StateReads } from '@steppe/region';
-import { regionError } from '@steppe/region';
+import { DEPLOYMENT_WIRE, isActiveDeployment, type Allocation, type Deployment } from '@steppe/domain';
+import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { regionError, type Deployments, type DeploymentWrite, type StateReads } from '@steppe/region';
 import type { JobAuthor } from '@steppe/region/internal';
-import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  creationOrder,
+  DEPLOYMENTS,
+  jobKey,
+  type StateReader,
+  type StateStore,
+  type WatchTarget,
+} from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
@@ -19,8 +23,7 @@ import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { existenceOf, listed, ofJob, onlyRows } from '../shared/watch-targets.js';
-import type { DeploymentAction, DEPLOYMENTS_API } from './contract.js';
-import { READ_DEPLOYMENT, WRITE_DEPLOYMENT } from './contract.js';
+import { READ_DEPLOYMENT, WRITE_DEPLOYMENT, type DeploymentAction, type DEPLOYMENTS_API } from './contract.js';
 import { HEALTH_BODY, PAUSE_BODY, PROMOTE_BODY, UNBLOCK_BODY } from './deployment-requests.js';
 import { encodeDeploymentWrite } from './schemas.js';
 

@@ -1,13 +1,16 @@
-import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { apiError, json, namespaceOf } from '@steppe/http';
+import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
+import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import type { EvaluationDeletes, StateReads } from '@steppe/region';
-import { MAX_DELETED, regionError } from '@steppe/region';
+import { MAX_DELETED, regionError, type EvaluationDeletes, type StateReads } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import type { ListOptions, StateReader, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, EVALUATIONS } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  creationOrder,
+  EVALUATIONS,
+  type ListOptions,
+  type StateReader,
+  type WatchTarget,
+} from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
@@ -19,8 +22,7 @@ import { RowLists } from '../shared/row-lists.js';
 import { queryMeta, readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { listed, ofJob } from '../shared/watch-targets.js';
-import type { EVALUATIONS_API } from './contract.js';
-import { DELETE_BODY, READ_EVALUATION } from './contract.js';
+import { DELETE_BODY, READ_EVALUATION, type EVALUATIONS_API } from './contract.js';
 import { evaluationError } from './errors.js';
 import { encodeEvaluationStub } from './schemas.js';
 import { causeReader, encodeEvaluationFor } from './shown-causes.js';

@@ -1,5 +1,4 @@
-import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE, text, textList, wireSchema } from '@steppe/domain';
+import { EVALUATION_WIRE, text, textList, wireSchema, type Evaluation } from '@steppe/domain';
 import { FAILED_METRIC_WIRE, PLACEMENT_CAUSE_WIRE } from '@steppe/domain/internal';
 import {
   accepted,

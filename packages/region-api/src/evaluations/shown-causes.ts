@@ -1,8 +1,6 @@
 import type { Acl } from '@steppe/acl';
-import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE } from '@steppe/domain';
-import type { CauseReader } from '@steppe/domain/internal';
-import { causeMessage } from '@steppe/domain/internal';
+import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
+import { causeMessage, type CauseReader } from '@steppe/domain/internal';
 import type { ApiRequest } from '@steppe/http';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 

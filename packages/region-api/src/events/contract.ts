@@ -1,5 +1,11 @@
-import type { AclRule, Query, RequestRequirement } from '@steppe/http';
-import { defineContract, namespaceOf, SERVER_OF_REGION } from '@steppe/http';
+import {
+  defineContract,
+  namespaceOf,
+  SERVER_OF_REGION,
+  type AclRule,
+  type Query,
+  type RequestRequirement,
+} from '@steppe/http';
 import { Permission, withChecks } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { EventFilter } from '@steppe/region-client';

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const EVENT_ERRORS = {
   EVENT_BROKER_DISABLED: { status: 400, text: 'there are no events: server.enable_event_broker is false' },

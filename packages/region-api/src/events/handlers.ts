@@ -1,18 +1,14 @@
 import type { VariableKey } from '@steppe/domain';
-import type { ApiRequest, Reply, StreamWriter } from '@steppe/http';
-import type { StreamSlots } from '@steppe/http/internal';
-import { JSON_HEADERS } from '@steppe/http/internal';
-import { namespaceOf } from '@steppe/http';
-import type { StateEvents } from '@steppe/region';
-import { namespacesOf } from '@steppe/region';
+import { JSON_HEADERS, type StreamSlots } from '@steppe/http/internal';
+import { namespaceOf, type ApiRequest, type Reply, type StreamWriter } from '@steppe/http';
+import { namespacesOf, type StateEvents } from '@steppe/region';
 import { EventFeed, FeedStream } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { LIST_VARIABLE } from '../variables/contract.js';
-import type { EVENTS_API } from './contract.js';
-import { createFilter, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS } from './contract.js';
+import { createFilter, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS, type EVENTS_API } from './contract.js';
 import { eventError } from './errors.js';
 
 interface EventHandlersDeps {

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const IMPORT_ERRORS = {
   IMPORT_REQUEST_INVALID: { status: 400, text: (reason: string) => reason },

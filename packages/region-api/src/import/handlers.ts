@@ -1,10 +1,7 @@
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { jobOfRow } from '@steppe/region';
+import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { jobOfRow, type StateReads } from '@steppe/region';
 import type { JobAuthor, RegionImports } from '@steppe/region/internal';
-import type { Clock } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import { TimeSlicer, type Clock } from '@steppe/runtime';
 import { mapLimit } from '@steppe/runtime/internal';
 import { JOBS } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';

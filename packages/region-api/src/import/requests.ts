@@ -1,5 +1,4 @@
-import type { JobKey } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, flag, list, text, wireSchema } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, flag, list, text, wireSchema, type JobKey } from '@steppe/domain';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
 import { goQuote } from '@steppe/values';

@@ -1,21 +1,30 @@
-import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
-import { EVALUATION_WIRE, problemText, warningText } from '@steppe/domain';
+import {
+  EVALUATION_WIRE,
+  problemText,
+  warningText,
+  type Allocation,
+  type Evaluation,
+  type Job,
+  type JobDiff,
+} from '@steppe/domain';
 import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
-import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { bytes, json, namespaceOf } from '@steppe/http';
+import { bytes, json, namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
-import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
-import { regionError } from '@steppe/region';
-import type { JobAdmissions } from '@steppe/region/internal';
-import { examineWithRules } from '@steppe/region/internal';
-import type { Clock } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import {
+  regionError,
+  type ExaminedJob,
+  type JobParser,
+  type JobPlan,
+  type JobPlans,
+  type JobSettings,
+} from '@steppe/region';
+import { examineWithRules, type JobAdmissions } from '@steppe/region/internal';
+import { TimeSlicer, type Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { isSteppeError, JsonSnapshot } from '@steppe/values';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { causeReader, withCausesFor } from '../evaluations/shown-causes.js';
-import type { CHECK_ROUTES } from './check-contract.js';
-import { PLAN_JOB, VALIDATE_JOB } from './check-contract.js';
+import { PLAN_JOB, VALIDATE_JOB, type CHECK_ROUTES } from './check-contract.js';
 import { resolveAdmissionCaller } from './job-author.js';
 import { PARSE_BODY, PLAN_BODY, VALIDATE_BODY } from './job-requests.js';
 

@@ -1,5 +1,4 @@
-import type { RouteContract } from '@steppe/http';
-import { LEADER_OF_REGION } from '@steppe/http';
+import { LEADER_OF_REGION, type RouteContract } from '@steppe/http';
 
 /** Shared by the routes that the leader answers. */
 export const COMMON: Pick<RouteContract, 'commonParameters' | 'answeredBy'> = {

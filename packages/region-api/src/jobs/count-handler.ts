@@ -1,20 +1,15 @@
-import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { namespaceOf } from '@steppe/http';
+import { namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import { jobOfRow } from '@steppe/region';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps } from '@steppe/runtime/internal';
-import type { JobRow, StateSnapshot, WatchTarget } from '@steppe/state';
-import { JOBS } from '@steppe/state';
+import { eachInSteps, type Steps } from '@steppe/runtime/internal';
+import { JOBS, type JobRow, type StateSnapshot, type WatchTarget } from '@steppe/state';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
-import type { Listing } from '../shared/listing.js';
-import { shownAs } from '../shared/listing.js';
+import { shownAs, type Listing } from '../shared/listing.js';
 import { LIST_JOBS } from '../shared/permissions.js';
 import { TableList } from '../shared/table-list.js';
 import { inNamespace } from '../shared/watch-targets.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
-import type { HealthDeps } from './health-read.js';
-import { readHealthList } from './health-read.js';
+import { readHealthList, type HealthDeps } from './health-read.js';
 
 const JOB_STATUSES: WatchTarget<JobRow> = {
   table: JOBS,

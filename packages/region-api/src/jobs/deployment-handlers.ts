@@ -1,13 +1,8 @@
-import type { Deployment } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
-import type { ApiRequest, RouteHandlers } from '@steppe/http';
-import { json } from '@steppe/http';
+import { DEPLOYMENT_WIRE, type Deployment } from '@steppe/domain';
+import { json, type ApiRequest, type RouteHandlers } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import type { StateReads } from '@steppe/region';
-import { deploymentsOfJob, latestDeployment, readJob } from '@steppe/region';
-import type { StateRead } from '@steppe/region';
-import type { StateSnapshot } from '@steppe/state';
-import { DEPLOYMENTS } from '@steppe/state';
+import { deploymentsOfJob, latestDeployment, readJob, type StateRead, type StateReads } from '@steppe/region';
+import { DEPLOYMENTS, type StateSnapshot } from '@steppe/state';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,12 +1,8 @@
-import type { Job } from '@steppe/domain';
-import { unixNanoseconds } from '@steppe/domain';
-import type { RouteHandlers } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
+import { unixNanoseconds, type Job } from '@steppe/domain';
+import { json, namespaceOf, type RouteHandlers } from '@steppe/http';
 import { jobOfRow, regionError } from '@steppe/region';
-import type { JobHealth } from '@steppe/region/internal';
-import { encodeNextLaunch } from '@steppe/region/internal';
-import type { JobRow } from '@steppe/state';
-import { JOBS } from '@steppe/state';
+import { encodeNextLaunch, type JobHealth } from '@steppe/region/internal';
+import { JOBS, type JobRow } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
@@ -15,8 +11,7 @@ import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import type { HEALTH_ROUTES } from './health-contract.js';
-import type { HealthDeps } from './health-read.js';
-import { readHealth, readHealthList } from './health-read.js';
+import { readHealth, readHealthList, type HealthDeps } from './health-read.js';
 import { jobIn } from './job-in-path.js';
 import { keyOf } from './job-requests.js';
 

@@ -1,7 +1,6 @@
 import type { ApiRequest } from '@steppe/http';
 import type { StateRead, StateReads } from '@steppe/region';
-import type { JobHealthCache } from '@steppe/region/internal';
-import { awaitHealth } from '@steppe/region/internal';
+import { awaitHealth, type JobHealthCache } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';

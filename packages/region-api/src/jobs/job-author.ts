@@ -1,9 +1,7 @@
 import type { Job } from '@steppe/domain';
-import type { ApiRequest } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest } from '@steppe/http';
 import type { JobAuthor } from '@steppe/region/internal';
-import type { Mount } from './volume-checks.js';
-import { deniedMount, MOUNT_VOLUME } from './volume-checks.js';
+import { deniedMount, MOUNT_VOLUME, type Mount } from './volume-checks.js';
 
 class MissingCapability extends Error {
   readonly mount: Mount;

@@ -1,6 +1,5 @@
 import { JOB_WIRE } from '@steppe/domain';
-import type { AclRule } from '@steppe/http';
-import { anyOf, defineContract, inNamespace, namespaceOf } from '@steppe/http';
+import { anyOf, defineContract, inNamespace, namespaceOf, type AclRule } from '@steppe/http';
 import { ALL, FLAG, INTEGER, listOf, NAMESPACE, written } from '@steppe/http/schema';
 import { parseGoBool } from '@steppe/values';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';

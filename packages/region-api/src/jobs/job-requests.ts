@@ -1,4 +1,3 @@
-import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import {
   fillJob,
   flag,
@@ -9,10 +8,12 @@ import {
   readJobDocument,
   text,
   wireSchema,
+  type Job,
+  type JobKey,
+  type JobSubmission,
 } from '@steppe/domain';
 import { jobSizeProblem, unknownFieldWarnings } from '@steppe/domain/internal';
-import type { ApiRequest, Query } from '@steppe/http';
-import { apiError, jsonBody, namespaceOf } from '@steppe/http';
+import { apiError, jsonBody, namespaceOf, type ApiRequest, type Query } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { goQuote, isSteppeError, parseGoInt } from '@steppe/values';

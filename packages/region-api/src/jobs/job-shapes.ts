@@ -1,8 +1,6 @@
 import type { Job } from '@steppe/domain';
-import type { Reply } from '@steppe/http';
-import { json } from '@steppe/http';
-import type { JobWrite } from '@steppe/region';
-import { jobSummary } from '@steppe/region';
+import { json, type Reply } from '@steppe/http';
+import { jobSummary, type JobWrite } from '@steppe/region';
 import type { StateReader } from '@steppe/state';
 import { encodeJobStub, encodeJobWrite } from './schemas.js';
 

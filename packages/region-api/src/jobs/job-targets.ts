@@ -1,8 +1,16 @@
-import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
-import { isLaunchedOnly, isTerminalAllocation } from '@steppe/domain';
+import { isLaunchedOnly, isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
 import { readJob } from '@steppe/region';
-import type { StateReader, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_CHILDREN, jobKey, JOBS, SCALING_EVENTS } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  JOB_CHILDREN,
+  jobKey,
+  JOBS,
+  SCALING_EVENTS,
+  type StateReader,
+  type WatchTarget,
+} from '@steppe/state';
 import { existenceOf, inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 
 /** A list with a prefix watches each of up to this many jobs, and otherwise its namespace. */

@@ -1,5 +1,4 @@
-import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { json } from '@steppe/http';
+import { json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region';
 import { writeAsAuthor } from './job-author.js';
 import { DISPATCH_BODY, keyOf, PAYLOAD_BODY } from './job-requests.js';

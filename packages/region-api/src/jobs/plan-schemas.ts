@@ -1,6 +1,19 @@
 import { DESIRED_UPDATES_WIRE } from '@steppe/domain';
-import type { JsonSchema, Shape } from '@steppe/http/schema';
-import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT, TIME, written } from '@steppe/http/schema';
+import {
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  named,
+  objectOf,
+  oneOf,
+  orNull,
+  TEXT,
+  TIME,
+  written,
+  type JsonSchema,
+  type Shape,
+} from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
 import { EVALUATION, FAILED_PLACEMENTS } from '../evaluations/schemas.js';
 

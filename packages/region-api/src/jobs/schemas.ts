@@ -1,7 +1,13 @@
-import type { Job, Task, TaskGroup } from '@steppe/domain';
-import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, unixNanoseconds } from '@steppe/domain';
+import {
+  JOB_SUBMISSION_WIRE,
+  JOB_WIRE,
+  SCALING_EVENT_WIRE,
+  unixNanoseconds,
+  type Job,
+  type Task,
+  type TaskGroup,
+} from '@steppe/domain';
 import { absent, computed, encoderOf, field, optionalField, withEncoder } from '@steppe/domain/internal';
-import type { JsonType, Shape } from '@steppe/http/schema';
 import {
   accepted,
   FLAG,
@@ -14,6 +20,8 @@ import {
   TEXT,
   withFields,
   written,
+  type JsonType,
+  type Shape,
 } from '@steppe/http/schema';
 import type { JobWrite } from '@steppe/region';
 import { READ_META } from '../shared/read-meta.js';

@@ -1,11 +1,24 @@
-import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { isActiveDeployment, isCanarying, isLaunchedOnly, JOB_WIRE, unixNanoseconds } from '@steppe/domain';
-import type { RouteHandlers } from '@steppe/http';
-import { namespaceOf } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob } from '@steppe/region';
-import type { JobRow, StateReader } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, JOBS, modificationOrder } from '@steppe/state';
+import {
+  isActiveDeployment,
+  isCanarying,
+  isLaunchedOnly,
+  JOB_WIRE,
+  unixNanoseconds,
+  type Allocation,
+  type Deployment,
+  type Job,
+} from '@steppe/domain';
+import { namespaceOf, type RouteHandlers } from '@steppe/http';
+import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob, type StateReads } from '@steppe/region';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  JOB_VERSIONS,
+  JOBS,
+  modificationOrder,
+  type JobRow,
+  type StateReader,
+} from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { arrayField } from '../shared/json-steps.js';
 import { jsonList } from '../shared/list-reply.js';

@@ -1,5 +1,4 @@
-import type { AgentConfig } from '@steppe/config';
-import { vaultSettings } from '@steppe/config';
+import { vaultSettings, type AgentConfig } from '@steppe/config';
 import { vaultIdentitySettings } from '@steppe/config/internal';
 import { DEFAULT_VAULT_IDENTITY, IDENTITY_WIRE } from '@steppe/domain/internal';
 import type { JobSettings } from '@steppe/region';

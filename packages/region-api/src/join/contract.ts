@@ -1,5 +1,4 @@
-import type { AclRule } from '@steppe/http';
-import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION, type AclRule } from '@steppe/http';
 import { checkedLater, plainPermission, withChecks } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';

@@ -1,5 +1,4 @@
-import type { JoinEndpoint } from '@steppe/agent-core/internal';
-import { AGENT_ERRORS } from '@steppe/agent-core/internal';
+import { AGENT_ERRORS, type JoinEndpoint } from '@steppe/agent-core/internal';
 import type { ServerMember } from '@steppe/gossip';
 import { errorFactory } from '@steppe/http';
 import { errorMessage, isSteppeError } from '@steppe/values';

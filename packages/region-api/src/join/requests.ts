@@ -1,9 +1,7 @@
 import type { RenewalRequest } from '@steppe/agent-core/internal';
-import type { AgentRole } from '@steppe/certificates/internal';
-import { isHost } from '@steppe/certificates/internal';
+import { isHost, type AgentRole } from '@steppe/certificates/internal';
 import { ALL_NODE_POOL, DEFAULT_NODE_POOL } from '@steppe/domain';
-import type { ApiRequest } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest } from '@steppe/http';
 import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { isSteppeError, nanosecondsToMs, parseGoDuration, Secret } from '@steppe/values';

@@ -1,6 +1,5 @@
 import { problemList } from '@steppe/acl/internal';
-import type { ApiRequest } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest } from '@steppe/http';
 import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { Secret } from '@steppe/values';

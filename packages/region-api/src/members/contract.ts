@@ -1,6 +1,5 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import type { AgentName, Query, RoleRule } from '@steppe/http';
-import { AGENT_WRITE, apiError, defineContract } from '@steppe/http';
+import { AGENT_WRITE, apiError, defineContract, type AgentName, type Query, type RoleRule } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import { parseGoBool, Secret } from '@steppe/values';

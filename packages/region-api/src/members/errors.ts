@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const MEMBER_ERRORS = {
   JOIN_ADDRESS_MISSING: { status: 400, text: 'missing address to join' },

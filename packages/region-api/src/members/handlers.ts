@@ -1,14 +1,12 @@
 import type { Membership } from '@steppe/gossip';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json } from '@steppe/http';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { whenReady } from '@steppe/http/internal';
 import type { Logger } from '@steppe/runtime';
 import { JsonSnapshot } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView, MembersView } from '../shared/cluster-view.js';
 import { readOptions } from '../shared/read-options.js';
-import type { MEMBERS_API } from './contract.js';
-import { KEY_BODY, KEY_CHANGES } from './contract.js';
+import { KEY_BODY, KEY_CHANGES, type MEMBERS_API } from './contract.js';
 import { memberError } from './errors.js';
 import { encodeGossip, encodeKeyring, encodeMembers } from './schemas.js';
 

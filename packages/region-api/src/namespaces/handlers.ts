@@ -1,16 +1,13 @@
 import { NAMESPACE_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json } from '@steppe/http';
-import type { Namespaces, StateReads } from '@steppe/region';
-import { namespacesOf, regionError } from '@steppe/region';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { NAMESPACES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import type { NAMESPACES_API } from './contract.js';
-import { NAMESPACE_BODY, USE_NAMESPACE } from './contract.js';
+import { NAMESPACE_BODY, USE_NAMESPACE, type NAMESPACES_API } from './contract.js';
 
 interface NamespaceHandlersDeps {
   readonly reads: StateReads;

@@ -1,6 +1,12 @@
 import { NODE_POOL_WIRE } from '@steppe/domain';
-import type { AclRule, RequestRequirement } from '@steppe/http';
-import { AUTHORITATIVE, defineContract, LEADER_OF_REGION, NODE_READ } from '@steppe/http';
+import {
+  AUTHORITATIVE,
+  defineContract,
+  LEADER_OF_REGION,
+  NODE_READ,
+  type AclRule,
+  type RequestRequirement,
+} from '@steppe/http';
 import { checkedLater, Permission, wireBody, withFilters } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { JOB_STUB } from '../jobs/schemas.js';

@@ -1,16 +1,11 @@
-import type { Node } from '@steppe/domain';
-import { ALL_NODE_POOL, NODE_POOL_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, namespaceOf } from '@steppe/http';
-import type { NodePools, StateReads } from '@steppe/region';
-import { jobOfRow, nodePoolsOf, regionError } from '@steppe/region';
+import { ALL_NODE_POOL, NODE_POOL_WIRE, type Node } from '@steppe/domain';
+import { empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { jobOfRow, nodePoolsOf, regionError, type NodePools, type StateReads } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import type { StateSnapshot } from '@steppe/state';
-import { JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { JOBS, NODE_POOLS, NODES, type StateSnapshot } from '@steppe/state';
 import { jobStub } from '../jobs/job-shapes.js';
 import { jobListTargets } from '../jobs/job-targets.js';
-import type { NodeStubOptions } from '../nodes/node-stub.js';
-import { nodeStub } from '../nodes/node-stub.js';
+import { nodeStub, type NodeStubOptions } from '../nodes/node-stub.js';
 import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
@@ -19,8 +14,7 @@ import { LIST_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { existenceOf } from '../shared/watch-targets.js';
-import type { NODE_POOLS_API } from './contract.js';
-import { POOL_BODY, READ_POOL, WRITE_POOL } from './contract.js';
+import { POOL_BODY, READ_POOL, WRITE_POOL, type NODE_POOLS_API } from './contract.js';
 
 interface NodePoolHandlersDeps {
   readonly reads: StateReads;

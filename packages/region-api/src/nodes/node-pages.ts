@@ -1,9 +1,6 @@
-import type { Node } from '@steppe/domain';
-import { encodeNode, encodeNodeStub } from '@steppe/domain';
-import type { SliceOptions, Steps } from '@steppe/runtime/internal';
-import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
-import type { ListQuery, StateSnapshot } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { encodeNode, encodeNodeStub, type Node } from '@steppe/domain';
+import { REQUEST_SLICER, SharedSteps, type SliceOptions, type Steps } from '@steppe/runtime/internal';
+import { NODES, type ListQuery, type StateSnapshot } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 import type { NodePage } from '../shared/cluster-view.js';

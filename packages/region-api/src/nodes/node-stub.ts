@@ -1,5 +1,4 @@
-import type { Node } from '@steppe/domain';
-import { encodeNodeResources, encodeNodeStub } from '@steppe/domain';
+import { encodeNodeResources, encodeNodeStub, type Node } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { parseGoBool } from '@steppe/values';
 

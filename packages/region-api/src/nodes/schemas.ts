@@ -1,6 +1,16 @@
 import { computed, encoderOf, field, NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
-import type { JsonSchema } from '@steppe/http/schema';
-import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT } from '@steppe/http/schema';
+import {
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  named,
+  objectOf,
+  oneOf,
+  orNull,
+  TEXT,
+  type JsonSchema,
+} from '@steppe/http/schema';
 import type { NodeChange } from '@steppe/region';
 
 export const NODE_STUB: JsonSchema = NODE_STUB_JSON;

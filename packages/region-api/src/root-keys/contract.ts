@@ -1,5 +1,4 @@
-import type { AclRule, Query } from '@steppe/http';
-import { ANY_SERVER, defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { ANY_SERVER, defineContract, LEADER_OF_REGION, type AclRule, type Query } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, UNIX_TIME } from '@steppe/http/schema';
 import { nanosecondsToMs, parseGoInt } from '@steppe/values';

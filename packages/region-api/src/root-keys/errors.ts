@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 import { goQuote } from '@steppe/values';
 
 export const ROOT_KEY_ERRORS = {

@@ -1,6 +1,5 @@
 import { defineContract, LEADER_OF_REGION } from '@steppe/http';
-import type { Permission } from '@steppe/http/internal';
-import { inRequestedNamespace, namespacePermission, withChecks } from '@steppe/http/internal';
+import { inRequestedNamespace, namespacePermission, withChecks, type Permission } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SCALING_ERRORS } from './errors.js';

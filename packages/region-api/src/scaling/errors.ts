@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const SCALING_ERRORS = {
   SCALING_POLICY_UNKNOWN: { status: 404, text: 'policy not found' },

@@ -1,7 +1,5 @@
-import type { ScalingPolicy } from '@steppe/domain';
-import { SCALING_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
+import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { SCALING_POLICIES } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
@@ -12,8 +10,7 @@ import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { ofJob } from '../shared/watch-targets.js';
-import type { SCALING_API } from './contract.js';
-import { LIST_POLICIES, READ_POLICY } from './contract.js';
+import { LIST_POLICIES, READ_POLICY, type SCALING_API } from './contract.js';
 import { scalingError } from './errors.js';
 import { encodePolicyStub } from './schemas.js';
 

@@ -1,5 +1,4 @@
-import type { ScalingPolicy } from '@steppe/domain';
-import { SCALING_WIRE } from '@steppe/domain';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
 import { computed, encoderOf, field } from '@steppe/domain/internal';
 import { FLAG, INTEGER, mapOf, TEXT, withoutFields, written } from '@steppe/http/schema';
 

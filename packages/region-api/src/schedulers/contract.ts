@@ -1,5 +1,4 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import type { RoleRule } from '@steppe/http';
 import {
   AGENT_READ,
   AGENT_WRITE,
@@ -8,6 +7,7 @@ import {
   MANAGEMENT,
   OPERATOR_READ,
   OPERATOR_WRITE,
+  type RoleRule,
 } from '@steppe/http';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const SCHEDULER_ERRORS = {
   SCHEDULER_ALGORITHM_INVALID: { status: 400 },

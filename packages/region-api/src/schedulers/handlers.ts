@@ -1,8 +1,6 @@
 import { encodeTimestamp, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json } from '@steppe/http';
-import type { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
-import { schedulerConfiguration } from '@steppe/region';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { schedulerConfiguration, type ForcedGc, type SchedulerSettings, type StateReads } from '@steppe/region';
 import type { WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
 import { isSteppeError, SteppeError } from '@steppe/values';

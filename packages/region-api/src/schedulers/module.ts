@@ -1,8 +1,7 @@
 import { memberName } from '@steppe/agent-core';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import type { SchedulerConfiguration } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, type SchedulerConfiguration } from '@steppe/domain';
 import { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { EvalBroker, WorkerPool } from '@steppe/scheduler/di';

@@ -1,18 +1,22 @@
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { json } from '@steppe/http';
-import type { Found, FuzzyMatch, FuzzySearchOptions, SearchContext, StateReads } from '@steppe/region';
-import { searchContexts, SearchScope } from '@steppe/region';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import {
+  searchContexts,
+  SearchScope,
+  type Found,
+  type FuzzyMatch,
+  type FuzzySearchOptions,
+  type SearchContext,
+  type StateReads,
+} from '@steppe/region';
 import { fuzzySearchSteps, prefixSearchSteps } from '@steppe/region/internal';
-import type { Steps } from '@steppe/runtime/internal';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readOptions } from '../shared/read-options.js';
 import { queryMeta } from '../shared/scheduling-reads.js';
-import type { SEARCH_API } from './contract.js';
-import { FUZZY_BODY, PREFIX_BODY } from './contract.js';
+import { FUZZY_BODY, PREFIX_BODY, type SEARCH_API } from './contract.js';
 import { searchError } from './errors.js';
 
 interface SearchOptions extends FuzzySearchOptions {

@@ -1,6 +1,4 @@
-import type { AutopilotConfiguration } from '@steppe/domain';
-import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
-import type { Query } from '@steppe/http';
+import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain';
 import {
   ANY_SERVER,
   defineContract,
@@ -11,6 +9,7 @@ import {
   OPERATOR_READ,
   OPERATOR_WRITE,
   SERVER_OF_REGION,
+  type Query,
 } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
 import { accepted, FLAG, listOf, TEXT, written } from '@steppe/http/schema';

@@ -1,10 +1,8 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
 import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { bytes, empty, json } from '@steppe/http';
+import { bytes, empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
-import type { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
-import { autopilotSettings } from '@steppe/region';
+import { autopilotSettings, type AutopilotSettings, type HealthWatch, type StateReads } from '@steppe/region';
 import type { ServerClocks } from '@steppe/region/internal';
 import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
 import { encodeJson } from '@steppe/values';
@@ -13,8 +11,7 @@ import type { ClusterView } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readOptions } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
-import type { ServerChoice, SERVERS_API } from './contract.js';
-import { AUTOPILOT_BODY, UNHEALTHY } from './contract.js';
+import { AUTOPILOT_BODY, UNHEALTHY, type ServerChoice, type SERVERS_API } from './contract.js';
 import { encodeRegionHealth, encodeStorageServers, encodeTransfer } from './schemas.js';
 import type { ServerChanges } from './server-changes.js';
 

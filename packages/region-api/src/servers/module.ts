@@ -1,7 +1,6 @@
 import { AgentClock } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import type { AutopilotConfiguration } from '@steppe/domain';
-import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain';
 import { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
 import { ServerClocks } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';

@@ -8,8 +8,7 @@ import {
   optionalField,
   withEncoder,
 } from '@steppe/domain/internal';
-import type { JsonType } from '@steppe/http/schema';
-import { FLAG, INTEGER, listOf, TEXT, TIME } from '@steppe/http/schema';
+import { FLAG, INTEGER, listOf, TEXT, TIME, type JsonType } from '@steppe/http/schema';
 import type { RegionHealth, RegionServer, ServerHealth } from '@steppe/region';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { StateServer } from '../shared/cluster-view.js';

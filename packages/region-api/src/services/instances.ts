@@ -1,13 +1,9 @@
-import type { StoredService } from '@steppe/domain';
-import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain';
 import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, filterInSteps } from '@steppe/runtime/internal';
-import type { StateReader } from '@steppe/state';
-import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { eachInSteps, filterInSteps, type Steps } from '@steppe/runtime/internal';
+import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES, type StateReader } from '@steppe/state';
 import { arrayField } from '../shared/json-steps.js';
-import type { Listing } from '../shared/listing.js';
-import { rowsWhere, shownAs } from '../shared/listing.js';
+import { rowsWhere, shownAs, type Listing } from '../shared/listing.js';
 
 type ServiceName = Pick<StoredService, 'namespace' | 'serviceName'>;
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import { MANAGEMENT_ACL } from '@steppe/acl';
-import type { Allocation } from '@steppe/domain';
 import {
   ALLOCATION_WIRE,
   DEPLOYMENT_WIRE,
@@ -9,12 +8,11 @@ import {
   JOB_WIRE,
   SCALING_EVENT_WIRE,
   SERVICE_REGISTRATION_WIRE,
+  type Allocation,
 } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { Query } from '@steppe/http';
+import { Query, type ApiRequest, type Reply } from '@steppe/http';
 import { StateReads } from '@steppe/region';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { Leadership, StateTransaction, Table } from '@steppe/state';
 import {
   ALLOCATIONS,
   BUILT_IN_TABLES,
@@ -33,6 +31,9 @@ import {
   serviceKey,
   SERVICES,
   VARIABLES,
+  type Leadership,
+  type StateTransaction,
+  type Table,
 } from '@steppe/state';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { encodeJson, isSteppeError } from '@steppe/values';

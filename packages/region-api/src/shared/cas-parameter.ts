@@ -1,5 +1,4 @@
-import type { Query } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type Query } from '@steppe/http';
 import { goQuote, parseGoInt } from '@steppe/values';
 
 export const CAS = {

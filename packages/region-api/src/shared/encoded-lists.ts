@@ -1,10 +1,7 @@
-import type { SliceOptions, Steps } from '@steppe/runtime/internal';
-import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, SharedSteps, type SliceOptions, type Steps } from '@steppe/runtime/internal';
 import { LRUCache } from '@steppe/values/internal';
-import type { EncodedList } from './list-body.js';
-import { encodeList } from './list-body.js';
-import type { KeyPart } from './list-key.js';
-import { listKey } from './list-key.js';
+import { encodeList, type EncodedList } from './list-body.js';
+import { listKey, type KeyPart } from './list-key.js';
 import type { Listing } from './listing.js';
 
 export interface ListIdentity {

@@ -1,15 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Steps } from '@steppe/runtime/internal';
-import { runSync } from '@steppe/runtime/internal';
+import { runSync, type Steps } from '@steppe/runtime/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { encodeJson } from '@steppe/values';
 import { EncodedLists } from './encoded-lists.js';
 import { arrayField } from './json-steps.js';
-import type { EncodedList } from './list-body.js';
-import { encodeList, ListChunks } from './list-body.js';
+import { encodeList, ListChunks, type EncodedList } from './list-body.js';
 import { ListReader } from './list-reader.js';
-import type { Listing } from './listing.js';
-import { oldestFirst, shownAs } from './listing.js';
+import { oldestFirst, shownAs, type Listing } from './listing.js';
 
 const numbers = (length: number): readonly number[] => Array.from({ length }, (_, n) => n);
 const COMPACT = { pretty: false };

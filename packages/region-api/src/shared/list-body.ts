@@ -1,5 +1,4 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { SharedSteps } from '@steppe/runtime/internal';
+import { SharedSteps, type Steps } from '@steppe/runtime/internal';
 import { LRUCache } from '@steppe/values/internal';
 import { hasLongField, JsonWriter } from './json-steps.js';
 import type { Listing } from './listing.js';

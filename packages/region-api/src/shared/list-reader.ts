@@ -1,8 +1,6 @@
 import { regionError } from '@steppe/region';
-import type { Clock } from '@steppe/runtime';
-import { SystemClock } from '@steppe/runtime';
-import type { SliceOptions } from '@steppe/runtime/internal';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { SystemClock, type Clock } from '@steppe/runtime';
+import { REQUEST_SLICER, type SliceOptions } from '@steppe/runtime/internal';
 import type { ListChunks } from './list-body.js';
 
 /** A reader that accepts nothing for this long loses its list, which keeps an old snapshot in memory. */

@@ -1,14 +1,19 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { TokenResolver } from '@steppe/acl';
-import { ANONYMOUS_TOKEN, callerOfToken, CallerWatch, compileAcl, MANAGEMENT_ACL, parsePolicy } from '@steppe/acl';
+import {
+  ANONYMOUS_TOKEN,
+  callerOfToken,
+  CallerWatch,
+  compileAcl,
+  MANAGEMENT_ACL,
+  parsePolicy,
+  type TokenResolver,
+} from '@steppe/acl';
 import { defaultAgentConfig } from '@steppe/config';
-import type { Node } from '@steppe/domain';
-import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE, type Node } from '@steppe/domain';
 import { routesOf, TableErrorMapper } from '@steppe/http';
 import { AclGate, ApiDispatcher, RequestPipeline, RouteTable } from '@steppe/http/internal';
 import { StateReads } from '@steppe/region';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import type { Leadership, StateImage } from '@steppe/state';
 import {
   ALLOCATIONS,
   BUILT_IN_TABLES,
@@ -21,6 +26,8 @@ import {
   JOBS,
   MemoryEngine,
   NODES,
+  type Leadership,
+  type StateImage,
 } from '@steppe/state';
 import { MockServer, SeededRandom } from '@steppe/testing';
 import { request as httpRequest } from 'node:http';

@@ -1,11 +1,9 @@
 import type { ApiRequest, Reply } from '@steppe/http';
 import { JSON_TYPE, whenReady } from '@steppe/http/internal';
 import type { StateRead } from '@steppe/region';
-import type { Steps } from '@steppe/runtime/internal';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
 import type { EncodedLists, ListIdentity } from './encoded-lists.js';
-import type { EncodedList } from './list-body.js';
-import { encodeList } from './list-body.js';
+import { encodeList, type EncodedList } from './list-body.js';
 import { ListReader } from './list-reader.js';
 import type { Listing } from './listing.js';
 import { readHeaders } from './read-headers.js';

@@ -1,5 +1,4 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, filterInSteps } from '@steppe/runtime/internal';
+import { eachInSteps, filterInSteps, type Steps } from '@steppe/runtime/internal';
 import type { RowIndexes } from '@steppe/state';
 
 /** The rows that a request selects. */

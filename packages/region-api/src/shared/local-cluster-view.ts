@@ -1,13 +1,17 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import type { Member, Node } from '@steppe/domain';
-import type { Membership } from '@steppe/gossip';
-import { parseServerMember } from '@steppe/gossip';
-import type { RegionServer, StateReads } from '@steppe/region';
-import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
-import type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';
+import { parseServerMember, type Membership } from '@steppe/gossip';
+import {
+  awaitLeader,
+  RPC_HOLD_MS,
+  type BlockingReadOptions,
+  type ReadOptions,
+  type RegionServer,
+  type StateRead,
+  type StateReads,
+} from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
-import type { Indexed, Leadership, ListQuery, StateStore } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type Indexed, type Leadership, type ListQuery, type StateStore } from '@steppe/state';
 import { NodePages } from '../nodes/node-pages.js';
 import type { ClusterView, MembersView, NodePage, StateServer } from './cluster-view.js';
 

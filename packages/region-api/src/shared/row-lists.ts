@@ -3,8 +3,7 @@ import type { StateRead } from '@steppe/region';
 import type { Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import { REGION_IDENTITY } from '@steppe/state/internal';
-import type { ListIdentity } from './encoded-lists.js';
-import { EncodedLists } from './encoded-lists.js';
+import { EncodedLists, type ListIdentity } from './encoded-lists.js';
 import { listReply } from './list-reply.js';
 import type { Listing } from './listing.js';
 

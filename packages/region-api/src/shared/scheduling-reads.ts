@@ -1,8 +1,6 @@
-import type { ApiRequest } from '@steppe/http';
-import { namespaceOf } from '@steppe/http';
+import { namespaceOf, type ApiRequest } from '@steppe/http';
 import type { Permission } from '@steppe/http/internal';
-import type { StateReads } from '@steppe/region';
-import type { StateRead } from '@steppe/region';
+import type { StateRead, StateReads } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
 import { blockingReadOptions } from './read-options.js';
 import type { Targets } from './watch-targets.js';

@@ -1,12 +1,9 @@
-import type { ApiRequest, Reply } from '@steppe/http';
-import { namespaceOf } from '@steppe/http';
-import type { Permission } from '@steppe/http/internal';
-import { whenReady } from '@steppe/http/internal';
+import { namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { whenReady, type Permission } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import type { Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot, Table } from '@steppe/state';
-import type { ListIdentity } from './encoded-lists.js';
-import { EncodedLists } from './encoded-lists.js';
+import { EncodedLists, type ListIdentity } from './encoded-lists.js';
 import { listReply } from './list-reply.js';
 import type { Listing } from './listing.js';
 import { readRows } from './scheduling-reads.js';

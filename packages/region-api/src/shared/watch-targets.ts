@@ -1,6 +1,5 @@
 import type { JobKey } from '@steppe/domain';
-import type { RowIndexes, StateSnapshot, Table, WatchTarget } from '@steppe/state';
-import { jobKey } from '@steppe/state';
+import { jobKey, type RowIndexes, type StateSnapshot, type Table, type WatchTarget } from '@steppe/state';
 
 /** Every row that an answer is made of, and those that decide which they are. */
 export type Targets = readonly WatchTarget[] | ((snapshot: StateSnapshot) => readonly WatchTarget[]);

@@ -1,5 +1,4 @@
-import type { AclRule } from '@steppe/http';
-import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT, type AclRule } from '@steppe/http';
 import { RequestBody } from '@steppe/http/internal';
 import { listOf, named, objectOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';

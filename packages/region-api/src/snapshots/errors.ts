@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const SNAPSHOT_ERRORS = {
   ROW_REQUEST_REFUSED: { status: 400 },

@@ -1,16 +1,13 @@
-import type { ApiRequest, Reply } from '@steppe/http';
-import { chunks, empty, json } from '@steppe/http';
+import { chunks, empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { discardUnreadableRow, restoreRegion, unreadableRows } from '@steppe/region/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import type { Leadership, StateStore } from '@steppe/state';
-import { saveState } from '@steppe/state';
+import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { Readable, Writable } from 'node:stream';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import type { SNAPSHOTS_API } from './contract.js';
-import { SNAPSHOT_BODY } from './contract.js';
+import { SNAPSHOT_BODY, type SNAPSHOTS_API } from './contract.js';
 import { snapshotError } from './errors.js';
 
 interface SnapshotHandlersDeps {

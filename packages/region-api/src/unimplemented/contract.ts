@@ -1,5 +1,4 @@
-import type { AnyHttpRoute } from '@steppe/http';
-import { defineContract, defineRoute, empty, LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, defineRoute, empty, LEADER_OF_REGION, type AnyHttpRoute } from '@steppe/http';
 import { ANYTHING, listOf, oneOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { UNIMPLEMENTED_ERRORS, unimplementedError } from './errors.js';

@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const UNIMPLEMENTED_ERRORS = {
   FEATURE_LATER: { status: 501, text: (what: string) => `${what} are not supported` },

@@ -1,5 +1,4 @@
-import type { ApiRequest, Reply } from '@steppe/http';
-import { apiError, json } from '@steppe/http';
+import { apiError, json, type ApiRequest, type Reply } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,15 +1,12 @@
 import { encodeUsageHistory } from '@steppe/agent-core/internal';
 import type { Node } from '@steppe/domain';
 import type { Usage, UsagePoint } from '@steppe/domain/internal';
-import type { ApiRequest } from '@steppe/http';
-import { json, namespaceOf } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { regionError } from '@steppe/region';
+import { json, namespaceOf, type ApiRequest } from '@steppe/http';
+import { regionError, type StateReads } from '@steppe/region';
 import type { RegionUsage } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import type { JobRow } from '@steppe/state';
-import { jobKey, JOBS, NODES } from '@steppe/state';
+import { jobKey, JOBS, NODES, type JobRow } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';

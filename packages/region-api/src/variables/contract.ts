@@ -1,10 +1,7 @@
 import type { WorkloadClaim } from '@steppe/acl';
-import type { Variable, VariableKey } from '@steppe/domain';
-import { VARIABLE_WIRE } from '@steppe/domain';
-import type { Query } from '@steppe/http';
-import { defineContract, defineRoute, jsonBody, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
-import type { HandlerCheck } from '@steppe/http/internal';
-import { checkedLater, decodedBody, Permission, withFilters } from '@steppe/http/internal';
+import { VARIABLE_WIRE, type Variable, type VariableKey } from '@steppe/domain';
+import { defineContract, defineRoute, jsonBody, LEADER_OF_REGION, namespaceOf, type Query } from '@steppe/http';
+import { checkedLater, decodedBody, Permission, withFilters, type HandlerCheck } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';

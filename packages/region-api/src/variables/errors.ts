@@ -1,5 +1,4 @@
-import type { ErrorTable } from '@steppe/http';
-import { errorFactory } from '@steppe/http';
+import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const VARIABLE_ERRORS = {
   VARIABLE_UNKNOWN: { status: 404, text: 'variable not found' },

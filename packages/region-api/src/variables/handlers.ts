@@ -1,13 +1,16 @@
 import type { Acl } from '@steppe/acl';
-import type { Variable, VariableKey, VariableMetadata } from '@steppe/domain';
-import { encodeVariable, VARIABLE_WIRE } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
-import { bytes, empty, json, namespaceOf } from '@steppe/http';
+import { encodeVariable, VARIABLE_WIRE, type Variable, type VariableKey, type VariableMetadata } from '@steppe/domain';
+import { bytes, empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
-import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
-import { readVariable, variableMetadata } from '@steppe/region';
-import type { VariableRow, WatchTarget } from '@steppe/state';
-import { variableKey, VARIABLES } from '@steppe/state';
+import {
+  readVariable,
+  variableMetadata,
+  type StateReads,
+  type VariableLocks,
+  type VariableObstacle,
+  type Variables,
+} from '@steppe/region';
+import { variableKey, VARIABLES, type VariableRow, type WatchTarget } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
@@ -18,7 +21,6 @@ import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { listed, onlyRows } from '../shared/watch-targets.js';
-import type { VARIABLES_API, WriteParameters } from './contract.js';
 import {
   DESTROY_VARIABLE,
   LIST_VARIABLE,
@@ -26,6 +28,8 @@ import {
   READ_VARIABLE,
   VARIABLE_BODY,
   WRITE_VARIABLE,
+  type VARIABLES_API,
+  type WriteParameters,
 } from './contract.js';
 import { VARIABLE_ERRORS, variableError } from './errors.js';
 

@@ -1,7 +1,13 @@
-import type { DynamicVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
-import type { RouteContract } from '@steppe/http';
-import { defineContract, defineRoute, inNamespace, jsonBody, LEADER_OF_REGION, namespaceOf } from '@steppe/http';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain';
+import {
+  defineContract,
+  defineRoute,
+  inNamespace,
+  jsonBody,
+  LEADER_OF_REGION,
+  namespaceOf,
+  type RouteContract,
+} from '@steppe/http';
 import {
   checkedLater,
   decodedBody,

@@ -1,11 +1,8 @@
 import { bootstrapToken, newAclId, parseResetIndex } from '@steppe/acl';
-import { isSameDigest, secretDigest } from '@steppe/domain';
-import type { AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest, type AclToken } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { Indexed, StateStore } from '@steppe/state';
-import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS } from '@steppe/state';
-import { decodeAsciiText, SteppeError } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS, type Indexed, type StateStore } from '@steppe/state';
+import { decodeAsciiText, SteppeError, type Secret } from '@steppe/values';
 import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';

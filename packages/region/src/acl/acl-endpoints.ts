@@ -1,12 +1,9 @@
-import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
-import { policiesOfWorkload } from '@steppe/acl';
+import { policiesOfWorkload, type ResolvedCaller, type TokenResolver } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
 import { encodeAclPolicy, encodeAclRole, encodeAclToken } from '@steppe/domain';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client/internal';
-import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
-import { rpcEndpoint } from '@steppe/rpc';
-import type { StateStore } from '@steppe/state';
-import { ACL_ROLES } from '@steppe/state';
+import { rpcEndpoint, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
+import { ACL_ROLES, type StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';

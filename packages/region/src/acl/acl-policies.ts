@@ -1,8 +1,6 @@
-import type { AclResource } from '@steppe/acl';
-import { preparePolicy } from '@steppe/acl';
+import { preparePolicy, type AclResource } from '@steppe/acl';
 import type { AclPolicy } from '@steppe/domain';
-import type { Indexed, StateStore } from '@steppe/state';
-import { ACL_POLICIES } from '@steppe/state';
+import { ACL_POLICIES, type Indexed, type StateStore } from '@steppe/state';
 
 /** Writes ACL policies. */
 export class AclPolicies {

@@ -1,7 +1,6 @@
 import { newAclId, prepareRole } from '@steppe/acl';
 import type { AclRole } from '@steppe/domain';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 
 export function roleByName(reader: StateReader, name: string): AclRole | undefined {

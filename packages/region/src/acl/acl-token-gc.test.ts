@@ -1,11 +1,16 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeAclToken } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import type { Leadership } from '@steppe/state';
-import { ACL_TOKENS, BUILT_IN_TABLES, EngineStateStore, MemoryEngine, ONE_TIME_TOKENS } from '@steppe/state';
+import {
+  ACL_TOKENS,
+  BUILT_IN_TABLES,
+  EngineStateStore,
+  MemoryEngine,
+  ONE_TIME_TOKENS,
+  type Leadership,
+} from '@steppe/state';
 import { RecordingLogger, SimClock } from '@steppe/testing';
-import type { AclTokenGcOptions } from './acl-token-gc.js';
-import { AclTokenGc } from './acl-token-gc.js';
+import { AclTokenGc, type AclTokenGcOptions } from './acl-token-gc.js';
 
 const HOUR_MS = 3_600_000;
 

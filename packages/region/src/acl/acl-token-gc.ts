@@ -1,7 +1,6 @@
 import { isExpired } from '@steppe/acl';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
-import type { Leadership, StateStore } from '@steppe/state';
-import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state';
+import { ACL_TOKENS, ONE_TIME_TOKENS, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage, msToNanoseconds } from '@steppe/values';
 import { nowNs } from './acl-clock.js';
 

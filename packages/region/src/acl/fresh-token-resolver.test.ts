@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, permissionDenied, tokenExpired } from '@steppe/acl';
-import type { TokenResolver } from '@steppe/acl';
+import {
+  ANONYMOUS_TOKEN,
+  callerOfToken,
+  MANAGEMENT_ACL,
+  permissionDenied,
+  tokenExpired,
+  type TokenResolver,
+} from '@steppe/acl';
 import type { Leadership, StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { FreshTokenResolver } from './fresh-token-resolver.js';

@@ -1,7 +1,6 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
 import type { Leadership, StateStore } from '@steppe/state';
-import type { Secret } from '@steppe/values';
-import { isSteppeError } from '@steppe/values';
+import { isSteppeError, type Secret } from '@steppe/values';
 
 /** Index of a state that has not been read yet. */
 const EMPTY_INDEX = 1;

@@ -1,9 +1,7 @@
 import { isExpired, makeOneTimeToken, newAclId } from '@steppe/acl';
-import type { AclToken, OneTimeToken } from '@steppe/domain';
-import { isSameDigest, secretDigest } from '@steppe/domain';
+import { isSameDigest, secretDigest, type AclToken, type OneTimeToken } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import type { Indexed, StateStore } from '@steppe/state';
-import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state';
+import { ACL_TOKENS, ONE_TIME_TOKENS, type Indexed, type StateStore } from '@steppe/state';
 import type { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';

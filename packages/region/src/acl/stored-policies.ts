@@ -1,6 +1,5 @@
 import type { AclPolicy } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { ACL_POLICIES } from '@steppe/state';
+import { ACL_POLICIES, type StateReader } from '@steppe/state';
 import { UNREADABLE_POLICY } from '@steppe/state/internal';
 import { rowUnreadable, unreadableIn } from '../unreadable/unreadable-rows.js';
 

@@ -1,10 +1,11 @@
-import type { AuthMethod, BindingRule } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_WIRE,
   decodeAuthMethod,
   decodeBindingRule,
   encodeBindingRule,
   withSecrets,
+  type AuthMethod,
+  type BindingRule,
 } from '@steppe/domain/internal';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';

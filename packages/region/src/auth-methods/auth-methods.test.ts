@@ -5,8 +5,7 @@ import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, imageOf, imagePieces, SIGNING_KEYS
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import type { ReplicaDeps } from '../replication/replica.js';
 import { RegionFixture } from '../testing/region-fixture.js';
-import type { SharedAuthItem } from './auth-method-replica.js';
-import { AuthMethodReplica, sharedAuthItems } from './auth-method-replica.js';
+import { AuthMethodReplica, sharedAuthItems, type SharedAuthItem } from './auth-method-replica.js';
 import { AuthMethods } from './auth-methods.js';
 import { BindingRules } from './binding-rules.js';
 import { LoginTokens } from './login-tokens.js';

@@ -4,8 +4,7 @@ import { compileFilter } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
 import fc from 'fast-check';
 import { bindClaims, tokenName } from './bind-claims.js';
-import type { Claims } from './mapped-claims.js';
-import { mapClaims } from './mapped-claims.js';
+import { mapClaims, type Claims } from './mapped-claims.js';
 import { selectorMistakes } from './selector.js';
 
 const RUNS = { seed: 43, numRuns: 300 };

@@ -2,10 +2,8 @@ import { OBJECT_NAME } from '@steppe/acl/internal';
 import type { AuthMethod, BindingRule } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
-import type { Claims, MappedClaims } from './mapped-claims.js';
-import { mapClaims } from './mapped-claims.js';
-import type { Variables } from './name-template.js';
-import { claimVariables, fillTemplate, templateProblem, tokenNameVariables } from './name-template.js';
+import { mapClaims, type Claims, type MappedClaims } from './mapped-claims.js';
+import { claimVariables, fillTemplate, templateProblem, tokenNameVariables, type Variables } from './name-template.js';
 import { SelectorMatcher } from './selector.js';
 
 /** What a rule did in a login. */

@@ -1,12 +1,9 @@
-import type { TokenLimits } from '@steppe/acl';
-import { newAclId, prepareToken } from '@steppe/acl';
-import type { AclToken } from '@steppe/domain';
-import { decodeAclToken } from '@steppe/domain';
+import { newAclId, prepareToken, type TokenLimits } from '@steppe/acl';
+import { decodeAclToken, type AclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
 import { roleByName } from '../acl/acl-roles.js';

@@ -1,8 +1,12 @@
-import type { AuthMethod, AuthMethodSecrets } from '@steppe/domain/internal';
-import { secretsOf, withoutSecrets, withSecrets } from '@steppe/domain/internal';
+import {
+  secretsOf,
+  withoutSecrets,
+  withSecrets,
+  type AuthMethod,
+  type AuthMethodSecrets,
+} from '@steppe/domain/internal';
 import type { StateReader, StateStore } from '@steppe/state';
-import type { AuthMethodRow } from '@steppe/state/internal';
-import { AUTH_METHODS } from '@steppe/state/internal';
+import { AUTH_METHODS, type AuthMethodRow } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { openItems, sealItems } from '../variables/items-cipher.js';

@@ -1,6 +1,5 @@
 import type { TokenLimits } from '@steppe/acl';
 import { hashOf, OBJECT_NAME, problemList, requestInvalid } from '@steppe/acl/internal';
-import type { AuthMethod, AuthMethodChange, AuthMethodConfig, AuthMethodSecrets } from '@steppe/domain/internal';
 import {
   AUTH_METHOD_CONFIG_WIRE,
   AUTH_METHOD_WIRE,
@@ -8,10 +7,13 @@ import {
   REDACTED_SECRET,
   secretsOf,
   withSecrets,
+  type AuthMethod,
+  type AuthMethodChange,
+  type AuthMethodConfig,
+  type AuthMethodSecrets,
 } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
-import type { AuthMethodRow } from '@steppe/state/internal';
-import { AUTH_METHODS } from '@steppe/state/internal';
+import { AUTH_METHODS, type AuthMethodRow } from '@steppe/state/internal';
 import { encodeJson, formatGoDuration, goQuote } from '@steppe/values';
 import { assertionProblems, withAssertionDefaults } from './client-assertion.js';
 import { openSecrets } from './method-secrets.js';

@@ -1,6 +1,5 @@
 import { compileFilter } from '@steppe/state';
-import type { FilterNode } from '@steppe/state/internal';
-import { parseFilter } from '@steppe/state/internal';
+import { parseFilter, type FilterNode } from '@steppe/state/internal';
 import { errorMessage, patternOrProblem, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import type { MappedClaims } from './mapped-claims.js';

@@ -1,13 +1,10 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
-import type { AuthMethod, AuthMethodConfig, BindingRule } from '@steppe/domain/internal';
-import { isSigningAlgorithm } from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
-import { ACL_POLICIES } from '@steppe/state';
+import { isSigningAlgorithm, type AuthMethod, type AuthMethodConfig, type BindingRule } from '@steppe/domain/internal';
+import { ACL_POLICIES, type StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { createPublicKey } from 'node:crypto';
 import { roleByName } from '../acl/acl-roles.js';
-import type { MappedClaims } from './mapped-claims.js';
-import { mapClaims } from './mapped-claims.js';
+import { mapClaims, type MappedClaims } from './mapped-claims.js';
 import { claimVariables, fillTemplate, templateProblem, tokenNameVariables } from './name-template.js';
 import { selectorMistakes } from './selector.js';
 

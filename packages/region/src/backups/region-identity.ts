@@ -1,9 +1,7 @@
 import type { RegionStamp } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import type { RegionIdentity } from '@steppe/state/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
+import { ALLOCATIONS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
+import { REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 
 export const regionIdentity = (reader: StateReader): RegionIdentity | undefined =>

@@ -1,8 +1,6 @@
 import type { Random } from '@steppe/runtime';
-import type { StateImage, StateReader, StateStore } from '@steppe/state';
-import type { RegionIdentity } from '@steppe/state/internal';
-import { NODES, restoreState } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
+import { NODES, restoreState, type StateImage, type StateReader, type StateStore } from '@steppe/state';
+import { REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
 import { regionIdentity } from './region-identity.js';
 
 export interface RestoreRegionDeps {

@@ -1,7 +1,6 @@
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { replaceFile, syncDirectory, WakeableSleep } from '@steppe/runtime/internal';
-import type { Leadership, StateStore } from '@steppe/state';
-import { saveState } from '@steppe/state';
+import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';

@@ -1,11 +1,9 @@
-import type { Allocation, Job } from '@steppe/domain';
-import { isClientTerminal, newEvaluation } from '@steppe/domain';
+import { isClientTerminal, newEvaluation, type Allocation, type Job } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
 import { revertToVersion } from '../jobs/put-job.js';
-import type { JobAuthor } from '../jobs/store-job.js';
-import { SERVER_AUTHOR } from '../jobs/store-job.js';
+import { SERVER_AUTHOR, type JobAuthor } from '../jobs/store-job.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putDeployments, readDeployment } from './deployment-rows.js';

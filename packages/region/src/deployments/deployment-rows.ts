@@ -1,7 +1,6 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { DeploymentView } from '@steppe/scheduler';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, jobKey } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { revertibleVersions } from '../jobs/stable-versions.js';
 import {
   allocationsOfJob,

@@ -1,7 +1,6 @@
 import type { Phase, Startable } from '@steppe/runtime';
 import type { DeploymentWatcher } from '@steppe/scheduler';
-import type { Commit, Leadership, StateStore } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, type Commit, type Leadership, type StateStore } from '@steppe/state';
 
 export interface DeploymentServiceDeps {
   readonly watcher: DeploymentWatcher;

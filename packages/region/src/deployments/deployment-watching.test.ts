@@ -1,12 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, type Allocation, type Deployment, type Evaluation } from '@steppe/domain';
 import { DeploymentWatcher } from '@steppe/scheduler';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
-import type { DeployOptions } from '../testing/deploy.js';
-import { deploy, PROGRESS_MS } from '../testing/deploy.js';
+import { deploy, PROGRESS_MS, type DeployOptions } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { StateBackedDeploymentStore } from './state-backed-deployment-store.js';
 

@@ -1,9 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation, Deployment } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, type Allocation, type Deployment } from '@steppe/domain';
 import { DEPLOYMENTS, MemoryEngine } from '@steppe/state';
-import type { DeployOptions } from '../testing/deploy.js';
-import { deploy, PROGRESS_MS } from '../testing/deploy.js';
+import { deploy, PROGRESS_MS, type DeployOptions } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 
 /** Limits the size of a transaction, as etcd does. */

@@ -1,14 +1,17 @@
-import type { Allocation, Deployment } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS, isActiveDeployment, problemText } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, problemText, type Allocation, type Deployment } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
-import { failedDeployment, pausedOrResumed, promotion, withHealth } from '@steppe/scheduler';
-import type { StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import {
+  failedDeployment,
+  pausedOrResumed,
+  promotion,
+  withHealth,
+  type DeploymentChange,
+  type DeploymentView,
+} from '@steppe/scheduler';
+import { ALLOCATIONS, type StateStore, type StateTransaction } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
-import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
-import { withReview } from '../jobs/admission/job-admissions.js';
+import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { changeDeployment, changeDeploymentInBatches } from './deployment-changes.js';

@@ -1,8 +1,7 @@
 import { sameSpecification } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
-import type { Review } from '../jobs/admission/verdict.js';
-import { objectionsOf } from '../jobs/admission/verdict.js';
+import { objectionsOf, type Review } from '../jobs/admission/verdict.js';
 
 const ROLLING_BACK = / - rolling back to job version \d+$/;
 

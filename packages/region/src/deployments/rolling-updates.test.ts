@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type Allocation } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';

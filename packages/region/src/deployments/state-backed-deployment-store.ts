@@ -1,13 +1,10 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore, DeploymentView } from '@steppe/scheduler';
-import type { StateStore } from '@steppe/state';
-import { DEPLOYMENTS } from '@steppe/state';
+import { DEPLOYMENTS, type StateStore } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
-import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
-import { withReview } from '../jobs/admission/job-admissions.js';
+import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';
-import type { ChangeStamp, Decide } from './deployment-changes.js';
-import { changeDeploymentInBatches, putDeploymentChange } from './deployment-changes.js';
+import { changeDeploymentInBatches, putDeploymentChange, type ChangeStamp, type Decide } from './deployment-changes.js';
 import { readDeployment } from './deployment-rows.js';
 import { reviewRevert } from './review-revert.js';
 

@@ -1,5 +1,4 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { SharedSteps } from '@steppe/runtime/internal';
+import { SharedSteps, type Steps } from '@steppe/runtime/internal';
 import { encodeJson } from '@steppe/values';
 import type { StateEvent } from './state-event.js';
 

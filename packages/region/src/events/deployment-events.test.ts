@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Commit } from '@steppe/state';
 import { markVersion } from '../scheduling/version-marks.js';
-import type { DeployOptions } from '../testing/deploy.js';
-import { deploy, PROGRESS_MS } from '../testing/deploy.js';
+import { deploy, PROGRESS_MS, type DeployOptions } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { summarizeEvents } from '../testing/summarize-events.js';
 import { StateEvents } from './state-events.js';

@@ -1,10 +1,8 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { SharedSteps } from '@steppe/runtime/internal';
+import { SharedSteps, type Steps } from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { mutationBytes } from '@steppe/state/internal';
 import { CommitLines } from './commit-lines.js';
-import type { EventsOfCommits } from './state-events.js';
-import { eventsOf } from './state-events.js';
+import { eventsOf, type EventsOfCommits } from './state-events.js';
 
 export interface EventFeedDeps {
   readonly state: Pick<StateStore, 'commitsAfter' | 'onDidCommit'>;

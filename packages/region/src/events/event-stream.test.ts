@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { EVALUATION_WIRE } from '@steppe/domain';
 import { EventFilter } from '@steppe/region-client';
-import type { Commit } from '@steppe/state';
-import { EVALUATIONS, StateSnapshot } from '@steppe/state';
+import { EVALUATIONS, StateSnapshot, type Commit } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
 import { EventStream } from './event-stream.js';
 import { StateEvents } from './state-events.js';

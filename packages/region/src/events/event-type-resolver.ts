@@ -1,6 +1,5 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
-import type { Commit } from '@steppe/state';
-import { jobKey, JOBS } from '@steppe/state';
+import { jobKey, JOBS, type Commit } from '@steppe/state';
 import { isNew } from './written-rows.js';
 
 /** Event types by trigger, for evaluations that are created in the same commit as the change that triggers them. */

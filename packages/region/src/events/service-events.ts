@@ -1,5 +1,4 @@
-import type { StoredService } from '@steppe/domain';
-import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain';
 import { SERVICE_INSTANCES } from '@steppe/state';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';

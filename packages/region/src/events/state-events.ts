@@ -1,10 +1,31 @@
-import type { Job, JobKey, Node } from '@steppe/domain';
-import { DEPLOYMENT_WIRE, encodeAllocation, encodeNode, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import {
+  DEPLOYMENT_WIRE,
+  encodeAllocation,
+  encodeNode,
+  EVALUATION_WIRE,
+  JOB_WIRE,
+  type Job,
+  type JobKey,
+  type Node,
+} from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, runSync, SharedSteps } from '@steppe/runtime/internal';
-import type { Commit, JobRow, Mutation, RowIndexes, StateReader, StateStore, Table } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKey, NODES } from '@steppe/state';
+import { eachInSteps, runSync, SharedSteps, type Steps } from '@steppe/runtime/internal';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  JOB_VERSIONS,
+  JOBS,
+  jobVersionKey,
+  NODES,
+  type Commit,
+  type JobRow,
+  type Mutation,
+  type RowIndexes,
+  type StateReader,
+  type StateStore,
+  type Table,
+} from '@steppe/state';
 import { LRUCache } from '@steppe/values/internal';
 import { readJob } from '../scheduling/job-rows.js';
 import { DEFAULT_SOURCES } from './built-in-sources.js';

@@ -1,6 +1,5 @@
 import { encodeVariable } from '@steppe/domain';
-import type { VariableRow } from '@steppe/state';
-import { VARIABLES } from '@steppe/state';
+import { VARIABLES, type VariableRow } from '@steppe/state';
 import { variableMetadata } from '../variables/change-variable.js';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';

@@ -1,7 +1,5 @@
-import type { DynamicVolume, StoredVolume } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain';
-import type { Mutation, StateReader } from '@steppe/state';
-import { HOST_VOLUMES, NODES } from '@steppe/state';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume, type StoredVolume } from '@steppe/domain';
+import { HOST_VOLUMES, NODES, type Mutation, type StateReader } from '@steppe/state';
 import { withState } from '../volumes/host-volumes.js';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';

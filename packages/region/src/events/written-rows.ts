@@ -1,7 +1,5 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { runSync } from '@steppe/runtime/internal';
-import type { Commit, Mutation, RowIndexes, StateReader, Table } from '@steppe/state';
-import { readRow } from '@steppe/state';
+import { runSync, type Steps } from '@steppe/runtime/internal';
+import { readRow, type Commit, type Mutation, type RowIndexes, type StateReader, type Table } from '@steppe/state';
 
 /** A row that a commit writes, and its mutation. */
 export interface WrittenRow<Row> {

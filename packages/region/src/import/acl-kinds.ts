@@ -1,9 +1,15 @@
 import { preparePolicy, prepareRole, prepareToken } from '@steppe/acl';
 import { requestInvalid } from '@steppe/acl/internal';
-import type { AclRole, AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken, isUuid, secretDigest } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import {
+  decodeAclPolicy,
+  decodeAclRole,
+  decodeAclToken,
+  isUuid,
+  secretDigest,
+  type AclRole,
+  type AclToken,
+} from '@steppe/domain';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type StateReader } from '@steppe/state';
 import { roleByName } from '../acl/acl-roles.js';
 import { isSecretTaken } from '../acl/acl-tokens.js';
 import type { ObjectKind, PreparedObject } from './object-kind.js';

@@ -1,12 +1,14 @@
 import { requestInvalid } from '@steppe/acl/internal';
 import { isUuid } from '@steppe/domain';
-import type { AuthMethodChange, AuthMethodConfig, BindingRuleChange } from '@steppe/domain/internal';
 import {
   decodeAuthMethodChange,
   decodeBindingRuleChange,
   REDACTED_SECRET,
   secretsOf,
   withSecrets,
+  type AuthMethodChange,
+  type AuthMethodConfig,
+  type BindingRuleChange,
 } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';

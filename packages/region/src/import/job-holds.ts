@@ -1,6 +1,5 @@
 import type { Job, JobKey, JobStatus } from '@steppe/domain';
-import type { JobRow, StateReader } from '@steppe/state';
-import { jobKey, JOBS } from '@steppe/state';
+import { jobKey, JOBS, type JobRow, type StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 

@@ -1,12 +1,23 @@
-import type { Namespace, SchedulerConfiguration } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
-import type { RowIndexes, StateReader } from '@steppe/state';
-import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import {
+  DEFAULT_NAMESPACE,
+  NAMESPACE_WIRE,
+  NODE_POOL_WIRE,
+  SCHEDULER_CONFIGURATION_WIRE,
+  type Namespace,
+  type SchedulerConfiguration,
+} from '@steppe/domain';
+import {
+  NAMESPACES,
+  NODE_POOLS,
+  SCHEDULER_CONFIGURATION,
+  SCHEDULER_CONFIGURATION_KEY,
+  type RowIndexes,
+  type StateReader,
+} from '@steppe/state';
 import { checkNamespace, namespacesOf } from '../jobs/namespaces.js';
 import { checkNodePool } from '../jobs/node-pools.js';
 import { checkedConfiguration } from '../jobs/scheduler-settings.js';
-import type { ObjectKind } from './object-kind.js';
-import { NO_INDEXES } from './object-kind.js';
+import { NO_INDEXES, type ObjectKind } from './object-kind.js';
 
 /** The JSON of an object without its indexes. */
 const contentOf = <T>(wire: { write(value: T): string }, value: T): string => wire.write({ ...value, ...NO_INDEXES });

@@ -1,5 +1,4 @@
-import type { Job, JobSubmission } from '@steppe/domain';
-import { integer, JOB_SUBMISSION_WIRE, wireSchema } from '@steppe/domain';
+import { integer, JOB_SUBMISSION_WIRE, wireSchema, type Job, type JobSubmission } from '@steppe/domain';
 import { decodeNomadJob } from '@steppe/domain/internal';
 import { jobKey } from '@steppe/state';
 import { goQuote } from '@steppe/values';

@@ -1,7 +1,5 @@
-import type { Variable } from '@steppe/domain';
-import { itemsProblem, pathProblem, VARIABLE_WIRE } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { variableKey, VARIABLES } from '@steppe/state';
+import { itemsProblem, pathProblem, VARIABLE_WIRE, type Variable } from '@steppe/domain';
+import { variableKey, VARIABLES, type StateReader } from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
 import { requireNamespace } from '../variables/change-variable.js';

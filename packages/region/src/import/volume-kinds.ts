@@ -1,15 +1,12 @@
-import type { DynamicVolume, VolumeClaim } from '@steppe/domain';
-import { DYNAMIC_VOLUME_WIRE, isUuid, VOLUME_CLAIM_WIRE } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { HOST_VOLUMES, jobKey, JOBS, VOLUME_CLAIMS } from '@steppe/state';
+import { DYNAMIC_VOLUME_WIRE, isUuid, VOLUME_CLAIM_WIRE, type DynamicVolume, type VolumeClaim } from '@steppe/domain';
+import { HOST_VOLUMES, jobKey, JOBS, VOLUME_CLAIMS, type StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { readNamespace } from '../jobs/store-job.js';
 import { requireUpdate } from '../volumes/host-volumes.js';
 import { claimId } from '../volumes/volume-claims.js';
 import { volumeProblem } from '../volumes/volume-problems.js';
-import type { ObjectKind, PreparedObject } from './object-kind.js';
-import { NO_INDEXES } from './object-kind.js';
+import { NO_INDEXES, type ObjectKind, type PreparedObject } from './object-kind.js';
 
 const refused = (reason: string): Error => regionError('VOLUME_REFUSED', reason);
 

@@ -1,7 +1,6 @@
 import { newEvaluation, withTransition } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { Indexed, StateStore } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type Indexed, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { isLive } from '../nodes/live-allocations.js';
 import { readJob } from '../scheduling/job-rows.js';

@@ -1,14 +1,15 @@
-import type { JobKey } from '@steppe/domain';
-import { EVALUATION_WIRE } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { SystemClock, TimeSlicer } from '@steppe/runtime';
-import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { EVALUATION_WIRE, type JobKey } from '@steppe/domain';
+import { SystemClock, TimeSlicer, type Clock } from '@steppe/runtime';
 import {
   compileFilter,
   EVALUATIONS,
   jobKey,
   SCHEDULER_CONFIGURATION,
   SCHEDULER_CONFIGURATION_KEY,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
 } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';

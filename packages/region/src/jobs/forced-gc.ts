@@ -1,6 +1,5 @@
 import type { Random } from '@steppe/runtime';
-import type { EvalBroker } from '@steppe/scheduler';
-import { coreEvaluation, FORCE_GC } from '@steppe/scheduler';
+import { coreEvaluation, FORCE_GC, type EvalBroker } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 
 export interface ForcedGcDeps {

@@ -1,19 +1,22 @@
-import type {
-  Allocation,
-  DesiredTransition,
-  Evaluation,
-  Job,
-  JobKey,
-  JobSubmission,
-  NewEvaluation,
-  ScalingEvent,
-  VersionTag,
+import {
+  isLaunchedOnly,
+  isTerminalAllocation,
+  newEvaluation,
+  warningText,
+  withTransition,
+  type Allocation,
+  type DesiredTransition,
+  type Evaluation,
+  type Job,
+  type JobKey,
+  type JobSubmission,
+  type NewEvaluation,
+  type ScalingEvent,
+  type VersionTag,
 } from '@steppe/domain';
-import { isLaunchedOnly, isTerminalAllocation, newEvaluation, warningText, withTransition } from '@steppe/domain';
 import { scalingProblem } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
@@ -21,24 +24,18 @@ import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
-import type { WithAdmissions } from './admission/job-admissions.js';
-import { withReview } from './admission/job-admissions.js';
+import { withReview, type WithAdmissions } from './admission/job-admissions.js';
 import { reviewSubmission } from './admission/review-submission.js';
-import type { Review } from './admission/verdict.js';
-import { admitAll, requireAdmitted } from './admission/verdict.js';
+import { admitAll, requireAdmitted, type Review } from './admission/verdict.js';
 import { admitJob, admitSubmittedJob } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
-import type { PreservedParts } from './preserved-parts.js';
-import { withPreserved } from './preserved-parts.js';
+import { withPreserved, type PreservedParts } from './preserved-parts.js';
 import { isLargeJob, purgeJob, purgeJobParts } from './purge-job.js';
-import type { PutJobOptions } from './put-job.js';
-import { putJob, putSubmission, sourceOf, stopJob } from './put-job.js';
+import { putJob, putSubmission, sourceOf, stopJob, type PutJobOptions } from './put-job.js';
 import { scaleProblem } from './scale-problem.js';
 import { markStable } from './stable-versions.js';
-import type { JobAuthor } from './store-job.js';
-import { requireRegistration } from './store-job.js';
-import type { TagOptions } from './version-tags.js';
-import { putTag, removeTag } from './version-tags.js';
+import { requireRegistration, type JobAuthor } from './store-job.js';
+import { putTag, removeTag, type TagOptions } from './version-tags.js';
 
 export interface JobRegistryDeps extends WithAdmissions {
   readonly state: StateStore;

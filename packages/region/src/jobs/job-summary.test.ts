@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
 import { putEvaluations } from '../scheduling/region-writes.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { groupSummaries } from './job-summary.js';

@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Job } from '@steppe/domain';
-import { STORED_ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE, JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { StateReader, StateSnapshot, StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
   BUILT_IN_TABLES,
@@ -12,6 +10,9 @@ import {
   imagePieces,
   JOBS,
   MemoryEngine,
+  type StateReader,
+  type StateSnapshot,
+  type StateTransaction,
 } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
 import fc from 'fast-check';

@@ -1,7 +1,5 @@
-import type { Namespace } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE } from '@steppe/domain';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { JOBS, NAMESPACES, VARIABLES } from '@steppe/state';
+import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
+import { JOBS, NAMESPACES, VARIABLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';

@@ -1,6 +1,5 @@
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { purgeCollectedNode, removeNode } from '../nodes/admission/former-nodes.js';
 import type { NodeChange } from '../nodes/node-availability.js';

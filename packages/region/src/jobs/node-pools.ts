@@ -1,13 +1,12 @@
-import type { NodePool } from '@steppe/domain';
 import {
   ALL_NODE_POOL,
   BUILT_IN_NODE_POOLS,
   DEFAULT_NODE_POOL,
   NODE_POOL_WIRE,
   SCHEDULER_ALGORITHMS,
+  type NodePool,
 } from '@steppe/domain';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { JOBS, NODE_POOLS, NODES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfRow } from '../scheduling/job-rows.js';

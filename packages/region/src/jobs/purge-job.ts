@@ -1,6 +1,5 @@
 import type { Evaluation, JobKey } from '@steppe/domain';
-import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
+import { DEPLOYMENTS, EVALUATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';

@@ -1,10 +1,8 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { isUnchanged } from './admit-job.js';
 import { isStalled } from './is-stalled.js';
-import type { JobAuthor } from './store-job.js';
-import { checkJobWrite, storeJob, storeStoppedJob } from './store-job.js';
+import { checkJobWrite, storeJob, storeStoppedJob, type JobAuthor } from './store-job.js';
 
 export interface PutJobOptions {
   readonly author: JobAuthor;

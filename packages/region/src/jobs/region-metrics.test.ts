@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import type { Job } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE, STORED_ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, EVALUATION_WIRE, JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
 import { MetricsRegistry } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS, StateSnapshot } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';

@@ -1,8 +1,6 @@
 import type { AllocMetric, Evaluation, Job, Task } from '@steppe/domain';
-import type { Clock, MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
-import type { Leadership, StateReader, StateStore } from '@steppe/state';
-import { EVALUATIONS, JOBS } from '@steppe/state';
+import { TimeSlicer, type Clock, type MetricLabels, type Metrics, type MetricSource } from '@steppe/runtime';
+import { EVALUATIONS, JOBS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
 import { REGION_METRICS } from '../metrics.js';
 import type { NodeRegistry } from '../nodes/node-registry.js';
 import { jobOfRow, readJob } from '../scheduling/job-rows.js';

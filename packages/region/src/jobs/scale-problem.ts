@@ -1,7 +1,5 @@
-import type { Job, TaskGroup } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { DEPLOYMENTS, jobKey } from '@steppe/state';
-import { isActiveDeployment } from '@steppe/domain';
+import { DEPLOYMENTS, jobKey, type StateReader } from '@steppe/state';
+import { isActiveDeployment, type Job, type TaskGroup } from '@steppe/domain';
 
 /** Why a group cannot be scaled to `count` now; `undefined` if it can. */
 export function scaleProblem(reader: StateReader, job: Job, { scaling }: TaskGroup, count: number): string | undefined {

@@ -1,8 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { Leadership } from '@steppe/state';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import { SchedulerSettings } from './scheduler-settings.js';

@@ -1,12 +1,9 @@
-import type { SchedulerConfiguration } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION, SCHEDULER_ALGORITHMS } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, SCHEDULER_ALGORITHMS, type SchedulerConfiguration } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
-import type { Indexed, StateStore } from '@steppe/state';
-import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY, type Indexed, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
-import type { InitialRowDeps } from '../settings/initial-row.js';
-import { InitialRow } from '../settings/initial-row.js';
+import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';
 
 export interface SchedulerSettingsOptions {
   /** Configuration of a new region. */

@@ -3,8 +3,7 @@ import type { StateReader, StateTransaction } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
-import type { JobAuthor } from './store-job.js';
-import { rejectionReason } from './store-job.js';
+import { rejectionReason, type JobAuthor } from './store-job.js';
 
 interface StableMark extends Pick<JobAuthor, 'authorize'> {
   readonly version: number;

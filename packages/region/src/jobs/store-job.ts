@@ -1,9 +1,20 @@
-import type { Job, Namespace } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, NAMESPACE_WIRE, problemText } from '@steppe/domain';
+import {
+  DEFAULT_NAMESPACE,
+  DEFAULT_NODE_POOL,
+  NAMESPACE_WIRE,
+  problemText,
+  type Job,
+  type Namespace,
+} from '@steppe/domain';
 import { jobContextProblems } from '@steppe/domain/internal';
 import type { AdmissionRequest } from '@steppe/extension';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import {
+  NAMESPACES,
+  SCHEDULER_CONFIGURATION,
+  SCHEDULER_CONFIGURATION_KEY,
+  type StateReader,
+  type StateTransaction,
+} from '@steppe/state';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';

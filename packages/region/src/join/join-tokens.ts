@@ -1,8 +1,7 @@
 import { isSameDigest, secretDigest } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import type { JoinToken } from '@steppe/state/internal';
-import { JOIN_TOKENS } from '@steppe/state/internal';
+import { JOIN_TOKENS, type JoinToken } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 
 /** How long an expired token is remembered, so that its holder learns why it is refused. */

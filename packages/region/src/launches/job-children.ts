@@ -1,6 +1,15 @@
 import type { Job, JobKey } from '@steppe/domain';
-import type { JobChildrenRow, JobRow, StateReader, StateTransaction } from '@steppe/state';
-import { JOB_CHILDREN, JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import {
+  JOB_CHILDREN,
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  type JobChildrenRow,
+  type JobRow,
+  type StateReader,
+  type StateTransaction,
+} from '@steppe/state';
 
 /** In the id of a child, one of these follows the id of its parent. */
 const KINDS = ['periodic', 'dispatch'] as const;

@@ -1,19 +1,23 @@
 import type { Job, JobKey } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { JobRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { dispatchKey, JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
+import {
+  dispatchKey,
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  type JobRow,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { regionError } from '../errors.js';
 import { requireReleased } from '../import/job-holds.js';
-import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
-import { withReview } from '../jobs/admission/job-admissions.js';
-import type { Review } from '../jobs/admission/verdict.js';
-import { requireAdmitted } from '../jobs/admission/verdict.js';
+import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { requireAdmitted, type Review } from '../jobs/admission/verdict.js';
 import type { JobSettings } from '../jobs/job-settings.js';
-import type { JobAuthor } from '../jobs/store-job.js';
-import { requireRegistration } from '../jobs/store-job.js';
+import { requireRegistration, type JobAuthor } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
-import type { DispatchRequest } from './dispatch-request.js';
-import { dispatchProblem } from './dispatch-request.js';
+import { dispatchProblem, type DispatchRequest } from './dispatch-request.js';
 import { childPrefix } from './job-children.js';
 import { childOf, freeId, launchChild } from './launch-child.js';
 import type { LaunchWrite } from './periodic-jobs.js';

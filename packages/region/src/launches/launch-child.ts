@@ -1,9 +1,13 @@
-import type { Evaluation, Job, JobKey, NewEvaluation } from '@steppe/domain';
-import { isLaunchedOnly, newEvaluation } from '@steppe/domain';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { jobKey, JOBS } from '@steppe/state';
-import type { JobAuthor } from '../jobs/store-job.js';
-import { storeJob } from '../jobs/store-job.js';
+import {
+  isLaunchedOnly,
+  newEvaluation,
+  type Evaluation,
+  type Job,
+  type JobKey,
+  type NewEvaluation,
+} from '@steppe/domain';
+import { jobKey, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { storeJob, type JobAuthor } from '../jobs/store-job.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 
 export interface ChildDetails {

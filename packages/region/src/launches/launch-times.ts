@@ -1,7 +1,14 @@
-import type { Job } from '@steppe/domain';
-import { encodeLaunch, nextLaunch } from '@steppe/domain';
-import type { PeriodicLaunchRow, StateReader, StateTransaction } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, PERIODIC_LAUNCHES } from '@steppe/state';
+import { encodeLaunch, nextLaunch, type Job } from '@steppe/domain';
+import {
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  PERIODIC_LAUNCHES,
+  type PeriodicLaunchRow,
+  type StateReader,
+  type StateTransaction,
+} from '@steppe/state';
 
 /** Whether a job is launched on a schedule. A parameterized job never is, but its dispatched children can be. */
 export const isScheduled = ({ periodic, parameterized, dispatched }: Job): boolean =>

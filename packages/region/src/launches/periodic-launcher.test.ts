@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Job } from '@steppe/domain';
-import { NAMESPACE_WIRE } from '@steppe/domain';
+import { NAMESPACE_WIRE, type Job } from '@steppe/domain';
 import { JOB_CHILDREN, NAMESPACES, PERIODIC_LAUNCHES } from '@steppe/state';
 import { Launches } from '../testing/launches.js';
 import { childLabels } from './child-labels.js';

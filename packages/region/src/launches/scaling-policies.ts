@@ -1,7 +1,5 @@
-import type { Job, JobKey, ScalingPolicy } from '@steppe/domain';
-import { SCALING_WIRE } from '@steppe/domain';
-import type { StateTransaction } from '@steppe/state';
-import { jobKey, SCALING_POLICIES } from '@steppe/state';
+import { SCALING_WIRE, type Job, type JobKey, type ScalingPolicy } from '@steppe/domain';
+import { jobKey, SCALING_POLICIES, type StateTransaction } from '@steppe/state';
 
 /** Replaces the scaling policies of a job with those of its new version. */
 export function putPolicies(tx: StateTransaction, job: Job): void {

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, type Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { Leader, Leadership } from '@steppe/state';
 import { regionError } from '../errors.js';

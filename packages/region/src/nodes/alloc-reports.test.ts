@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Allocation, AllocReport, ReportedService } from '@steppe/domain';
-import type { StateStore } from '@steppe/state';
-import { HOST_VOLUMES, SERVICE_INSTANCES } from '@steppe/state';
+import { HOST_VOLUMES, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume } from '../volumes/host-volumes.js';

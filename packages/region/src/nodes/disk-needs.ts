@@ -1,8 +1,7 @@
 import type { Allocation } from '@steppe/domain';
 import type { DiskDemand } from '@steppe/domain/internal';
 import { diskDemand } from '@steppe/scheduler/internal';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateReader } from '@steppe/state';
 import { readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 

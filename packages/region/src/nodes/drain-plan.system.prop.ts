@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATION_WIRE, withTransition } from '@steppe/domain';
+import { ALLOCATION_WIRE, withTransition, type Allocation, type Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import fc from 'fast-check';
 import { RegionFixture } from '../testing/region-fixture.js';

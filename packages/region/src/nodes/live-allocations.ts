@@ -1,8 +1,6 @@
-import type { Allocation } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type Allocation } from '@steppe/domain';
 import { isStopDeferrable } from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateReader } from '@steppe/state';
 
 /**
  * Whether the tasks of an allocation may be in service. That includes a stopped allocation whose node keeps it running

@@ -1,9 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { Node } from '@steppe/domain';
-import { encodeNode } from '@steppe/domain';
+import { encodeNode, type Node } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import type { Leadership } from '@steppe/state';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODES } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODES, type Leadership } from '@steppe/state';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { NodeAvailability } from './node-availability.js';
 import { NodeDrainer } from './node-drainer.js';

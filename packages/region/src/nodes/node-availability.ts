@@ -1,13 +1,11 @@
 import type { DrainRecord, Evaluation, Node, SchedulingEligibility } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import { isReady } from '@steppe/scheduler';
-import type { Indexed, StateStore } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type Indexed, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 import { systemEvaluationsOfNode } from './node-evaluations.js';
-import type { NodeEventInput } from './node-events.js';
-import { putNode } from './node-events.js';
+import { putNode, type NodeEventInput } from './node-events.js';
 
 /** Options of a drain. */
 export interface DrainSpec {

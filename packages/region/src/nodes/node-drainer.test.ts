@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { TASK_STATE_WIRE } from '@steppe/domain';
+import { TASK_STATE_WIRE, type Allocation } from '@steppe/domain';
 import { Secret } from '@steppe/values';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { SelfDrains } from './self-drains.js';

@@ -1,9 +1,14 @@
-import type { Evaluation, EvaluationTrigger, Job, JobKey, Node } from '@steppe/domain';
-import { newEvaluation } from '@steppe/domain';
+import {
+  newEvaluation,
+  type Evaluation,
+  type EvaluationTrigger,
+  type Job,
+  type JobKey,
+  type Node,
+} from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { isNodeOf } from '@steppe/scheduler';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, JOB_VERSIONS, jobKey, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, JOB_VERSIONS, jobKey, JOBS, NODES, type StateReader } from '@steppe/state';
 import { readJob } from '../scheduling/job-rows.js';
 
 /** Common properties of the evaluations that a node causes. */

@@ -1,6 +1,5 @@
 import type { Node } from '@steppe/domain';
-import type { StateTransaction } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type StateTransaction } from '@steppe/state';
 
 /** Maximum number of events kept per node. */
 const MAX_EVENTS = 10;

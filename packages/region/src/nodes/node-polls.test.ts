@@ -1,6 +1,11 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
-import type { Allocation, AllocationsQuery } from '@steppe/domain';
-import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE, secretDigest } from '@steppe/domain';
+import {
+  ALLOCATION_WIRE,
+  DYNAMIC_VOLUME_WIRE,
+  secretDigest,
+  type Allocation,
+  type AllocationsQuery,
+} from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import {
   ALLOCATIONS,

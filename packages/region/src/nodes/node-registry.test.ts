@@ -1,8 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { NodeRegistration } from '@steppe/domain';
-import { NODE_POOL_WIRE } from '@steppe/domain';
-import type { Leadership } from '@steppe/state';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES } from '@steppe/state';
+import { NODE_POOL_WIRE, type NodeRegistration } from '@steppe/domain';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES, type Leadership } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, StallingClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';

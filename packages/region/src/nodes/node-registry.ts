@@ -1,23 +1,43 @@
-import type { Evaluation, HeartbeatReply, Node, NodeRegistration, NodeStatus } from '@steppe/domain';
-import { isTerminalAllocation, NODE_POOL_WIRE } from '@steppe/domain';
-import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import {
+  isTerminalAllocation,
+  NODE_POOL_WIRE,
+  type Evaluation,
+  type HeartbeatReply,
+  type Node,
+  type NodeRegistration,
+  type NodeStatus,
+} from '@steppe/domain';
+import {
+  TimeSlicer,
+  type Clock,
+  type Logger,
+  type Phase,
+  type Random,
+  type Startable,
+  type Timer,
+} from '@steppe/runtime';
 import { ListeningTimers } from '@steppe/runtime/internal';
 import { hasOpenWindow } from '@steppe/scheduler';
-import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, EVALUATIONS, jobKey, NODE_POOLS, NODES } from '@steppe/state';
-import type { Secret } from '@steppe/values';
-import { errorMessage, SteppeError } from '@steppe/values';
+import {
+  ALLOCATIONS,
+  EVALUATIONS,
+  jobKey,
+  NODE_POOLS,
+  NODES,
+  type Leadership,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
+import { errorMessage, SteppeError, type Secret } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
 import { HeartbeatStagger } from './heartbeat-stagger.js';
-import type { NodeEvaluationContext } from './node-evaluations.js';
-import { evaluationFor, evaluationsOfNode } from './node-evaluations.js';
-import type { NodeEventInput } from './node-events.js';
+import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './node-evaluations.js';
 import { touchServicesOfNode } from '../services/node-services.js';
-import { putNode } from './node-events.js';
+import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
 import { registeredNode } from './registered-node.js';

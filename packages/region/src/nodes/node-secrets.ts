@@ -1,9 +1,6 @@
-import type { Node, NodeCredentials } from '@steppe/domain';
-import { isSameDigest, secretDigest } from '@steppe/domain';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { NODE_SECRETS, NODES } from '@steppe/state';
-import type { Secret } from '@steppe/values';
-import { SteppeError } from '@steppe/values';
+import { isSameDigest, secretDigest, type Node, type NodeCredentials } from '@steppe/domain';
+import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
+import { SteppeError, type Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 
 const mismatch = (message: string): SteppeError => new SteppeError({ code: 'NODE_SECRET_MISMATCH' }, message);

@@ -1,6 +1,5 @@
 import type { Node, NodeRegistration } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { HOST_VOLUMES } from '@steppe/state';
+import { HOST_VOLUMES, type StateReader } from '@steppe/state';
 import { formerEligibility } from './admission/former-nodes.js';
 
 /** Initial values of the fields that only servers set. */

@@ -2,8 +2,7 @@ import type { DrainStatus, DrainStrategy, Node, NodeCredentials } from '@steppe/
 import { drainDeadlineMs } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
-import type { DrainSpec } from './node-availability.js';
-import { draining } from './node-availability.js';
+import { draining, type DrainSpec } from './node-availability.js';
 import { putNode } from './node-events.js';
 import { ownNode } from './node-secrets.js';
 

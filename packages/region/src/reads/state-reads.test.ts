@@ -1,7 +1,17 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { Leadership, RowIndexes, StateSnapshot, WatchTarget } from '@steppe/state';
-import { BUILT_IN_TABLES, defineTable, EngineStateStore, imageOf, imagePieces, MemoryEngine } from '@steppe/state';
+import {
+  BUILT_IN_TABLES,
+  defineTable,
+  EngineStateStore,
+  imageOf,
+  imagePieces,
+  MemoryEngine,
+  type Leadership,
+  type RowIndexes,
+  type StateSnapshot,
+  type WatchTarget,
+} from '@steppe/state';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { StateReads } from './state-reads.js';

@@ -1,10 +1,22 @@
 import type { Clock, Random } from '@steppe/runtime';
-import type { Indexed, Leadership, StateSnapshot, StateStore, Table, WatchTarget } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_CHILDREN, JOBS, NODES, writtenIndex } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  JOB_CHILDREN,
+  JOBS,
+  NODES,
+  writtenIndex,
+  type Indexed,
+  type Leadership,
+  type StateSnapshot,
+  type StateStore,
+  type Table,
+  type WatchTarget,
+} from '@steppe/state';
 import { REGION_IDENTITY } from '@steppe/state/internal';
 import { requireEpoch } from '../backups/region-identity.js';
-import type { BlockingReadOptions, ReadOptions, StateRead } from './read-options.js';
-import { RPC_HOLD_MS } from './read-options.js';
+import { RPC_HOLD_MS, type BlockingReadOptions, type ReadOptions, type StateRead } from './read-options.js';
 import { awaitLeader } from '../leadership/leader-wait.js';
 import { WakeQueue } from './wake-queue.js';
 

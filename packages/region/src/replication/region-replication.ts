@@ -1,5 +1,4 @@
-import type { Clock, Phase, Startable } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Phase, type Startable } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import type { Replica, ReplicaDeps } from './replica.js';

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Allocation, NodeCredentials } from '@steppe/domain';
-import type { SlotReply } from '@steppe/domain/internal';
-import { SLOT_LEASE_MS } from '@steppe/domain/internal';
+import { SLOT_LEASE_MS, type SlotReply } from '@steppe/domain/internal';
 import { ALLOCATIONS } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { SeededRandom } from '@steppe/testing';

@@ -1,6 +1,5 @@
 import type { Allocation } from '@steppe/domain';
-import type { StateTransaction } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type StateTransaction } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
 
 /** Deletes allocations with their services. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { jobStatus } from '@steppe/domain';
-import { CoreScheduler } from '@steppe/scheduler';
-import type { CoreState } from '@steppe/scheduler';
+import { CoreScheduler, type CoreState } from '@steppe/scheduler';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';

@@ -1,7 +1,5 @@
-import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
-import type { JobRow, StateReader } from '@steppe/state';
-import { ALLOCATIONS, EVALUATIONS, jobKey } from '@steppe/state';
+import { isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
+import { ALLOCATIONS, EVALUATIONS, jobKey, type JobRow, type StateReader } from '@steppe/state';
 
 /** Number of a job's evaluations that {@link jobEvalIndex} reads. */
 const MAX_COMPARED = 32;

@@ -1,7 +1,13 @@
-import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
-import { isClientTerminal, jobStatus } from '@steppe/domain';
+import {
+  isClientTerminal,
+  jobStatus,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type JobKey,
+} from '@steppe/domain';
 import { isDisplaced } from '@steppe/scheduler/internal';
-import type { JobRow, StateReader, StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -11,6 +17,9 @@ import {
   jobKey,
   JOBS,
   jobVersionKey,
+  type JobRow,
+  type StateReader,
+  type StateTransaction,
 } from '@steppe/state';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { IMPORT_DESCRIPTIONS, importedStatus, isHold } from '../import/job-holds.js';

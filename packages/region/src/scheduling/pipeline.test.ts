@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ALLOCATIONS, JOBS, NODES, SCHEDULER_CONFIGURATION } from '@steppe/state';
-import type { Allocation, AllocReport, Node } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, type Allocation, type AllocReport, type Node } from '@steppe/domain';
 import { groupSummaries } from '../jobs/job-summary.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { deleteJob } from './job-rows.js';

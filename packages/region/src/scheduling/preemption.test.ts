@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, type Allocation } from '@steppe/domain';
 import { SCHEDULER_CONFIGURATION } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 

@@ -1,8 +1,16 @@
-import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
-import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
 import { obsoletedBy } from '@steppe/scheduler/internal';
-import type { Indexed, PreparedRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  EVALUATIONS,
+  jobKey,
+  prepareRow,
+  type Indexed,
+  type PreparedRow,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { waitingEvaluations } from './job-activity.js';

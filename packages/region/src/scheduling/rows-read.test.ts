@@ -1,9 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import type { Allocation, Evaluation } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
 import { CoreScheduler } from '@steppe/scheduler';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, type StateReader } from '@steppe/state';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { putDesiredAllocations, putEvaluations, putReportedAllocations } from './region-writes.js';

@@ -1,6 +1,5 @@
 import type { JobKey, ScalingEvent } from '@steppe/domain';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { jobKey, SCALING_EVENTS, scalingEventsKey } from '@steppe/state';
+import { jobKey, SCALING_EVENTS, scalingEventsKey, type StateReader, type StateTransaction } from '@steppe/state';
 
 /** Maximum number of events per group, as in Nomad. */
 const KEPT_EVENTS = 20;

@@ -1,5 +1,4 @@
-import type { RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
-import { rpcEndpoint } from '@steppe/rpc';
+import { rpcEndpoint, type RpcContribution, type RpcEndpoint, type RpcMethod } from '@steppe/rpc';
 import type { CoreStore, WorkerRequestHandler } from '@steppe/scheduler';
 import type { Leadership } from '@steppe/state';
 import { regionError } from '../errors.js';

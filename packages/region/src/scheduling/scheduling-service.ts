@@ -1,9 +1,6 @@
-import type { Allocation } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal, type Allocation } from '@steppe/domain';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import type { SchedulingLeader } from '@steppe/scheduler';
-import { isReady } from '@steppe/scheduler';
-import type { Commit, Leadership, Mutation, StateSnapshot, StateStore } from '@steppe/state';
+import { isReady, type SchedulingLeader } from '@steppe/scheduler';
 import {
   ALLOCATIONS,
   EVALUATIONS,
@@ -13,6 +10,11 @@ import {
   NODES,
   SCHEDULER_CONFIGURATION,
   VOLUME_CLAIMS,
+  type Commit,
+  type Leadership,
+  type Mutation,
+  type StateSnapshot,
+  type StateStore,
 } from '@steppe/state';
 import { jobOfAllocation } from './job-rows.js';
 

@@ -1,8 +1,13 @@
-import type { Allocation, AllocationStop, Evaluation, JobKey, Plan, PlanResult } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
-import type { Clock, Random, TimeSlicer } from '@steppe/runtime';
-import { SystemRandom } from '@steppe/runtime';
-import type { AwaitIndexOptions, CoreStore, SchedulingStore } from '@steppe/scheduler';
+import {
+  isActiveDeployment,
+  type Allocation,
+  type AllocationStop,
+  type Evaluation,
+  type JobKey,
+  type Plan,
+  type PlanResult,
+} from '@steppe/domain';
+import { SystemRandom, type Clock, type Random, type TimeSlicer } from '@steppe/runtime';
 import {
   awaitIndex,
   deploymentWrites,
@@ -10,10 +15,23 @@ import {
   planOutdated,
   planWrites,
   volumeConflicts,
+  type AwaitIndexOptions,
+  type CoreStore,
+  type SchedulingStore,
 } from '@steppe/scheduler';
 import { holdsSlot, preemptionWrites } from '@steppe/scheduler/internal';
-import type { PreparedRow, StateReader, StateStore } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, HOST_VOLUMES, jobKey, NODES, prepareRow } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  HOST_VOLUMES,
+  jobKey,
+  NODES,
+  prepareRow,
+  type PreparedRow,
+  type StateReader,
+  type StateStore,
+} from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';

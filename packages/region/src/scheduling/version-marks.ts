@@ -1,6 +1,13 @@
 import type { Job, JobKey } from '@steppe/domain';
-import type { JobRow, StateTransaction, VersionMarks } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import {
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  type JobRow,
+  type StateTransaction,
+  type VersionMarks,
+} from '@steppe/state';
 
 /**
  * Sets the stability or the tag (`undefined` removes it) of a job version, without rewriting the version.

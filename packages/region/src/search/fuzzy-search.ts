@@ -1,5 +1,4 @@
-import type { Steps } from '@steppe/runtime/internal';
-import { runSync } from '@steppe/runtime/internal';
+import { runSync, type Steps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import type { Found } from './prefix-search.js';
 import { firstOf, Scan } from './scan.js';

@@ -1,7 +1,6 @@
 import type { Acl, WorkloadClaim } from '@steppe/acl';
 import type { Namespace, NodePool, VariableKey } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { VARIABLES } from '@steppe/state';
+import { VARIABLES, type StateReader } from '@steppe/state';
 import { namespacesOf } from '../jobs/namespaces.js';
 import { nodePoolsOf } from '../jobs/node-pools.js';
 import { Scan } from './scan.js';

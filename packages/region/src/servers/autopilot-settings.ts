@@ -1,10 +1,13 @@
-import type { AutopilotConfiguration } from '@steppe/domain';
-import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
-import type { Indexed, StateReader, StateStore } from '@steppe/state';
-import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
-import type { InitialRowDeps } from '../settings/initial-row.js';
-import { InitialRow } from '../settings/initial-row.js';
+import {
+  AUTOPILOT_CONFIGURATION,
+  AUTOPILOT_CONFIGURATION_KEY,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+} from '@steppe/state';
+import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';
 
 /** The region's current settings for its servers, or the default ones. */
 export function autopilotSettings(reader: StateReader): AutopilotConfiguration {

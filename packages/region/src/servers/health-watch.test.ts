@@ -1,8 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { Leadership } from '@steppe/state';
-import { AUTOPILOT_CONFIGURATION, BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import {
+  AUTOPILOT_CONFIGURATION,
+  BUILT_IN_TABLES,
+  EngineStateStore,
+  MemoryEngine,
+  type Leadership,
+} from '@steppe/state';
 import { SimClock } from '@steppe/testing';
 import { HealthWatch } from './health-watch.js';
 import type { RegionServer, ServerReport } from './region-server.js';

@@ -1,13 +1,19 @@
-import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import {
+  sleep,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type MetricSource,
+  type Phase,
+  type Startable,
+} from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { REGION_METRICS } from '../metrics.js';
 import { autopilotSettings } from './autopilot-settings.js';
 import type { RegionServer, ServerReport } from './region-server.js';
-import type { RegionHealth, ServerHealth } from './server-health.js';
-import { isHealthyServer, regionHealth } from './server-health.js';
+import { isHealthyServer, regionHealth, type RegionHealth, type ServerHealth } from './server-health.js';
 
 export interface HealthWatchOptions {
   /** See {@link regionHealth}. */

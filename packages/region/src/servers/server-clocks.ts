@@ -1,6 +1,5 @@
 import type { Clock, Logger, Metrics, MetricSource } from '@steppe/runtime';
-import type { ClockOffset } from '@steppe/runtime/internal';
-import { majorityClock, offsetBetween, offsetOfReply, SkewWarning } from '@steppe/runtime/internal';
+import { majorityClock, offsetBetween, offsetOfReply, SkewWarning, type ClockOffset } from '@steppe/runtime/internal';
 import type { Leadership } from '@steppe/state';
 import { REGION_METRICS } from '../metrics.js';
 import type { RegionServer, ServerReport } from './region-server.js';

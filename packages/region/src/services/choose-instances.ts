@@ -1,6 +1,5 @@
 import type { ServiceRegistration } from '@steppe/domain';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, runSync } from '@steppe/runtime/internal';
+import { eachInSteps, runSync, type Steps } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 
 /** Chooses instances of a service: always the same ones for a key, as long as the set of instances is unchanged. */

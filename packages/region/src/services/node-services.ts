@@ -1,5 +1,4 @@
-import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state';
+import { ALLOCATIONS, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { touchInstance } from './service-writes.js';
 

@@ -1,7 +1,5 @@
-import type { Allocation, ReportedService, StoredService } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
-import type { StateTransaction } from '@steppe/state';
-import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { isClientTerminal, type Allocation, type ReportedService, type StoredService } from '@steppe/domain';
+import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES, type StateTransaction } from '@steppe/state';
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 

@@ -1,5 +1,12 @@
-import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
-import { allocationName, DEPLOYMENT_TEXTS, DEPLOYMENT_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import {
+  allocationName,
+  DEPLOYMENT_TEXTS,
+  DEPLOYMENT_WIRE,
+  STORED_ALLOCATION_WIRE,
+  type Allocation,
+  type Deployment,
+  type GroupDeployment,
+} from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import type { RegionFixture } from './region-fixture.js';

@@ -1,6 +1,5 @@
 import type { ImportResult } from '../import/import-result.js';
-import type { ImportKind, RegionImportsOptions } from '../import/region-imports.js';
-import { RegionImports } from '../import/region-imports.js';
+import { RegionImports, type ImportKind, type RegionImportsOptions } from '../import/region-imports.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import { Launches, SETTINGS } from './launches.js';
 

@@ -1,6 +1,5 @@
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import type { SchedulerThreadDeps } from '../scheduling/threads/scheduler-thread.js';
-import { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
+import { SchedulerThread, type SchedulerThreadDeps } from '../scheduling/threads/scheduler-thread.js';
 import type { FromThread, SchedulerThreadPort, ToThread } from '../scheduling/threads/thread-messages.js';
 
 /** A scheduler thread that runs in the test's thread. Messages are copied as between real threads. */

@@ -1,5 +1,4 @@
-import type { Allocation, Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE, STORED_ALLOCATION_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
 
 const OF_JOB = { namespace: 'default', jobId: 'web' };
 

@@ -1,5 +1,4 @@
-import type { Job, JobKey } from '@steppe/domain';
-import { canonicalJob, JOB_WIRE } from '@steppe/domain';
+import { canonicalJob, JOB_WIRE, type Job, type JobKey } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { Leader, Leadership } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';

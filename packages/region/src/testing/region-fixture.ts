@@ -1,7 +1,15 @@
-import type { Allocation, AllocReport, ClientStatus, Evaluation, Job, NodeRegistration } from '@steppe/domain';
-import { canonicalJob, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import {
+  canonicalJob,
+  EVALUATION_WIRE,
+  JOB_WIRE,
+  type Allocation,
+  type AllocReport,
+  type ClientStatus,
+  type Evaluation,
+  type Job,
+  type NodeRegistration,
+} from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import type { WorkerPool } from '@steppe/scheduler';
 import {
   BUILT_IN_SCHEDULERS,
   builtInScheduler,
@@ -10,9 +18,19 @@ import {
   EvalBroker,
   RegionScheduling,
   WorkerPoolImpl,
+  type WorkerPool,
 } from '@steppe/scheduler';
-import type { Leader, Leadership, StateEngine } from '@steppe/state';
-import { ALLOCATIONS, BUILT_IN_TABLES, EngineStateStore, EVALUATIONS, MemoryEngine, NODES } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  BUILT_IN_TABLES,
+  EngineStateStore,
+  EVALUATIONS,
+  MemoryEngine,
+  NODES,
+  type Leader,
+  type Leadership,
+  type StateEngine,
+} from '@steppe/state';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import { Secret } from '@steppe/values';
 import { DeploymentService } from '../deployments/deployment-service.js';

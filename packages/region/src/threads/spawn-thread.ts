@@ -1,7 +1,6 @@
 import { programFile } from '@steppe/runtime';
 import { heapLimitBytes, LiveHeap } from '@steppe/runtime/internal';
-import type { ResourceLimits } from 'node:worker_threads';
-import { Worker } from 'node:worker_threads';
+import { Worker, type ResourceLimits } from 'node:worker_threads';
 
 /** The caller's side of a thread. */
 export interface ThreadPort<To, From> {

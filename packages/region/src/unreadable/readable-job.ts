@@ -1,6 +1,4 @@
-import type { JobKey, Plan } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
+import { isTerminalAllocation, type JobKey, type Plan } from '@steppe/domain';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -10,6 +8,7 @@ import {
   jobVersionKey,
   NODES,
   VOLUME_CLAIMS,
+  type StateReader,
 } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';

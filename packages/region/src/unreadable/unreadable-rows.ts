@@ -1,9 +1,18 @@
 import type { JobKey } from '@steppe/domain';
-import type { Indexed, StateReader, StateSnapshot, StateStore, Table, UnreadableRow } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
+import {
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  type Indexed,
+  type StateReader,
+  type StateSnapshot,
+  type StateStore,
+  type Table,
+  type UnreadableRow,
+} from '@steppe/state';
 import { goQuote } from '@steppe/values';
-import type { RegionError } from '../errors.js';
-import { regionError } from '../errors.js';
+import { regionError, type RegionError } from '../errors.js';
 
 export const isUnreadable = (reader: StateReader, table: Table, key: string): boolean =>
   reader.unreadable?.(table).has(key) === true;

@@ -1,8 +1,6 @@
 import { USAGE_POINTS, UsageRing } from '@steppe/domain/internal';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps } from '@steppe/runtime/internal';
-import type { JobRow, StateReader } from '@steppe/state';
-import { jobKey, JOBS } from '@steppe/state';
+import { eachInSteps, type Steps } from '@steppe/runtime/internal';
+import { jobKey, JOBS, type JobRow, type StateReader } from '@steppe/state';
 import type { UsageLedger } from './usage-ledger.js';
 
 interface Entry {

@@ -1,11 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation, Node } from '@steppe/domain';
-import { JOB_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
-import type { UsageHistory } from '@steppe/domain/internal';
-import { USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import { JOB_WIRE, STORED_ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
+import { USAGE_INTERVAL_MS, type UsageHistory } from '@steppe/domain/internal';
 import { runSync } from '@steppe/runtime/internal';
-import type { JobRow, Leadership } from '@steppe/state';
-import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES, type JobRow, type Leadership } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobHistories } from './job-histories.js';

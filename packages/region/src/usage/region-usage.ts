@@ -1,11 +1,15 @@
 import type { NodeCredentials } from '@steppe/domain';
-import type { UsageHistory, UsagePoint, UsageReport } from '@steppe/domain/internal';
-import { USAGE_INTERVAL_MS, UsageRing, usageSlot } from '@steppe/domain/internal';
-import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { sleep, TimeSlicer } from '@steppe/runtime';
+import {
+  USAGE_INTERVAL_MS,
+  UsageRing,
+  usageSlot,
+  type UsageHistory,
+  type UsagePoint,
+  type UsageReport,
+} from '@steppe/domain/internal';
+import { sleep, TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import type { Steps } from '@steppe/runtime/internal';
-import type { JobRow, Leader, Leadership, StateStore } from '@steppe/state';
-import { jobKey } from '@steppe/state';
+import { jobKey, type JobRow, type Leader, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { ownNode } from '../nodes/node-secrets.js';
 import { JobHistories } from './job-histories.js';

@@ -1,12 +1,15 @@
-import type { Allocation, Node } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
-import type { Amounts, UsagePoint, UsageReport } from '@steppe/domain/internal';
-import { capacityOf, reservationOf, USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import { isClientTerminal, type Allocation, type Node } from '@steppe/domain';
+import {
+  capacityOf,
+  reservationOf,
+  USAGE_INTERVAL_MS,
+  type Amounts,
+  type UsagePoint,
+  type UsageReport,
+} from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, SharedSteps } from '@steppe/runtime/internal';
-import type { Commit, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
+import { eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
+import { ALLOCATIONS, jobKey, NODES, type Commit, type StateSnapshot } from '@steppe/state';
 import { parentKeyOf } from '../launches/parent-key.js';
 import { UsageTally } from './usage-tally.js';
 

@@ -1,8 +1,23 @@
-import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, itemsProblem, pathProblem } from '@steppe/domain';
+import {
+  DEFAULT_NAMESPACE,
+  itemsProblem,
+  pathProblem,
+  type Variable,
+  type VariableItems,
+  type VariableKey,
+  type VariableLock,
+  type VariableMetadata,
+} from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import type { Indexed, StateReader, StateStore, VariableRow } from '@steppe/state';
-import { NAMESPACES, variableKey, VARIABLES } from '@steppe/state';
+import {
+  NAMESPACES,
+  variableKey,
+  VARIABLES,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+  type VariableRow,
+} from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { waitForFirstKey, requireKey } from '../workload/active-key.js';

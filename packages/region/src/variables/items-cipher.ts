@@ -1,6 +1,5 @@
 import type { VariableItems } from '@steppe/domain';
-import type { SigningKey, StateReader, VariableRow } from '@steppe/state';
-import { SIGNING_KEYS } from '@steppe/state';
+import { SIGNING_KEYS, type SigningKey, type StateReader, type VariableRow } from '@steppe/state';
 import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { regionError } from '../errors.js';

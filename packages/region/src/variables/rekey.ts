@@ -1,7 +1,5 @@
-import type { Clock } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { variableKey, VARIABLES } from '@steppe/state';
+import { TimeSlicer, type Clock } from '@steppe/runtime';
+import { variableKey, VARIABLES, type StateStore } from '@steppe/state';
 import { requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 

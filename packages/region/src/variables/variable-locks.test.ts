@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Leadership } from '@steppe/state';
-import { VARIABLES } from '@steppe/state';
+import { VARIABLES, type Leadership } from '@steppe/state';
 import { StallingClock } from '@steppe/testing';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { readVariable } from './change-variable.js';

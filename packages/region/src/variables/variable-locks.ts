@@ -1,13 +1,11 @@
 import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ListeningTime } from '@steppe/runtime/internal';
-import type { Leadership, StateStore, VariableRow } from '@steppe/state';
-import { variableKey, VARIABLES } from '@steppe/state';
+import { variableKey, VARIABLES, type Leadership, type StateStore, type VariableRow } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireReadable } from '../unreadable/unreadable-rows.js';
-import type { VariableOutcome } from './change-variable.js';
-import { changeVariable, variableMetadata } from './change-variable.js';
+import { changeVariable, variableMetadata, type VariableOutcome } from './change-variable.js';
 
 export interface VariableLocksDeps {
   readonly state: StateStore;

@@ -3,8 +3,7 @@ import { imageOf, imagePieces, SIGNING_KEYS, VARIABLES } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { SigningKeys } from '../workload/signing-keys.js';
 import { readVariable } from './change-variable.js';
-import type { VariableConditions } from './variables.js';
-import { Variables } from './variables.js';
+import { Variables, type VariableConditions } from './variables.js';
 
 let region: RegionFixture;
 let variables: Variables;

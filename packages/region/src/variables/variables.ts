@@ -1,10 +1,8 @@
 import type { Variable, VariableItems, VariableKey } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import type { StateReader, StateStore, VariableRow } from '@steppe/state';
-import { variableKey, VARIABLES } from '@steppe/state';
+import { variableKey, VARIABLES, type StateReader, type StateStore, type VariableRow } from '@steppe/state';
 import { regionError } from '../errors.js';
-import type { VariableObstacle, VariableOutcome } from './change-variable.js';
-import { changeVariable, readVariable } from './change-variable.js';
+import { changeVariable, readVariable, type VariableObstacle, type VariableOutcome } from './change-variable.js';
 
 export interface VariablesDeps {
   readonly state: StateStore;

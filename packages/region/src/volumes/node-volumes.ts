@@ -1,7 +1,6 @@
 import type { NodeCredentials, NodeVolumes as NodeVolumesAnswer, VolumeReport, VolumesQuery } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { HOST_VOLUMES } from '@steppe/state';
+import { HOST_VOLUMES, type StateStore } from '@steppe/state';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { deleteVolume } from './volume-claims.js';
 

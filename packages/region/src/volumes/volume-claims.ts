@@ -1,8 +1,13 @@
 import type { Allocation, JobKey, VolumeClaim } from '@steppe/domain';
-import type { SchedulingState } from '@steppe/scheduler';
-import { groupFinder } from '@steppe/scheduler';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state';
+import { groupFinder, type SchedulingState } from '@steppe/scheduler';
+import {
+  ALLOCATIONS,
+  HOST_VOLUMES,
+  jobKey,
+  VOLUME_CLAIMS,
+  type StateReader,
+  type StateTransaction,
+} from '@steppe/state';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 

@@ -1,5 +1,4 @@
-import type { DynamicVolume } from '@steppe/domain';
-import { problemText } from '@steppe/domain';
+import { problemText, type DynamicVolume } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
 
 const ACCESS_MODES: ReadonlySet<string> = new Set([

@@ -1,5 +1,4 @@
-import type { SigningKey, StateReader, StateStore } from '@steppe/state';
-import { SIGNING_KEYS } from '@steppe/state';
+import { SIGNING_KEYS, type SigningKey, type StateReader, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 
 /** How long a write waits for the first root key of a new region, milliseconds. */

@@ -1,10 +1,25 @@
-import type { Allocation } from '@steppe/domain';
-import { identitiesOf, isClientTerminal } from '@steppe/domain';
+import { identitiesOf, isClientTerminal, type Allocation } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
-import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
-import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state';
+import {
+  TimeSlicer,
+  type Clock,
+  type Logger,
+  type Phase,
+  type Random,
+  type Startable,
+  type Timer,
+} from '@steppe/runtime';
+import {
+  ALLOCATIONS,
+  SIGNING_KEYS,
+  VARIABLES,
+  type Indexed,
+  type Leadership,
+  type SigningKey,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { errorMessage, Secret } from '@steppe/values';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { encryptsMethods, rekeyMethods } from '../auth-methods/method-secrets.js';

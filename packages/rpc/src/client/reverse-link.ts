@@ -1,18 +1,24 @@
-import type { BackoffOptions, Clock, Logger, Metrics, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import {
+  Backoff,
+  sleep,
+  type BackoffOptions,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Phase,
+  type Random,
+  type Startable,
+  type Timer,
+} from '@steppe/runtime';
+import { errorMessage, type Secret } from '@steppe/values';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
 import type { RpcSecurity } from '../handshake/security.js';
-import type { EndpointTable } from '../method/endpoint-table.js';
-import { endpointTable } from '../method/endpoint-table.js';
+import { endpointTable, type EndpointTable } from '../method/endpoint-table.js';
 import type { RpcEndpoint } from '../method/rpc-endpoint.js';
-import type { ResolvedSessionOptions, RpcSessionOptions } from '../options.js';
-import { DEFAULT_SESSION_OPTIONS } from '../options.js';
+import { DEFAULT_SESSION_OPTIONS, type ResolvedSessionOptions, type RpcSessionOptions } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
 import { ServeSession } from '../session/serve-session.js';
-import type { Connection } from './dialler.js';
-import { Dialler } from './dialler.js';
+import { Dialler, type Connection } from './dialler.js';
 import { DEFAULT_DIAL_TIMEOUT_MS } from './rpc-client.js';
 
 /** Delays between failed rounds through all servers, in milliseconds. */

@@ -1,16 +1,20 @@
-import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import {
+  Backoff,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Phase,
+  type Random,
+  type Startable,
+} from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
-import type { RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { rpcError, type RpcError } from '../errors.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
 import type { RpcSecurity } from '../handshake/security.js';
 import type { RpcMethod, RpcStream } from '../method/rpc-method.js';
-import type { ResolvedSessionOptions, RpcSessionOptions } from '../options.js';
-import { DEFAULT_SESSION_OPTIONS } from '../options.js';
+import { DEFAULT_SESSION_OPTIONS, type ResolvedSessionOptions, type RpcSessionOptions } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
-import type { RpcCallOptions, RpcStreamCallOptions } from '../session/call-session.js';
-import { CallSession } from '../session/call-session.js';
+import { CallSession, type RpcCallOptions, type RpcStreamCallOptions } from '../session/call-session.js';
 import { Dialler } from './dialler.js';
 
 /**

@@ -1,7 +1,6 @@
 import { Secret } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
-import type { KeyObject } from 'node:crypto';
-import { createPrivateKey, createPublicKey, hkdfSync, sign, verify } from 'node:crypto';
+import { createPrivateKey, createPublicKey, hkdfSync, sign, verify, type KeyObject } from 'node:crypto';
 import { MAX_KEYS } from './challenge.js';
 
 /** Distinguishes a client key from a cluster key, which is plain base64. */

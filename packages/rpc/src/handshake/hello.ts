@@ -1,6 +1,5 @@
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, fieldsFor, text } from '@steppe/domain/schema/internal';
+import { fields, fieldsFor, text, type Infer } from '@steppe/domain/schema/internal';
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { NONCE_BYTES } from './challenge.js';

@@ -2,8 +2,7 @@ import type { Secret } from '@steppe/values';
 import { MAX_KEYS, prove, provenKey } from './challenge.js';
 import { clientSecretOf, isSignedByServer, parseClientKey, signAsServer } from './client-key.js';
 import type { HandshakeChannel } from './handshake-channel.js';
-import type { Hello } from './hello.js';
-import { objectOrEmpty } from './hello.js';
+import { objectOrEmpty, type Hello } from './hello.js';
 import { Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 

@@ -1,7 +1,6 @@
 import { errorMessage } from '@steppe/values';
 import type { Socket } from 'node:net';
-import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { createServer } from 'node:tls';
+import { createServer, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { HTTP_ON_RPC, RPC_ON_HTTP } from './refusal.js';
 import type { RpcTls } from './security.js';
 

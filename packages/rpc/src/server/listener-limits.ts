@@ -1,5 +1,4 @@
-import type { QuotaLimits } from '@steppe/runtime/internal';
-import { heapLimitBytes } from '@steppe/runtime/internal';
+import { heapLimitBytes, type QuotaLimits } from '@steppe/runtime/internal';
 
 const MIB = 2 ** 20;
 /** The heap that is set aside for one open call. */

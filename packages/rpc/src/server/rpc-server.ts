@@ -1,28 +1,20 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import type { QuotaLimits, QuotaShare } from '@steppe/runtime/internal';
-import { FairQuota, rateLimitedLogger, TokenBucket } from '@steppe/runtime/internal';
+import { FairQuota, rateLimitedLogger, TokenBucket, type QuotaLimits, type QuotaShare } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
-import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
-import { createServer as createTcpServer } from 'node:net';
-import type { RefusalReason } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { createServer as createTcpServer, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';
+import { rpcError, type RefusalReason } from '../errors.js';
 import { PeerRefusedUs } from '../handshake/handshake-channel.js';
-import type { AcceptedPeer } from '../handshake/listener-handshake.js';
-import { greetDialler } from '../handshake/listener-handshake.js';
+import { greetDialler, type AcceptedPeer } from '../handshake/listener-handshake.js';
 import type { NodeKeys } from '../handshake/node-proof.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
 import { Refusal } from '../handshake/refusal.js';
-import type { RpcSecurity } from '../handshake/security.js';
-import { securityNow } from '../handshake/security.js';
+import { securityNow, type RpcSecurity } from '../handshake/security.js';
 import { acceptTls, tlsReason } from '../handshake/tls.js';
-import type { CallAdmission } from '../method/call-admission.js';
-import { withAdmission } from '../method/call-admission.js';
-import type { EndpointTable } from '../method/endpoint-table.js';
-import { endpointTable } from '../method/endpoint-table.js';
+import { withAdmission, type CallAdmission } from '../method/call-admission.js';
+import { endpointTable, type EndpointTable } from '../method/endpoint-table.js';
 import type { RpcEndpoint } from '../method/rpc-endpoint.js';
-import type { ResolvedSessionOptions, RpcSessionOptions } from '../options.js';
-import { DEFAULT_SESSION_OPTIONS } from '../options.js';
+import { DEFAULT_SESSION_OPTIONS, type ResolvedSessionOptions, type RpcSessionOptions } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
 import { CallSession } from '../session/call-session.js';
 import { ClientQuotas } from '../session/client-quotas.js';
@@ -30,8 +22,7 @@ import { ServeSession } from '../session/serve-session.js';
 import { DEFAULT_TIMEOUT_MS } from '../client/rpc-client.js';
 import { ClusterKeyClients } from './cluster-key-clients.js';
 import { LISTENER_LIMITS } from './listener-limits.js';
-import type { ReverseSessions } from './reverse-sessions.js';
-import { ReverseSessionTable } from './reverse-sessions.js';
+import { ReverseSessionTable, type ReverseSessions } from './reverse-sessions.js';
 
 export interface RpcServerOptions extends RpcSessionOptions {
   /** IP address to listen on. */

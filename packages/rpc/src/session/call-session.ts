@@ -1,8 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import type { RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { rpcError, type RpcError } from '../errors.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
 import type { RpcMethod, RpcStream } from '../method/rpc-method.js';

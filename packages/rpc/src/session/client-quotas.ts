@@ -1,7 +1,5 @@
-import type { QuotaLimits, QuotaShare } from '@steppe/runtime/internal';
-import { FairQuota } from '@steppe/runtime/internal';
-import type { RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { FairQuota, type QuotaLimits, type QuotaShare } from '@steppe/runtime/internal';
+import { rpcError, type RpcError } from '../errors.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
 
 /** The limit on calls covers this much for each, so that ordinary blocking queries take nothing from large transfers. */

@@ -1,11 +1,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { noMetrics, SystemClock } from '@steppe/runtime';
-import type { ClientHttp2Session, Http2Server, ServerHttp2Stream } from 'node:http2';
-import { connect, createServer } from 'node:http2';
+import { connect, createServer, type ClientHttp2Session, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
-import { rpcEndpoint, rpcStreamEndpoint } from '../method/rpc-endpoint.js';
-import type { RpcEndpoint } from '../method/rpc-endpoint.js';
+import { rpcEndpoint, rpcStreamEndpoint, type RpcEndpoint } from '../method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from '../method/rpc-method.js';
 import { encodeTextFrame, FrameKind } from '../wire/frame.js';
 import { CallMeter } from './call-meter.js';

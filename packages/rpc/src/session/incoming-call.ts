@@ -1,16 +1,12 @@
-import type { Clock, Timer } from '@steppe/runtime';
-import { Gate } from '@steppe/runtime';
+import { Gate, type Clock, type Timer } from '@steppe/runtime';
 import type { QuotaShare } from '@steppe/runtime/internal';
-import type { ServerHttp2Stream } from 'node:http2';
-import { constants } from 'node:http2';
-import type { RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { constants, type ServerHttp2Stream } from 'node:http2';
+import { rpcError, type RpcError } from '../errors.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { isStreamEndpoint } from '../method/endpoint-table.js';
 import { decodeRequest } from '../method/request-schema.js';
 import type { RpcCallContext, RpcEndpoint, RpcStreamEndpoint } from '../method/rpc-endpoint.js';
 import { encodeFailure, parseJson } from '../wire/failure.js';
-import type { FrameProblem } from '../wire/frame.js';
 import {
   encodeFrameHeader,
   encodeTextFrame,
@@ -18,6 +14,7 @@ import {
   FrameKind,
   MAX_MESSAGE_BYTES,
   writeBytes,
+  type FrameProblem,
 } from '../wire/frame.js';
 import type { CallMeter, MeteredCall } from './call-meter.js';
 import { ItemQueue } from './item-queue.js';

@@ -1,11 +1,7 @@
-import type { Clock, Timer } from '@steppe/runtime';
-import { Gate } from '@steppe/runtime';
-import type { QuotaShare } from '@steppe/runtime/internal';
-import { onAbort } from '@steppe/runtime/internal';
-import type { ClientHttp2Stream, IncomingHttpHeaders, IncomingHttpStatusHeader } from 'node:http2';
-import { constants } from 'node:http2';
-import type { RpcError } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { Gate, type Clock, type Timer } from '@steppe/runtime';
+import { onAbort, type QuotaShare } from '@steppe/runtime/internal';
+import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
+import { rpcError, type RpcError } from '../errors.js';
 import { encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
 import { decodeFailure } from '../wire/failure.js';
 import type { CallMeter, MeteredCall } from './call-meter.js';

@@ -1,5 +1,11 @@
-import type { ClientHttp2Session, ServerHttp2Session, SessionOptions, Settings } from 'node:http2';
-import { connect, performServerHandshake } from 'node:http2';
+import {
+  connect,
+  performServerHandshake,
+  type ClientHttp2Session,
+  type ServerHttp2Session,
+  type SessionOptions,
+  type Settings,
+} from 'node:http2';
 import type { Socket } from 'node:net';
 
 /** Flow-control window of one stream in bytes, which limits the memory that a stalled reader can use. */

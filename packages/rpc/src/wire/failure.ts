@@ -1,10 +1,8 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, integer } from '@steppe/domain/schema/internal';
+import { fields, integer, type Infer } from '@steppe/domain/schema/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import * as v from 'valibot';
-import type { RemoteErrorDetail, RpcErrorCode } from '../errors.js';
-import { rpcError } from '../errors.js';
+import { rpcError, type RemoteErrorDetail, type RpcErrorCode } from '../errors.js';
 import { encodeTextFrame, FrameKind } from './frame.js';
 
 /** Maximum length of an error message in UTF-16 units, so that it fits into a frame with any encoding. */

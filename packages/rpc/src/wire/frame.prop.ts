@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { FrameProblem } from './frame.js';
-import { encodeFrameHeader, encodeTextFrame, FrameDecoder, FrameKind } from './frame.js';
+import { encodeFrameHeader, encodeTextFrame, FrameDecoder, FrameKind, type FrameProblem } from './frame.js';
 
 const EVERY = Object.values(FrameKind);
 

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SharedSlicer } from './shared-slicer.js';
-import type { Steps } from './steps.js';
-import { runSync, SharedSteps } from './steps.js';
+import { runSync, SharedSteps, type Steps } from './steps.js';
 
 /** A slicer whose time passes only while work runs. */
 class Fixture {

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Clock } from './clock.js';
-import { sleep } from './clock.js';
+import { sleep, type Clock } from './clock.js';
 import type { Steps } from './steps.js';
 import { SystemClock } from './system-clock.js';
 

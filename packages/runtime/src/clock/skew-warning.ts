@@ -1,6 +1,5 @@
 import type { Logger } from '../logger/logger.js';
-import type { ClockOffset } from './clock-offset.js';
-import { describeOffset, isSkewed, MAX_CLOCK_OFFSET_MS } from './clock-offset.js';
+import { describeOffset, isSkewed, MAX_CLOCK_OFFSET_MS, type ClockOffset } from './clock-offset.js';
 import type { Clock } from './clock.js';
 
 interface SkewWarningDeps {

@@ -1,5 +1,4 @@
-import type { Clock } from './clock.js';
-import { sleep } from './clock.js';
+import { sleep, type Clock } from './clock.js';
 
 const SLICE_MS = 5;
 

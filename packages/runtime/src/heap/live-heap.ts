@@ -1,5 +1,4 @@
-import type { NodeGCPerformanceDetail } from 'node:perf_hooks';
-import { constants, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver, type NodeGCPerformanceDetail } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { heapLimitBytes } from './heap-limit.js';
 

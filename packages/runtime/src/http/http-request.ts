@@ -1,12 +1,15 @@
-import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http';
-import { request as plainRequest } from 'node:http';
+import {
+  request as plainRequest,
+  type ClientRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type RequestOptions,
+} from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { Readable } from 'node:stream';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import type { ClientTlsOptions } from '../tls/client-tls.js';
-import { clientTls, withTrustProblems } from '../tls/client-tls.js';
-import type { Deadline } from '../waiting/abort-scope.js';
-import { onAbort, withDeadline } from '../waiting/abort-scope.js';
+import { clientTls, withTrustProblems, type ClientTlsOptions } from '../tls/client-tls.js';
+import { onAbort, withDeadline, type Deadline } from '../waiting/abort-scope.js';
 
 type NodeOptions = Pick<
   RequestOptions,

@@ -2,8 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock, Timer } from '../clock/clock.js';
-import { silentLogger } from '../logger/logger.js';
-import type { Logger } from '../logger/logger.js';
+import { silentLogger, type Logger } from '../logger/logger.js';
 import { Lifecycle } from './lifecycle.js';
 import type { Phase, Startable } from './startable.js';
 

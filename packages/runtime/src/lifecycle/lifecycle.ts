@@ -1,8 +1,7 @@
 import type { Clock } from '../clock/clock.js';
 import type { Logger } from '../logger/logger.js';
 import { abortable, AbortScope } from '../waiting/abort-scope.js';
-import { PHASES } from './startable.js';
-import type { Phase, Startable } from './startable.js';
+import { PHASES, type Phase, type Startable } from './startable.js';
 
 export interface LifecycleOptions {
   /** Time for each component to stop, in milliseconds. Default: 5000. */

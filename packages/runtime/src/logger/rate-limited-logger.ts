@@ -1,6 +1,5 @@
 import type { Clock } from '../clock/clock.js';
-import type { Rate } from '../waiting/token-bucket.js';
-import { TokenBucket } from '../waiting/token-bucket.js';
+import { TokenBucket, type Rate } from '../waiting/token-bucket.js';
 import type { LogFields, Logger, RecordLevel } from './logger.js';
 
 const RATE: Rate = { burst: 100, perSecond: 0.1 };

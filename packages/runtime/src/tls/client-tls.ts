@@ -1,9 +1,7 @@
 import { LRUCache } from 'lru-cache';
-import type { ConnectionOptions, SecureContext } from 'node:tls';
-import tls from 'node:tls';
+import tls, { type ConnectionOptions, type SecureContext } from 'node:tls';
 import { UNKNOWN_CA } from './certificate-fault.js';
-import type { TrustedCas } from './trusted-cas.js';
-import { readTrustedCas, TRUST_VARIABLES } from './trusted-cas.js';
+import { readTrustedCas, TRUST_VARIABLES, type TrustedCas } from './trusted-cas.js';
 
 type Pem = string | Buffer;
 

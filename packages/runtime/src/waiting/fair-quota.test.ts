@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { QuotaLimits, QuotaShare } from './fair-quota.js';
-import { FairQuota } from './fair-quota.js';
+import { FairQuota, type QuotaLimits, type QuotaShare } from './fair-quota.js';
 
 /** The first letter of a share's name is its owner. */
 function setUp(limits: QuotaLimits): { evicted: string[]; take: (name: string, amount: number) => QuotaShare } {

@@ -1,8 +1,6 @@
-import type { Clock } from '../clock/clock.js';
-import { sleep } from '../clock/clock.js';
+import { sleep, type Clock } from '../clock/clock.js';
 import type { Random } from '../random/random.js';
-import type { BackoffOptions } from './backoff.js';
-import { Backoff } from './backoff.js';
+import { Backoff, type BackoffOptions } from './backoff.js';
 
 interface RetryOptions {
   readonly clock: Clock;

@@ -1,5 +1,4 @@
-import type { Clock } from '../clock/clock.js';
-import { sleep } from '../clock/clock.js';
+import { sleep, type Clock } from '../clock/clock.js';
 
 export interface Rate {
   readonly burst: number;

@@ -1,7 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
-import type { Blocked } from './blocked-set.js';
-import { BlockedSet } from './blocked-set.js';
+import { BlockedSet, type Blocked } from './blocked-set.js';
 import { UnblockIndexes } from './unblock-indexes.js';
 
 export interface BlockedEvalsDeps {

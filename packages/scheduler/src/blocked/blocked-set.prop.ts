@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Evaluation } from '@steppe/domain';
 import fc from 'fast-check';
 import { evaluationOf } from '../testing/evaluation-of.js';
-import type { Blocked } from './blocked-set.js';
-import { BlockedSet } from './blocked-set.js';
+import { BlockedSet, type Blocked } from './blocked-set.js';
 
 const name = fc.constantFrom('a', 'b', 'c');
 const step = fc.record({

@@ -3,8 +3,7 @@ import type { Evaluation } from '@steppe/domain';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import * as fc from 'fast-check';
 import { evaluationOf } from '../testing/evaluation-of.js';
-import type { EvalBrokerOptions } from './eval-broker.js';
-import { EvalBroker, FAILED_QUEUE } from './eval-broker.js';
+import { EvalBroker, FAILED_QUEUE, type EvalBrokerOptions } from './eval-broker.js';
 
 const signal = new AbortController().signal;
 const SERVICE = ['service'];

@@ -1,6 +1,5 @@
 import type { Evaluation } from '@steppe/domain';
-import type { Clock, Metrics, Random } from '@steppe/runtime';
-import { noMetrics } from '@steppe/runtime';
+import { noMetrics, type Clock, type Metrics, type Random } from '@steppe/runtime';
 import { schedulerError } from '../errors.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import { Deadlines } from './deadlines.js';

@@ -6,8 +6,7 @@ import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';
 import { missingNodes } from './missing-nodes.js';
 import { placementCauses } from './placement-causes.js';
-import type { FullNode } from './shortages.js';
-import { shortageCauses } from './shortages.js';
+import { shortageCauses, type FullNode } from './shortages.js';
 
 afterEach(() => void jest.restoreAllMocks());
 

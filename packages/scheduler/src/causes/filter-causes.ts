@@ -1,10 +1,16 @@
-import type { Constraint, HostVolume, Job, Node, TaskGroup, VolumeRequest } from '@steppe/domain';
-import { volumeName } from '@steppe/domain';
+import {
+  volumeName,
+  type Constraint,
+  type HostVolume,
+  type Job,
+  type Node,
+  type TaskGroup,
+  type VolumeRequest,
+} from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { constraintText } from '../feasibility/feasibility.js';
 import { resolveTarget } from '../feasibility/target.js';
-import { volumeProblem } from '../feasibility/volumes.js';
-import type { VolumeUser } from '../feasibility/volumes.js';
+import { volumeProblem, type VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
 import { hasDriver } from '../rules/built-in-rules.js';

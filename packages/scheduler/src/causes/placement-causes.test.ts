@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Evaluation, Node } from '@steppe/domain';
-import type { CauseReader } from '@steppe/domain/internal';
-import { causeMessage } from '@steppe/domain/internal';
+import { causeMessage, type CauseReader } from '@steppe/domain/internal';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';
 import { SchedulerHarness } from '../testing/scheduler-harness.js';

@@ -2,12 +2,10 @@ import type { Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
-import type { Unplaced } from './filter-causes.js';
-import { filterCauses, filterKey } from './filter-causes.js';
+import { filterCauses, filterKey, type Unplaced } from './filter-causes.js';
 import { MAX_CAUSES } from './limits.js';
 import { missingNodes, unavailableNodes } from './missing-nodes.js';
-import type { FullNode } from './shortages.js';
-import { shortageCauses } from './shortages.js';
+import { shortageCauses, type FullNode } from './shortages.js';
 
 /** An infeasible node. */
 export interface FilteredNode {

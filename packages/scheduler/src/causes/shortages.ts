@@ -1,10 +1,8 @@
-import type { Allocation, Node } from '@steppe/domain';
-import { allPortsOf } from '@steppe/domain';
+import { allPortsOf, type Allocation, type Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import type { ProposedOnNode } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
-import type { Usage } from '../resources/node-fit.js';
-import { capacityOf } from '../resources/node-fit.js';
+import { capacityOf, type Usage } from '../resources/node-fit.js';
 import { causeOf, clipped, counted, quoted } from './wording.js';
 
 /** A feasible node that cannot take an allocation, as it was at that moment. */

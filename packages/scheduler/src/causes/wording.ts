@@ -1,6 +1,5 @@
 import type { PlacementCause } from '@steppe/domain/internal';
-import { editDistance } from '@steppe/values';
-import { goQuote } from '@steppe/values';
+import { editDistance, goQuote } from '@steppe/values';
 
 const MAX_NAME = 64;
 const MAX_LISTED = 6;

@@ -1,5 +1,15 @@
-import type { Allocation, Deployment, Evaluation, Job, JobKey, Node } from '@steppe/domain';
-import { isActiveDeployment, isClientTerminal, isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain';
+import {
+  isActiveDeployment,
+  isClientTerminal,
+  isTerminalAllocation,
+  isTerminalEvaluation,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type JobKey,
+  type Node,
+} from '@steppe/domain';
 import type { CoreLookup } from './core-state.js';
 import { diskDemand } from './disk-demand.js';
 import { awaitsReplacement, holdsSlot, isBackingOff, isDecisive, isJobOver } from './needed-records.js';

@@ -1,6 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Allocation, Deployment, Evaluation, Job, Node } from '@steppe/domain';
-import { DEPLOYMENT_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import {
+  DEPLOYMENT_WIRE,
+  TASK_STATE_WIRE,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type Node,
+} from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';

@@ -1,12 +1,15 @@
-import type { Evaluation, Job, JobKey } from '@steppe/domain';
-import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation } from '@steppe/domain';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation, type Evaluation, type Job, type JobKey } from '@steppe/domain';
+import { TimeSlicer, type Clock, type Logger, type Random } from '@steppe/runtime';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
-import type { Collectable, Cutoffs } from './collectable.js';
-import { collectableEvaluation, collectableJob, isCollectableDeployment, isCollectableNode } from './collectable.js';
-import type { CoreLookup, CoreState } from './core-state.js';
-import { lookupOf } from './core-state.js';
+import {
+  collectableEvaluation,
+  collectableJob,
+  isCollectableDeployment,
+  isCollectableNode,
+  type Collectable,
+  type Cutoffs,
+} from './collectable.js';
+import { lookupOf, type CoreLookup, type CoreState } from './core-state.js';
 
 /** Region state as the core scheduler needs it. The leader performs the deletions. */
 export interface CoreStore {

@@ -1,7 +1,5 @@
-import type { Allocation, Job } from '@steppe/domain';
-import type { DiskDemand } from '@steppe/domain/internal';
-import { isTerminalAllocation } from '@steppe/domain';
-import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
+import { isTerminalAllocation, type Allocation, type Job } from '@steppe/domain';
+import { hasStickyDisk, wasSetUp, type DiskDemand } from '@steppe/domain/internal';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import { hasLostReconnect, isDisplaced } from '../reconcile/replacement-history.js';
 

@@ -1,6 +1,5 @@
 import { sameSpecification } from '@steppe/domain';
-import type { DeploymentChange, DeploymentView } from './deployment-store.js';
-import { isOfCurrentJob } from './deployment-store.js';
+import { isOfCurrentJob, type DeploymentChange, type DeploymentView } from './deployment-store.js';
 
 export interface DeploymentFailure {
   /** One of `DEPLOYMENT_TEXTS`. */

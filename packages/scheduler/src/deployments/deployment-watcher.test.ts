@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, type Allocation, type Deployment, type Job } from '@steppe/domain';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';
 import { jobOf } from '../testing/job-of.js';

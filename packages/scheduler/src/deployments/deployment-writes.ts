@@ -1,5 +1,11 @@
-import type { Allocation, Deployment, GroupDeployment, Job, Plan } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
+import {
+  isActiveDeployment,
+  type Allocation,
+  type Deployment,
+  type GroupDeployment,
+  type Job,
+  type Plan,
+} from '@steppe/domain';
 import { grouped } from '../reconcile/grouped.js';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

@@ -1,5 +1,4 @@
-import type { Deployment, DeploymentUpdate, Job } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS, isActiveDeployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, type Deployment, type DeploymentUpdate, type Job } from '@steppe/domain';
 import { hasSucceeded } from './group-progress.js';
 import type { JobDeployments } from './job-deployments.js';
 

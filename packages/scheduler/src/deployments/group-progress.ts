@@ -1,8 +1,15 @@
-import type { Allocation, GroupDeployment, Job, TaskGroup, UpdateStrategy } from '@steppe/domain';
-import { isActiveDeployment, isCanarying, isServerTerminal } from '@steppe/domain';
+import {
+  isActiveDeployment,
+  isCanarying,
+  isServerTerminal,
+  type Allocation,
+  type GroupDeployment,
+  type Job,
+  type TaskGroup,
+  type UpdateStrategy,
+} from '@steppe/domain';
 import { hasStickyVolume } from '@steppe/domain/internal';
-import type { JobDeployments } from './job-deployments.js';
-import { isHalted, isProven } from './job-deployments.js';
+import { isHalted, isProven, type JobDeployments } from './job-deployments.js';
 
 /** Progress of groups by name. */
 export type GroupDeployments = Readonly<Record<string, GroupDeployment>>;

@@ -1,5 +1,4 @@
-import type { Deployment, Job } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
+import { isActiveDeployment, type Deployment, type Job } from '@steppe/domain';
 
 /** The deployments of a job, as its next plan sees them. */
 export interface JobDeployments {

@@ -1,5 +1,4 @@
-import type { Deployment, GroupDeployment } from '@steppe/domain';
-import { isActiveDeployment, isCanarying } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, type Deployment, type GroupDeployment } from '@steppe/domain';
 
 /** Whether a group is subject to its progress deadline. Healthy canaries that await manual promotion are not. */
 function isBehind(group: GroupDeployment): boolean {

@@ -1,5 +1,4 @@
-import type { Allocation, Deployment } from '@steppe/domain';
-import { isCanarying, isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import { isCanarying, isServerTerminal, isTerminalAllocation, type Allocation, type Deployment } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
 import { withResetDeadline } from './progress-deadline.js';
 import { runningText } from './running-deployment.js';

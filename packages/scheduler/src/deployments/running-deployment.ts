@@ -1,5 +1,4 @@
-import type { Deployment } from '@steppe/domain';
-import { DEPLOYMENT_TEXTS, isCanarying } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isCanarying, type Deployment } from '@steppe/domain';
 import { withResetDeadline } from './progress-deadline.js';
 
 /** The status description of a running deployment, which says whether promotion is manual or automatic. */

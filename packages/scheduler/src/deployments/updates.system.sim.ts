@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { Deployment } from '@steppe/domain';
 import {
   DEPLOYMENT_TEXTS,
   isActiveDeployment,
   isCanarying,
   isServerTerminal,
   isTerminalAllocation,
+  type Deployment,
 } from '@steppe/domain';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';

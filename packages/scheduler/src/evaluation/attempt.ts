@@ -1,17 +1,18 @@
-import type {
-  Allocation,
-  Deployment,
-  DeploymentUpdate,
-  Evaluation,
-  Job,
-  Node,
-  PlanResult,
-  TaskGroup,
+import {
+  isActiveDeployment,
+  isNoOp,
+  isServerTerminal,
+  type Allocation,
+  type Deployment,
+  type DeploymentUpdate,
+  type Evaluation,
+  type Job,
+  type Node,
+  type PlanResult,
+  type TaskGroup,
 } from '@steppe/domain';
-import { isActiveDeployment, isNoOp, isServerTerminal } from '@steppe/domain';
 import type { GroupDeployments } from '../deployments/group-progress.js';
-import type { JobDeployments } from '../deployments/job-deployments.js';
-import { jobDeployments } from '../deployments/job-deployments.js';
+import { jobDeployments, type JobDeployments } from '../deployments/job-deployments.js';
 import { newDeployment, withGroups } from '../deployments/planned-deployment.js';
 import type { ClassFindings } from '../feasibility/feasibility.js';
 import { candidateNodes, isNodeOf } from '../placement/candidate-nodes.js';

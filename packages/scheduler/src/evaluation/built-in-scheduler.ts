@@ -1,5 +1,4 @@
-import type { SchedulerDeps } from '../generic/generic-scheduler.js';
-import { GenericScheduler } from '../generic/generic-scheduler.js';
+import { GenericScheduler, type SchedulerDeps } from '../generic/generic-scheduler.js';
 import { SystemScheduler } from '../system/system-scheduler.js';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 

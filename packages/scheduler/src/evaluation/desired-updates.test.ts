@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE, type Allocation } from '@steppe/domain';
 import { desiredUpdates } from './desired-updates.js';
 
 const job = {

@@ -1,5 +1,12 @@
-import type { Allocation, DesiredUpdates, Evaluation, Job } from '@steppe/domain';
-import { DESIRED_UPDATES_WIRE, isCanarying, isTerminalAllocation } from '@steppe/domain';
+import {
+  DESIRED_UPDATES_WIRE,
+  isCanarying,
+  isTerminalAllocation,
+  type Allocation,
+  type DesiredUpdates,
+  type Evaluation,
+  type Job,
+} from '@steppe/domain';
 import type { DraftPlan } from '../worker/planner.js';
 
 /** Mutable counters for one group. */

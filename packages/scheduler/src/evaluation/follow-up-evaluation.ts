@@ -1,5 +1,4 @@
-import type { Evaluation, NewEvaluation } from '@steppe/domain';
-import { newEvaluation } from '@steppe/domain';
+import { newEvaluation, type Evaluation, type NewEvaluation } from '@steppe/domain';
 
 /** Creates an evaluation that continues the work of another one on the same job. */
 export function followUpEvaluation(previous: Evaluation, details: Omit<NewEvaluation, 'previousEval'>): Evaluation {

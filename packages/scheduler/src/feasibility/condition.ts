@@ -1,7 +1,5 @@
-import type { Node, VersionRange } from '@steppe/domain';
-import { parseVersion, parseVersionRange } from '@steppe/domain';
-import { compilePattern } from '@steppe/values';
-import type { TextPattern } from '@steppe/values';
+import { parseVersion, parseVersionRange, type Node, type VersionRange } from '@steppe/domain';
+import { compilePattern, type TextPattern } from '@steppe/values';
 import { resolveTarget } from './target.js';
 
 /** The operands and the operator of a constraint or affinity. */

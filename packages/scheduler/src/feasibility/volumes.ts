@@ -1,5 +1,13 @@
-import type { Allocation, HostVolume, JobKey, Node, TaskGroup, VolumeRequest } from '@steppe/domain';
-import { isTerminalAllocation, volumeName } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  volumeName,
+  type Allocation,
+  type HostVolume,
+  type JobKey,
+  type Node,
+  type TaskGroup,
+  type VolumeRequest,
+} from '@steppe/domain';
 import type { PlacementContext } from '../placement/placement-context.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { withTransition } from '@steppe/domain';
+import { withTransition, type Allocation } from '@steppe/domain';
 import { SeededRandom } from '@steppe/testing';
 import { current, pass, runningJob, webJob } from '../testing/running-job.js';
 import type { SchedulerHarness } from '../testing/scheduler-harness.js';

@@ -1,11 +1,15 @@
-import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
-import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
-import type { FailedMetric } from '@steppe/domain/internal';
-import { hasStickyDisk, hasStickyVolume } from '@steppe/domain/internal';
+import {
+  isServerTerminal,
+  isTerminalAllocation,
+  type Allocation,
+  type Job,
+  type Node,
+  type TaskGroup,
+} from '@steppe/domain';
+import { hasStickyDisk, hasStickyVolume, type FailedMetric } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
-import type { AttemptOptions } from '../evaluation/attempt.js';
-import { Attempt } from '../evaluation/attempt.js';
+import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import type { Wanted } from '../reconcile/reconciliation.js';

@@ -1,6 +1,13 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation, Job, Node } from '@steppe/domain';
-import { isActiveDeployment, isCanarying, isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import {
+  isActiveDeployment,
+  isCanarying,
+  isServerTerminal,
+  isTerminalAllocation,
+  type Allocation,
+  type Job,
+  type Node,
+} from '@steppe/domain';
 import fc from 'fast-check';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { SchedulerHarness } from '../testing/scheduler-harness.js';

@@ -1,5 +1,4 @@
-import type { Evaluation } from '@steppe/domain';
-import { isTerminalEvaluation } from '@steppe/domain';
+import { isTerminalEvaluation, type Evaluation } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';

@@ -1,5 +1,4 @@
-import type { Allocation, Evaluation, Node } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal, type Allocation, type Evaluation, type Node } from '@steppe/domain';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 

@@ -1,8 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import type { EvalBroker } from '../broker/eval-broker.js';
-import { FAILED_QUEUE } from '../broker/eval-broker.js';
+import { FAILED_QUEUE, type EvalBroker } from '../broker/eval-broker.js';
 import type { Delivery } from '../broker/eval-source.js';
 import { followUpEvaluation } from '../evaluation/follow-up-evaluation.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

@@ -1,6 +1,5 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
-import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
+import { TimeSlicer, type Clock, type Logger, type Metrics, type Random, type Timer } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';

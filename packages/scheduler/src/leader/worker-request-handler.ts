@@ -1,9 +1,7 @@
 import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
-import type { Clock, Metrics } from '@steppe/runtime';
-import { measure, noMetrics } from '@steppe/runtime';
+import { measure, noMetrics, type Clock, type Metrics } from '@steppe/runtime';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
-import type { VersionedDequeueOptions } from '../broker/broker-eval-source.js';
-import { BrokerEvalSource } from '../broker/broker-eval-source.js';
+import { BrokerEvalSource, type VersionedDequeueOptions } from '../broker/broker-eval-source.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import type { Delivery } from '../broker/eval-source.js';
 import { planJobNotFound } from '../errors.js';

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { NO_USAGE } from '../resources/node-fit.js';
 import { allocationOf } from '../testing/allocation-of.js';
-import type { Preemptible } from './choose-preemptions.js';
-import { choosePreemptions } from './choose-preemptions.js';
+import { choosePreemptions, type Preemptible } from './choose-preemptions.js';
 
 /** An allocation, by its priority and MHz, and possibly a penalty. */
 type Given = readonly [priority: number, cpuShares: number, penalty?: number];

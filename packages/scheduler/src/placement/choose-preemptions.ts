@@ -1,6 +1,5 @@
 import type { Allocation } from '@steppe/domain';
-import type { Capacity, Usage } from '../resources/node-fit.js';
-import { NO_USAGE, withoutUsage, withUsage } from '../resources/node-fit.js';
+import { NO_USAGE, withoutUsage, withUsage, type Capacity, type Usage } from '../resources/node-fit.js';
 
 /** An allocation that one with a higher priority may preempt. */
 export interface Preemptible {

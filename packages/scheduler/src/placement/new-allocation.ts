@@ -1,5 +1,4 @@
-import type { Allocation, Job, TaskGroup } from '@steppe/domain';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, type Allocation, type Job, type TaskGroup } from '@steppe/domain';
 import type { Placement } from './node-stack.js';
 
 /** Creates an allocation that is to start on the selected node. */

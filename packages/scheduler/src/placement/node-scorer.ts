@@ -1,18 +1,13 @@
-import type { Affinity, Allocation, Job, Node, TaskGroup } from '@steppe/domain';
-import { totalsOf } from '@steppe/domain';
+import { totalsOf, type Affinity, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
 import { assignCores, NO_CORES, reservedBy } from '../rank/assign-cores.js';
 import { assignPorts, NO_PORTS } from '../rank/assign-ports.js';
-import type { OwnScores } from '../rank/node-scores.js';
-import { affinitiesOf, ownScores } from '../rank/node-scores.js';
+import { affinitiesOf, ownScores, type OwnScores } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
-import type { SpreadValues } from '../rank/spread-score.js';
-import { spreadValues } from '../rank/spread-score.js';
-import type { Usage } from '../resources/node-fit.js';
-import { capacityOf, exceededLimit } from '../resources/node-fit.js';
+import { spreadValues, type SpreadValues } from '../rank/spread-score.js';
+import { capacityOf, exceededLimit, type Usage } from '../resources/node-fit.js';
 import type { RuleVerdicts } from '../rules/rule-verdicts.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
-import type { Assigned } from './resources-of.js';
-import { resourcesOf } from './resources-of.js';
+import { resourcesOf, type Assigned } from './resources-of.js';
 
 /** The resources that an allocation gets on a node, and the node's scores. Valid until the plan changes the node. */
 export interface Rating extends Assigned, OwnScores {

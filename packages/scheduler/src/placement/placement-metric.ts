@@ -1,5 +1,4 @@
-import type { AllocMetric, Node, NodeScore } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, type AllocMetric, type Node, type NodeScore } from '@steppe/domain';
 import type { OwnScores } from '../rank/node-scores.js';
 
 /** Number of node scores that are kept. */

@@ -1,11 +1,9 @@
-import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
-import { allPortsOf, isServerTerminal } from '@steppe/domain';
+import { allPortsOf, isServerTerminal, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
 import { assignPorts } from '../rank/assign-ports.js';
 import { preemptionScore } from '../rank/preemption-score.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { capacityOf, exceededLimit, usedBy, withoutUsage, withUsage } from '../resources/node-fit.js';
-import type { Preemptible } from './choose-preemptions.js';
-import { choosePreemptions } from './choose-preemptions.js';
+import { choosePreemptions, type Preemptible } from './choose-preemptions.js';
 import type { NodeScorer, Rating, RatingOptions } from './node-scorer.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 

@@ -5,8 +5,7 @@ import { allocationOf } from '../testing/allocation-of.js';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
 import { nodeOf } from '../testing/node-of.js';
-import type { PlanParts } from '../testing/plan-of.js';
-import { planOf } from '../testing/plan-of.js';
+import { planOf, type PlanParts } from '../testing/plan-of.js';
 import { evaluatePlan } from './evaluate-plan.js';
 
 const FULL = 4_000;

@@ -11,8 +11,7 @@ import { evaluationOf } from '../testing/evaluation-of.js';
 import { jobOf } from '../testing/job-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
 import { nodeOf } from '../testing/node-of.js';
-import type { PlanParts } from '../testing/plan-of.js';
-import { planOf } from '../testing/plan-of.js';
+import { planOf, type PlanParts } from '../testing/plan-of.js';
 import { PlanApplier } from './plan-applier.js';
 import { PlanQueue } from './plan-queue.js';
 

@@ -1,15 +1,11 @@
-import type { Plan, PlanResult } from '@steppe/domain';
-import { isNoOp } from '@steppe/domain';
-import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { measure, TimeSlicer } from '@steppe/runtime';
+import { isNoOp, type Plan, type PlanResult } from '@steppe/domain';
+import { measure, TimeSlicer, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
-import type { SchedulerError } from '../errors.js';
-import { schedulerError } from '../errors.js';
-import type { EvaluatedPlan } from './evaluate-plan.js';
-import { evaluatePlan, nodeProblem } from './evaluate-plan.js';
+import { schedulerError, type SchedulerError } from '../errors.js';
+import { evaluatePlan, nodeProblem, type EvaluatedPlan } from './evaluate-plan.js';
 import type { PendingPlan, PlanQueue } from './plan-queue.js';
 import type { PlanRejections } from './plan-rejection-tracker.js';
 

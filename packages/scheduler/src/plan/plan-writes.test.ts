@@ -4,8 +4,7 @@ import { SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';
 import { jobOf } from '../testing/job-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
-import type { PlanParts } from '../testing/plan-of.js';
-import { planOf } from '../testing/plan-of.js';
+import { planOf, type PlanParts } from '../testing/plan-of.js';
 import { planWrites } from './plan-writes.js';
 
 const NOW = 5_000;

@@ -1,5 +1,11 @@
-import type { Allocation, AllocationStop, Plan, PlanResult } from '@steppe/domain';
-import { isClientTerminal, isServerTerminal } from '@steppe/domain';
+import {
+  isClientTerminal,
+  isServerTerminal,
+  type Allocation,
+  type AllocationStop,
+  type Plan,
+  type PlanResult,
+} from '@steppe/domain';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

@@ -1,5 +1,4 @@
-import type { Allocation, Evaluation, PlanResult } from '@steppe/domain';
-import { isTerminalAllocation, newEvaluation } from '@steppe/domain';
+import { isTerminalAllocation, newEvaluation, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 export interface PreemptionWritesOptions {

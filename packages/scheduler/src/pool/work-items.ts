@@ -1,13 +1,23 @@
-import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
-import { Backoff, Deferred, noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import {
+  Backoff,
+  Deferred,
+  noMetrics,
+  silentLogger,
+  SystemClock,
+  SystemRandom,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Random,
+  type Timer,
+} from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { describeThrown } from './describe-thrown.js';
 import { poolFull, timedOut } from './errors.js';
 import { WORK_POOL_METRICS } from './metrics.js';
 import type { WorkOptions, WorkPoolOptions } from './options.js';
 import { WorkAttempt } from './work-attempt.js';
-import type { Ticket } from './work-queue.js';
-import { WorkQueue } from './work-queue.js';
+import { WorkQueue, type Ticket } from './work-queue.js';
 
 /** Numbers of items. */
 export interface WorkCounts {

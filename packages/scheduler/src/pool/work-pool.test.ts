@@ -2,8 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MetricsRegistry, sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { getEventListeners } from 'node:events';
-import type { WorkContext, WorkPoolOptions } from './index.js';
-import { createWorkPool } from './index.js';
+import { createWorkPool, type WorkContext, type WorkPoolOptions } from './index.js';
 
 let clock: SimClock;
 let logger: RecordingLogger;

@@ -1,13 +1,16 @@
 import { onAbort } from '@steppe/runtime/internal';
 import { poolClosed } from './errors.js';
-import type { WorkOptions, WorkPoolOptions } from './options.js';
-import { checkCloseOptions, checkPoolOptions, checkSize, checkWorkOptions } from './options.js';
-import type { WorkCounts } from './work-items.js';
-import { WorkItems } from './work-items.js';
-import type { GroupWorker } from './worker-group.js';
-import { WorkerGroup } from './worker-group.js';
-import type { WorkerStatus } from './worker-loop.js';
-import { WorkerLoop } from './worker-loop.js';
+import {
+  checkCloseOptions,
+  checkPoolOptions,
+  checkSize,
+  checkWorkOptions,
+  type WorkOptions,
+  type WorkPoolOptions,
+} from './options.js';
+import { WorkItems, type WorkCounts } from './work-items.js';
+import { WorkerGroup, type GroupWorker } from './worker-group.js';
+import { WorkerLoop, type WorkerStatus } from './worker-loop.js';
 
 export interface WorkPoolStatus extends WorkCounts {
   readonly state: 'open' | 'paused' | 'closing' | 'closed';

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 
 /** Lifecycle status of a worker, as named by Nomad. */
 export type WorkerStatus = 'Starting' | 'Started' | 'Pausing' | 'Paused' | 'Resuming' | 'Stopping' | 'Stopped';

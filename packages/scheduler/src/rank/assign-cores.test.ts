@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { NodeResources } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type NodeResources } from '@steppe/domain';
 import fc from 'fast-check';
 import { capacityOf } from '../resources/node-fit.js';
 import { groupOf, jobOf } from '../testing/job-of.js';

@@ -3,8 +3,7 @@ import type { Allocation, Job, Node, SchedulerConfiguration } from '@steppe/doma
 import { SimClock } from '@steppe/testing';
 import fc from 'fast-check';
 import { candidateNodes } from '../placement/candidate-nodes.js';
-import type { SelectOptions } from '../placement/node-stack.js';
-import { NodeStack } from '../placement/node-stack.js';
+import { NodeStack, type SelectOptions } from '../placement/node-stack.js';
 import { PlacementContext } from '../placement/placement-context.js';
 import { allocationOf } from '../testing/allocation-of.js';
 import { groupOf, jobOf } from '../testing/job-of.js';

@@ -1,9 +1,7 @@
-import type { Allocation, Deployment } from '@steppe/domain';
-import { isActiveDeployment, isCanarying, isServerTerminal } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isServerTerminal, type Allocation, type Deployment } from '@steppe/domain';
 import { canaryCount } from '../deployments/group-progress.js';
 import { NameIndex } from './name-index.js';
-import type { GroupInput, StoppedAllocation, Wanted } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
+import { endOf, type GroupInput, type StoppedAllocation, type Wanted } from './reconciliation.js';
 import { endOfFailed } from './replacements.js';
 import { withoutReturned } from './same-names.js';
 import type { ClassifiedAllocations } from './classify-allocations.js';

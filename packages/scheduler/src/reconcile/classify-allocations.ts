@@ -1,12 +1,9 @@
-import type { Allocation } from '@steppe/domain';
-import { isClientTerminal, isServerTerminal } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, type Allocation } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 import { hasGivenUp, hasOpenWindow, nodeVerdict, selfStopMs, unknownFrom } from './disconnect.js';
 import { failureDecision } from './failed-allocations.js';
-import type { GroupInput, Stop, StoppedAllocation } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
-import type { RescheduleDecision } from './reschedule.js';
-import { rescheduleDecision } from './reschedule.js';
+import { endOf, type GroupInput, type Stop, type StoppedAllocation } from './reconciliation.js';
+import { rescheduleDecision, type RescheduleDecision } from './reschedule.js';
 
 /** Why an allocation vacates its slot. */
 type LeavingReason = 'migrates' | 'is lost' | 'is away' | 'has failed';

@@ -1,9 +1,7 @@
-import type { Allocation, Deployment } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
+import { isActiveDeployment, type Allocation, type Deployment } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 import type { GroupInput } from './reconciliation.js';
-import type { RescheduleDecision } from './reschedule.js';
-import { rescheduleDecision } from './reschedule.js';
+import { rescheduleDecision, type RescheduleDecision } from './reschedule.js';
 
 type FailureContext = Pick<GroupInput, 'group' | 'deployments' | 'evalId' | 'nowMs' | 'evaluation'>;
 

@@ -1,13 +1,10 @@
-import type { Allocation, GroupDeployment } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
 import { splitCanaries, withoutExtraCanaries } from './canaries.js';
 import type { NameIndex } from './name-index.js';
 import { placements } from './placements.js';
-import type { AllocationChanges, GroupInput } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
+import { endOf, type AllocationChanges, type GroupInput } from './reconciliation.js';
 import { withoutReturned } from './same-names.js';
-import type { ClassifiedAllocations } from './classify-allocations.js';
-import { classifyAllocations } from './classify-allocations.js';
+import { classifyAllocations, type ClassifiedAllocations } from './classify-allocations.js';
 import { withoutSurplus } from './surplus.js';
 import { versionChanges, withOwnNames } from './version-changes.js';
 

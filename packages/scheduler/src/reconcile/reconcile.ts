@@ -1,12 +1,10 @@
-import type { Job } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation, type Job } from '@steppe/domain';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import { hasGivenUp, isLostWhileStopping } from './disconnect.js';
 import { grouped } from './grouped.js';
 import { reconcileGroup } from './reconcile-group.js';
-import type { ReconcileInput, Reconciliation, StoppedAllocation } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
+import { endOf, type ReconcileInput, type Reconciliation, type StoppedAllocation } from './reconciliation.js';
 import { ReplacementHistory } from './replacement-history.js';
 
 /** Reconciles the allocations of a service or batch job with its desired state. */

@@ -1,5 +1,12 @@
-import type { Allocation, AllocationStop, DeploymentUpdate, Job, Node, TaskGroup } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import {
+  isClientTerminal,
+  type Allocation,
+  type AllocationStop,
+  type DeploymentUpdate,
+  type Job,
+  type Node,
+  type TaskGroup,
+} from '@steppe/domain';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';

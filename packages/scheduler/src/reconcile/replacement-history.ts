@@ -1,5 +1,4 @@
-import type { Allocation, Job } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import { isServerTerminal, type Allocation, type Job } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 
 /** Tracks which allocations of a group have been replaced, and which still await a replacement. */

@@ -1,5 +1,4 @@
-import type { Allocation } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal, type Allocation } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 import { survivorOf } from './disconnect.js';
 import { grouped } from './grouped.js';

@@ -1,10 +1,8 @@
-import type { Allocation, TaskGroup } from '@steppe/domain';
-import { allocationIndex } from '@steppe/domain';
+import { allocationIndex, type Allocation, type TaskGroup } from '@steppe/domain';
 import { hasStickyVolume } from '@steppe/domain/internal';
 import { grouped } from './grouped.js';
 import { oldVersion } from './old-version.js';
-import type { GroupInput, StoppedAllocation } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
+import { endOf, type GroupInput, type StoppedAllocation } from './reconciliation.js';
 import { isReplaceable } from './reschedule.js';
 
 /**

@@ -1,5 +1,13 @@
-import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
-import { allocationIndex, allocationName, isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import {
+  allocationIndex,
+  allocationName,
+  isServerTerminal,
+  isTerminalAllocation,
+  type Allocation,
+  type Job,
+  type Node,
+  type TaskGroup,
+} from '@steppe/domain';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';
@@ -8,12 +16,9 @@ import { isLostWhileStopping, nodeVerdict, unknownFrom } from './disconnect.js';
 import { countsAgainst } from './failed-allocations.js';
 import type { FollowUps } from './follow-ups.js';
 import { oldVersion } from './old-version.js';
-import type { PlacedVersion, Stop, StoppedAllocation, VersionKey } from './reconciliation.js';
-import { endOf } from './reconciliation.js';
-import type { RescheduleContext } from './reschedule.js';
-import { rescheduleDecision, SYSTEM_RESCHEDULE } from './reschedule.js';
-import type { SystemUpdateStep } from './system-updates.js';
-import { systemUpdateStep } from './system-updates.js';
+import { endOf, type PlacedVersion, type Stop, type StoppedAllocation, type VersionKey } from './reconciliation.js';
+import { rescheduleDecision, SYSTEM_RESCHEDULE, type RescheduleContext } from './reschedule.js';
+import { systemUpdateStep, type SystemUpdateStep } from './system-updates.js';
 import { brokenFirst } from './update-limit.js';
 import { versionChanges } from './version-changes.js';
 

@@ -1,7 +1,5 @@
-import type { Allocation, GroupDeployment } from '@steppe/domain';
-import { isCanarying, isTerminalAllocation } from '@steppe/domain';
-import type { GroupWork } from '../deployments/group-progress.js';
-import { canaryCount, progressAfter, rollingUpdate } from '../deployments/group-progress.js';
+import { isCanarying, isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
+import { canaryCount, progressAfter, rollingUpdate, type GroupWork } from '../deployments/group-progress.js';
 import { updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 

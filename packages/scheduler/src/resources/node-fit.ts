@@ -1,5 +1,11 @@
-import type { AllocatedResources, Allocation, Node, ResourceTotals } from '@steppe/domain';
-import { allPortsOf, totalsOf } from '@steppe/domain';
+import {
+  allPortsOf,
+  totalsOf,
+  type AllocatedResources,
+  type Allocation,
+  type Node,
+  type ResourceTotals,
+} from '@steppe/domain';
 import { CoreSet } from './core-set.js';
 import { PortSet } from './port-set.js';
 

@@ -1,5 +1,4 @@
-import type { AllocatedPort, Allocation, Node } from '@steppe/domain';
-import { allPortsOf } from '@steppe/domain';
+import { allPortsOf, type AllocatedPort, type Allocation, type Node } from '@steppe/domain';
 
 /** Address of ports that were assigned while the node had none. */
 const ANY = '';

@@ -1,5 +1,4 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { collectByKey, silentLogger } from '@steppe/runtime';
+import { collectByKey, silentLogger, type Clock, type Logger } from '@steppe/runtime';
 import { inspect } from 'node:util';
 import { ruleInvalid } from '../errors.js';
 import { describeThrown } from '../pool/describe-thrown.js';

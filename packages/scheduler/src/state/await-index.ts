@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { Deferred, sleep } from '@steppe/runtime';
+import { Deferred, sleep, type Clock } from '@steppe/runtime';
 import { backoffMs, raceDeadline } from '@steppe/runtime/internal';
 import { stateBehind } from '../errors.js';
 

@@ -1,22 +1,24 @@
-import type { AllocMetric, GroupDeployment, Job, Node, TaskGroup } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
-import type { FailedMetric } from '@steppe/domain/internal';
-import { unplaceableReason } from '@steppe/domain/internal';
+import {
+  isActiveDeployment,
+  type AllocMetric,
+  type GroupDeployment,
+  type Job,
+  type Node,
+  type TaskGroup,
+} from '@steppe/domain';
+import { unplaceableReason, type FailedMetric } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
-import type { FullNode } from '../causes/shortages.js';
-import { shortageCauses } from '../causes/shortages.js';
+import { shortageCauses, type FullNode } from '../causes/shortages.js';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
-import type { AttemptOptions } from '../evaluation/attempt.js';
-import { Attempt } from '../evaluation/attempt.js';
+import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
 import { candidateNodes } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import { append } from '../placement/placement-context.js';
 import { mergedMetric } from '../placement/placement-metric.js';
 import { SYSTEM_RESCHEDULE, trackerOfReplacement } from '../reconcile/reschedule.js';
-import type { SystemGroupChanges, WantedOnNode } from '../reconcile/system-reconcile.js';
-import { reconcileSystem } from '../reconcile/system-reconcile.js';
+import { reconcileSystem, type SystemGroupChanges, type WantedOnNode } from '../reconcile/system-reconcile.js';
 
 /** One attempt at a plan for a system or sysbatch job, based on one state. */
 export class SystemAttempt {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Job } from '@steppe/domain';
-import { isActiveDeployment, isCanarying } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, type Job } from '@steppe/domain';
 import fc from 'fast-check';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';

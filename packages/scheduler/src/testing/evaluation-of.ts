@@ -1,5 +1,4 @@
-import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
 
 /** A pending evaluation of the service job `web`, with the given changes. */
 export const evaluationOf = (id: string, changes: Partial<Evaluation> = {}): Evaluation => ({

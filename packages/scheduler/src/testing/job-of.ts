@@ -1,5 +1,4 @@
-import type { Job } from '@steppe/domain';
-import { canonicalJob, JOB_WIRE } from '@steppe/domain';
+import { canonicalJob, JOB_WIRE, type Job } from '@steppe/domain';
 import { groupSpec } from '@steppe/testing';
 
 const TASK = { Config: { command: 'sleep' }, Resources: { CPU: 500, MemoryMB: 256 } };

@@ -1,14 +1,15 @@
-import type {
-  Allocation,
-  Deployment,
-  Evaluation,
-  Job,
-  Node,
-  Plan,
-  PlanResult,
-  SchedulerConfiguration,
+import {
+  DEFAULT_SCHEDULER_CONFIGURATION,
+  isTerminalEvaluation,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type Node,
+  type Plan,
+  type PlanResult,
+  type SchedulerConfiguration,
 } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION, isTerminalEvaluation } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { withHealth } from '../deployments/deployment-health.js';
 import { deploymentWrites } from '../deployments/deployment-writes.js';
@@ -16,8 +17,7 @@ import { obsoletedBy } from '../leader/eval-feed.js';
 import type { SchedulingStore } from '../leader/scheduling-store.js';
 import { preemptionWrites } from '../plan/preemption-writes.js';
 import { planWrites } from '../plan/plan-writes.js';
-import type { AwaitIndexOptions } from '../state/await-index.js';
-import { awaitIndex } from '../state/await-index.js';
+import { awaitIndex, type AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 /** Called right after each change. */

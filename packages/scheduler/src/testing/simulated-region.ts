@@ -1,5 +1,11 @@
-import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
-import { isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  isTerminalEvaluation,
+  type Allocation,
+  type Evaluation,
+  type Job,
+  type Node,
+} from '@steppe/domain';
 import { noMetrics, silentLogger, sleep } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { EvalBroker } from '../broker/eval-broker.js';

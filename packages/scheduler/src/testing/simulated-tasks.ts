@@ -1,5 +1,4 @@
-import type { Allocation, Job } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal, type Allocation, type Job } from '@steppe/domain';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import type { SimulatedRegion } from './simulated-region.js';
 

@@ -1,5 +1,12 @@
-import type { Allocation, Job, Plan, PlanResult, TaskGroup } from '@steppe/domain';
-import { isCanarying, isTerminalAllocation } from '@steppe/domain';
+import {
+  isCanarying,
+  isTerminalAllocation,
+  type Allocation,
+  type Job,
+  type Plan,
+  type PlanResult,
+  type TaskGroup,
+} from '@steppe/domain';
 import { jobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

@@ -1,7 +1,6 @@
 import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { SchedulingState } from '../state/scheduling-state.js';

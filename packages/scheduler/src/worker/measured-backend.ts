@@ -1,6 +1,5 @@
 import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
-import type { Clock, Metrics } from '@steppe/runtime';
-import { measure } from '@steppe/runtime';
+import { measure, type Clock, type Metrics } from '@steppe/runtime';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

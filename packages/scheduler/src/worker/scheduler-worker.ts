@@ -1,10 +1,8 @@
-import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { Backoff, measure } from '@steppe/runtime';
+import { Backoff, measure, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { Delivery, EvalSource } from '../broker/eval-source.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
-import type { WorkerStatus } from '../pool/worker-loop.js';
-import { WorkerLoop } from '../pool/worker-loop.js';
+import { WorkerLoop, type WorkerStatus } from '../pool/worker-loop.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { DeliveryPlanner } from './delivery-planner.js';
 import { MeasuredBackend } from './measured-backend.js';

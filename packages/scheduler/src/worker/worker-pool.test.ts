@@ -8,8 +8,7 @@ import { evaluationOf } from '../testing/evaluation-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
 import type { SchedulerContribution } from './scheduler-contribution.js';
 import type { PlannerBackend } from './planner.js';
-import { WorkerPoolImpl } from './worker-pool.js';
-import type { WorkerPoolOptions } from './worker-pool.js';
+import { WorkerPoolImpl, type WorkerPoolOptions } from './worker-pool.js';
 
 /** Nacked evaluations are delivered again at once. */
 const NO_DELAYS = { initialNackDelayMs: 0, subsequentNackDelayMs: 0 };

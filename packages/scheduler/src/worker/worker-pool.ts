@@ -1,6 +1,13 @@
 import { isSchedulerType } from '@steppe/domain';
-import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { collectByKey } from '@steppe/runtime';
+import {
+  collectByKey,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Phase,
+  type Random,
+  type Startable,
+} from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { EvalSource } from '../broker/eval-source.js';
 import { configInvalid, schedulerError } from '../errors.js';
@@ -8,8 +15,7 @@ import { WorkerGroup } from '../pool/worker-group.js';
 import type { WorkerStatus } from '../pool/worker-loop.js';
 import type { PlannerBackend } from './planner.js';
 import type { SchedulerContribution } from './scheduler-contribution.js';
-import { SchedulerWorker } from './scheduler-worker.js';
-import type { WorkloadStatus } from './scheduler-worker.js';
+import { SchedulerWorker, type WorkloadStatus } from './scheduler-worker.js';
 
 /** Number of workers, and the evaluation types that they process. */
 export interface WorkerPoolConfig {

@@ -1,8 +1,7 @@
 import { signedTokenInvalid } from '@steppe/acl';
 import type { Authenticator, Principal } from '@steppe/extension';
 import { describeFailure, withoutSecrets } from '@steppe/extension/internal';
-import type { Clock, Logger } from '@steppe/runtime';
-import { collectByKey } from '@steppe/runtime';
+import { collectByKey, type Clock, type Logger } from '@steppe/runtime';
 import { raceDeadline, rateLimitedLogger } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 

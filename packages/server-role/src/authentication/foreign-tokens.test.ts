@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { AclSource, ResolvedCaller } from '@steppe/acl';
-import { callerLabel, ServerTokenResolver } from '@steppe/acl';
+import { callerLabel, ServerTokenResolver, type AclSource, type ResolvedCaller } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
 import { decodeAclPolicy } from '@steppe/domain';
 import type { Authenticator } from '@steppe/extension';

@@ -1,15 +1,11 @@
 import { ANONYMOUS_TOKEN } from '@steppe/acl';
 import { TokenReference } from '@steppe/acl/internal';
-import type { AclToken } from '@steppe/domain';
-import { isUuid } from '@steppe/domain';
+import { isUuid, type AclToken } from '@steppe/domain';
 import { roleByName } from '@steppe/region';
-import type { StateReader, StateStore } from '@steppe/state';
-import { ACL_ROLES } from '@steppe/state';
-import type { Secret } from '@steppe/values';
-import { msToNanoseconds } from '@steppe/values';
+import { ACL_ROLES, type StateReader, type StateStore } from '@steppe/state';
+import { msToNanoseconds, type Secret } from '@steppe/values';
 import { AuthenticationCache } from './authentication-cache.js';
-import type { Authenticated, AuthenticatorChainDeps } from './authenticator-chain.js';
-import { AuthenticatorChain } from './authenticator-chain.js';
+import { AuthenticatorChain, type Authenticated, type AuthenticatorChainDeps } from './authenticator-chain.js';
 import { isSealed, seal, unseal } from './sealed-references.js';
 
 export interface ForeignTokensDeps extends AuthenticatorChainDeps {

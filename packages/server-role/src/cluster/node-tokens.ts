@@ -3,8 +3,7 @@ import { StatusPing } from '@steppe/agent-core/internal';
 import { apiError } from '@steppe/http';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { ACL_TOKENS } from '@steppe/state';
+import { ACL_TOKENS, type StateStore } from '@steppe/state';
 import type { Secret } from '@steppe/values';
 import type { ForeignTokens } from '../authentication/foreign-tokens.js';
 

@@ -1,6 +1,5 @@
 import type { AgentIdentity } from '@steppe/agent-core';
-import type { Membership, ServerMember } from '@steppe/gossip';
-import { parseServerMember } from '@steppe/gossip';
+import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 import type { RegionServer } from '@steppe/region';
 import type { Leadership, StoragePeers } from '@steppe/state';
 

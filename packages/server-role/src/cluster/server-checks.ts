@@ -1,5 +1,4 @@
-import type { HealthCheck, HealthResult } from '@steppe/agent-core';
-import { HEALTHY } from '@steppe/agent-core';
+import { HEALTHY, type HealthCheck, type HealthResult } from '@steppe/agent-core';
 import type { Leadership, StateEngine } from '@steppe/state';
 import type { ServerStartup } from '../state/server-startup.js';
 

@@ -1,6 +1,5 @@
 import type { Member } from '@steppe/domain';
-import type { Membership, ServerMember } from '@steppe/gossip';
-import { parseServerMember } from '@steppe/gossip';
+import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 
 /** Whether a server runs Steppe, which the build metadata of its version shows. */
 export const isSteppeServer = ({ build }: ServerMember): boolean => /\+steppe\b/.test(build);

@@ -1,14 +1,11 @@
-import type { AgentIdentity } from '@steppe/agent-core';
-import { memberName } from '@steppe/agent-core';
+import { memberName, type AgentIdentity } from '@steppe/agent-core';
 import type { Node } from '@steppe/domain';
-import type { AgentName, Destination, TargetQuery, TargetResolver } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type AgentName, type Destination, type TargetQuery, type TargetResolver } from '@steppe/http';
 import type { AllocationQuery } from '@steppe/http/internal';
 import type { Random } from '@steppe/runtime';
 import type { Leader } from '@steppe/state';
 import type { NodeConnections } from '../rpc/node-connections.js';
-import type { LeaderRetry } from './leader-retry.js';
-import { isUnsent } from './leader-retry.js';
+import { isUnsent, type LeaderRetry } from './leader-retry.js';
 import { namedNodeId } from './named-node.js';
 import type { ServerPeers } from './server-peers.js';
 

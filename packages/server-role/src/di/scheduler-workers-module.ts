@@ -4,8 +4,7 @@ import { PlacementRule } from '@steppe/extension';
 import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import type { BuiltInScheduler } from '@steppe/scheduler';
-import { builtInScheduler, CoreScheduler } from '@steppe/scheduler';
+import { builtInScheduler, CoreScheduler, type BuiltInScheduler } from '@steppe/scheduler';
 import {
   BatchScheduler,
   SchedulerContribution,

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { defaultAgentConfig, withSettings } from '@steppe/config';
-import type { Layer } from '@steppe/config';
+import { defaultAgentConfig, withSettings, type Layer } from '@steppe/config';
 import { LAN_TIMING, SERVER_TIMING } from '@steppe/gossip';
 import { gossipTiming, joinSettings } from './gossip-settings.js';
 

@@ -1,6 +1,12 @@
 import type { AgentConfig } from '@steppe/config';
-import type { MemberlistTiming, RetryJoinerOptions } from '@steppe/gossip';
-import { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING } from '@steppe/gossip';
+import {
+  LAN_TIMING,
+  LOCAL_TIMING,
+  SERVER_TIMING,
+  WAN_TIMING,
+  type MemberlistTiming,
+  type RetryJoinerOptions,
+} from '@steppe/gossip';
 
 const { deadNodeReclaimMs } = SERVER_TIMING;
 const PROFILES: Readonly<Record<string, MemberlistTiming>> = {

@@ -1,6 +1,5 @@
 import type { Member } from '@steppe/domain';
-import type { MemberGuard } from '@steppe/gossip';
-import { parseServerMember, refuseNonServer } from '@steppe/gossip';
+import { parseServerMember, refuseNonServer, type MemberGuard } from '@steppe/gossip';
 import { isSteppeServer } from '../cluster/server-peers.js';
 
 export interface MemberGuardOptions {

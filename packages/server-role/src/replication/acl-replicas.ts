@@ -1,8 +1,6 @@
-import type { AclToken } from '@steppe/domain';
-import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
+import { decodeAclPolicy, decodeAclRole, decodeAclToken, type AclToken } from '@steppe/domain';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
-import type { Replica } from '@steppe/region';
-import { TableReplica } from '@steppe/region';
+import { TableReplica, type Replica } from '@steppe/region';
 
 const hashOf = ({ hash }: { readonly hash: string }): string => hash;
 /** ACL objects can always be deleted: tokens and roles keep the names, which then grant nothing. */

@@ -1,13 +1,9 @@
 import type { TokenResolver } from '@steppe/acl';
-import type { TargetResolver } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type TargetResolver } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
-import type { SharedAuthItem } from '@steppe/region/internal';
-import { sharedAuthItems } from '@steppe/region/internal';
-import type { RpcClient, RpcEndpoint } from '@steppe/rpc';
-import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sharedAuthItems, type SharedAuthItem } from '@steppe/region/internal';
+import { defineRpcStream, rpcStreamEndpoint, type RpcClient, type RpcEndpoint } from '@steppe/rpc';
+import { sleep, type Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';

@@ -1,7 +1,6 @@
 import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import { NAMESPACES, NODE_POOLS } from '@steppe/state';
-import type { Replica } from '@steppe/region';
-import { TableReplica, jobThatUses, usersOfPool } from '@steppe/region';
+import { jobThatUses, TableReplica, usersOfPool, type Replica } from '@steppe/region';
 import { encodeJson } from '@steppe/values';
 
 /**

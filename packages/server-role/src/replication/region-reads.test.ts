@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Reply } from '@steppe/http';
-import { chunks } from '@steppe/http';
+import { chunks, type Reply } from '@steppe/http';
 import { SeededRandom } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { RegionReads } from './region-reads.js';

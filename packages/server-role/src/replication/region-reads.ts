@@ -1,7 +1,6 @@
 import type { ApiRelay } from '@steppe/agent-core/internal';
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import type { TargetResolver } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type TargetResolver } from '@steppe/http';
 import type { RegionRead, RegionSource } from '@steppe/region';
 import { ACL_ERRORS } from '@steppe/region-api/internal';
 import type { Random } from '@steppe/runtime';

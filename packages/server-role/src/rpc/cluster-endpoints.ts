@@ -10,14 +10,27 @@ import {
   NodeWatchAllocs,
   StatusHasNodeConnection,
   StatusPing,
+  type AgentClock,
 } from '@steppe/agent-core/internal';
-import type { AgentClock } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import type { NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
-import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
-import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
-import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
+import {
+  awaitLeader,
+  RPC_HOLD_MS,
+  type AllocReports,
+  type NodeAllocations,
+  type NodeRegistry,
+  type NodeVolumes,
+} from '@steppe/region';
+import {
+  rpcEndpoint,
+  rpcStreamEndpoint,
+  type RpcCallContext,
+  type RpcClient,
+  type RpcContribution,
+  type RpcEndpoint,
+  type RpcMethod,
+} from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { Secret } from '@steppe/values';

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { RpcCallContext, RpcStreamEndpoint } from '@steppe/rpc';
 import { text } from 'node:stream/consumers';
-import type { DiskEndpointsDeps } from './disk-endpoints.js';
-import { DiskEndpoints } from './disk-endpoints.js';
+import { DiskEndpoints, type DiskEndpointsDeps } from './disk-endpoints.js';
 
 const ORDER = { nodeId: 'source', allocId: 'old', tasks: ['web'], wasSetUp: true };
 const context = { signal: new AbortController().signal } as RpcCallContext;

@@ -2,8 +2,14 @@ import { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '@stepp
 import type { NodeCredentials } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
 import type { DiskHandovers } from '@steppe/region/internal';
-import type { ReverseSessions, RpcClient, RpcContribution, RpcEndpoint } from '@steppe/rpc';
-import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
+import {
+  rpcEndpoint,
+  rpcStreamEndpoint,
+  type ReverseSessions,
+  type RpcClient,
+  type RpcContribution,
+  type RpcEndpoint,
+} from '@steppe/rpc';
 import { Secret } from '@steppe/values';
 import type { NodeConnections } from './node-connections.js';
 

@@ -1,9 +1,7 @@
-import type { NodeProof } from '@steppe/agent-core/internal';
-import { NodeDrainSelf, NodeGetDrain } from '@steppe/agent-core/internal';
+import { NodeDrainSelf, NodeGetDrain, type NodeProof } from '@steppe/agent-core/internal';
 import type { NodeCredentials } from '@steppe/domain';
 import type { SelfDrains } from '@steppe/region/internal';
-import type { RpcCallContext, RpcEndpoint, RpcMethod } from '@steppe/rpc';
-import { rpcEndpoint } from '@steppe/rpc';
+import { rpcEndpoint, type RpcCallContext, type RpcEndpoint, type RpcMethod } from '@steppe/rpc';
 import { Secret } from '@steppe/values';
 
 type Handler<Request, Reply> = (request: Request, context: RpcCallContext) => Promise<Reply>;

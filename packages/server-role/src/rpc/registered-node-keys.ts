@@ -1,6 +1,5 @@
 import type { NodeKeys } from '@steppe/rpc';
-import type { StateStore } from '@steppe/state';
-import { NODE_SECRETS } from '@steppe/state';
+import { NODE_SECRETS, type StateStore } from '@steppe/state';
 import type { ServerStartup } from '../state/server-startup.js';
 
 /** Well below the time limit of a handshake; a rejected node can retry. */

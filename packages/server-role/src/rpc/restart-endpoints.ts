@@ -1,9 +1,7 @@
 import { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '@steppe/agent-core/internal';
 import type { RestartSlots } from '@steppe/region/internal';
-import type { RpcEndpoint } from '@steppe/rpc';
-import { rpcEndpoint } from '@steppe/rpc';
-import type { OnLeader } from './drain-endpoints.js';
-import { credentials } from './drain-endpoints.js';
+import { rpcEndpoint, type RpcEndpoint } from '@steppe/rpc';
+import { credentials, type OnLeader } from './drain-endpoints.js';
 
 /** Endpoints for the rolling restarts of allocations. */
 export const restartEndpoints = (slots: RestartSlots, onLeader: OnLeader): readonly RpcEndpoint[] => [

@@ -1,7 +1,6 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
 import type { ServerReport } from '@steppe/region';
-import type { RpcClient, RpcContribution, RpcEndpoint } from '@steppe/rpc';
-import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
+import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';

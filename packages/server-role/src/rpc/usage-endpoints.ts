@@ -1,8 +1,7 @@
 import { NodeReportUsage } from '@steppe/agent-core/internal';
 import type { UsageHistory } from '@steppe/domain/internal';
 import type { RegionUsage } from '@steppe/region/internal';
-import type { RpcClient, RpcEndpoint } from '@steppe/rpc';
-import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
+import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcEndpoint } from '@steppe/rpc';
 import type { Leader } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import type { OnLeader } from './drain-endpoints.js';

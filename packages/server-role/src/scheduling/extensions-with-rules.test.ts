@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { LoadedExtension } from '@steppe/extension';
-import { PlacementRule, provide } from '@steppe/extension';
+import { PlacementRule, provide, type LoadedExtension } from '@steppe/extension';
 import { Clock, Logger, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { SeededRandom, SimClock } from '@steppe/testing';

@@ -1,8 +1,6 @@
 import type { LoadedExtension, PlacementRule } from '@steppe/extension';
-import type { ExtensionSource } from '@steppe/extension/internal';
-import { isolatedPlacementRules } from '@steppe/extension/internal';
-import type { Clock, Random } from '@steppe/runtime';
-import { silentLogger } from '@steppe/runtime';
+import { isolatedPlacementRules, type ExtensionSource } from '@steppe/extension/internal';
+import { silentLogger, type Clock, type Random } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 
 /** Names the rules that threads would get wrong, and why. */

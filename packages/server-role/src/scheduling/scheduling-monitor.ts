@@ -1,6 +1,5 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
-import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import type { WorkerPool } from '@steppe/scheduler';
 
 interface SchedulingMonitorDeps {

@@ -1,12 +1,8 @@
-import type { AgentIdentity } from '@steppe/agent-core';
-import { memberName } from '@steppe/agent-core';
-import type { RpcCertificates } from '@steppe/agent-core/internal';
-import { serverDir } from '@steppe/agent-core/internal';
+import { memberName, type AgentIdentity } from '@steppe/agent-core';
+import { serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
-import type { KnownServer, TunnelTls } from '@steppe/etcd-members';
-import { clusterTls, createMemberState } from '@steppe/etcd-members';
-import type { Membership } from '@steppe/gossip';
-import { parseServerMember } from '@steppe/gossip';
+import { clusterTls, createMemberState, type KnownServer, type TunnelTls } from '@steppe/etcd-members';
+import { parseServerMember, type Membership } from '@steppe/gossip';
 import type { StateOptions } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { existsSync } from 'node:fs';

@@ -1,7 +1,6 @@
 import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 

@@ -1,6 +1,12 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import type { FailingCheck } from '@steppe/domain/internal';
-import { CHECK_FAILING, CHECK_PASSING, checkOf, failingCheckText, openCheckEvents } from '@steppe/domain/internal';
+import {
+  CHECK_FAILING,
+  CHECK_PASSING,
+  checkOf,
+  failingCheckText,
+  openCheckEvents,
+  type FailingCheck,
+} from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { failingCheck, isAcceptable, withCheck } from './failing-check.js';
 import type { WatchedCheck } from './watched-check.js';

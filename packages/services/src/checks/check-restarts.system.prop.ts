@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { AllocationHook, AllocLink, TaskDriver, TaskExit } from '@steppe/client';
 import { SimulatedNode } from '@steppe/client/testing';
-import type { NodeRegistration } from '@steppe/domain';
-import { ALLOCATION_WIRE, canonicalJob, parseJobHcl } from '@steppe/domain';
+import { ALLOCATION_WIRE, canonicalJob, parseJobHcl, type NodeRegistration } from '@steppe/domain';
 import { Deferred, silentLogger, sleep } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';

@@ -1,6 +1,5 @@
 import type { UntimedEvent } from '@steppe/client';
-import type { FailingCheck } from '@steppe/domain/internal';
-import { checkDetails } from '@steppe/domain/internal';
+import { checkDetails, type FailingCheck } from '@steppe/domain/internal';
 import type { WatchedCheck } from './watched-check.js';
 
 /** Whether a check allows its allocation to be healthy. */

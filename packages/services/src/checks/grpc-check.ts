@@ -3,10 +3,8 @@ import { onAbort } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
-import type { IncomingHttpHeaders } from 'node:http2';
-import { connect } from 'node:http2';
-import type { CheckOutcome, CheckTarget } from './check-outcome.js';
-import { failed, succeeded } from './check-outcome.js';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
+import { failed, succeeded, type CheckOutcome, type CheckTarget } from './check-outcome.js';
 
 const STATUSES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as const;
 /** Replies of the health protocol have a few bytes. */

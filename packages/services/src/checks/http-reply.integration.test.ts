@@ -3,8 +3,7 @@ import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing'
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { exampleCheck } from '../testing/example-check.js';

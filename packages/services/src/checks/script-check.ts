@@ -4,8 +4,7 @@ import { onAbort } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Readable } from 'node:stream';
 import { boundedInterpolation } from '../registration/offered-service.js';
-import type { CheckOutcome } from './check-outcome.js';
-import { failed } from './check-outcome.js';
+import { failed, type CheckOutcome } from './check-outcome.js';
 
 /** Bytes of output that are kept. */
 const MAX_OUTPUT = 4_096;

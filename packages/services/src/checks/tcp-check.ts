@@ -3,8 +3,7 @@ import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { CheckOutcome, CheckTarget } from './check-outcome.js';
-import { failed, succeeded } from './check-outcome.js';
+import { failed, succeeded, type CheckOutcome, type CheckTarget } from './check-outcome.js';
 
 /** Opens a connection and closes it again. */
 export async function runTcpCheck({ host, port, signal }: CheckTarget): Promise<CheckOutcome> {

@@ -1,5 +1,4 @@
-import type { ConsulClient } from '#consul-client';
-import { readConsul } from '#consul-client';
+import { readConsul, type ConsulClient } from '#consul-client';
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import { jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';

@@ -1,15 +1,12 @@
-import type { ConsulClient } from '#consul-client';
-import { readConsul } from '#consul-client';
+import { readConsul, type ConsulClient } from '#consul-client';
 import { jsonMap } from '@steppe/domain/decoding/internal';
-import type { Clock, Logger } from '@steppe/runtime';
-import { Backoff, Deferred } from '@steppe/runtime';
+import { Backoff, Deferred, type Clock, type Logger } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
-import type { ConsulService, KnownService } from './consul-service.js';
-import { KNOWN_SERVICE, SERVICE_ID_PREFIX } from './consul-service.js';
+import { KNOWN_SERVICE, SERVICE_ID_PREFIX, type ConsulService, type KnownService } from './consul-service.js';
 import { isDifferent } from './service-difference.js';
 
 export interface ConsulSyncDeps {

@@ -1,7 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import type { ConsulRequest } from '@steppe/testing';
-import { eventually, FakeConsul } from '@steppe/testing';
+import { eventually, FakeConsul, type ConsulRequest } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { ServicesHook } from '../registration/services-hook.js';
 import { exampleConsulSettings } from '../testing/consul-settings.js';

@@ -1,13 +1,11 @@
 import type { ConsulClient } from '#consul-client';
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
-import type { PlacedCheck } from '../checks/check-target.js';
-import { scriptTask } from '../checks/check-target.js';
+import { scriptTask, type PlacedCheck } from '../checks/check-target.js';
 import { runScriptCheck } from '../checks/script-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
 

@@ -1,5 +1,12 @@
-import type { AllocationHook, AttachedHook, AllocHookContext, ServicesHealth, TaskHookContext } from '@steppe/client';
-import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
+import {
+  HOOK_ORDER,
+  TASK_EVENTS,
+  type AllocationHook,
+  type AllocHookContext,
+  type AttachedHook,
+  type ServicesHealth,
+  type TaskHookContext,
+} from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';

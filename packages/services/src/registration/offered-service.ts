@@ -1,8 +1,6 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import type { Service, ServiceCheck } from '@steppe/domain';
-import { portsOfNetworks } from '@steppe/domain';
-import type { ServiceAddress, ServicePlaces } from './service-address.js';
-import { serviceAddress } from './service-address.js';
+import { portsOfNetworks, type Service, type ServiceCheck } from '@steppe/domain';
+import { serviceAddress, type ServiceAddress, type ServicePlaces } from './service-address.js';
 
 /** A service that an allocation offers now, with all references replaced. */
 export interface OfferedService extends ServiceAddress {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ServicePlaces } from './service-address.js';
-import { serviceAddress } from './service-address.js';
+import { serviceAddress, type ServicePlaces } from './service-address.js';
 
 const places: ServicePlaces = {
   ports: [

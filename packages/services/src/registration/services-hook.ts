@@ -1,9 +1,15 @@
-import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext, TaskHook } from '@steppe/client';
-import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
+import {
+  HOOK_ORDER,
+  TASK_EVENTS,
+  type AllocationHook,
+  type AllocHookContext,
+  type AttachedHook,
+  type TaskHook,
+  type TaskHookContext,
+} from '@steppe/client';
 import type { AllocReport, CheckResult, Service } from '@steppe/domain';
 import { errorMessage } from '@steppe/values';
-import type { OfferedService } from './offered-service.js';
-import { servicesOfGroup, servicesOfTask } from './offered-service.js';
+import { servicesOfGroup, servicesOfTask, type OfferedService } from './offered-service.js';
 import type { FollowedServices, ServiceFollower } from './service-follower.js';
 
 /** Registers group services before the first task starts, and task services while their task runs. */

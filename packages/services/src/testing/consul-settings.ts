@@ -1,5 +1,4 @@
-import type { ConsulSettings } from '@steppe/config';
-import { defaultAgentConfig, withSettings } from '@steppe/config';
+import { defaultAgentConfig, withSettings, type ConsulSettings } from '@steppe/config';
 
 /** Settings for Consul with all defaults. */
 export function exampleConsulSettings(settings: Partial<ConsulSettings>): ConsulSettings {

@@ -1,6 +1,13 @@
 import type { AllocHookContext, TaskHookContext, RunningCommand, RunningTask } from '@steppe/client';
-import type { Allocation, Job, NodeRegistration, TaskState } from '@steppe/domain';
-import { ALLOCATION_WIRE, canonicalJob, parseJobHcl } from '@steppe/domain';
+import {
+  ALLOCATION_WIRE,
+  canonicalJob,
+  parseJobHcl,
+  type Allocation,
+  type Job,
+  type NodeRegistration,
+  type TaskState,
+} from '@steppe/domain';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 

@@ -1,5 +1,4 @@
-import type { ServiceCheck } from '@steppe/domain';
-import { JOB_WIRE } from '@steppe/domain';
+import { JOB_WIRE, type ServiceCheck } from '@steppe/domain';
 
 /** A check with these settings in API format. */
 export function exampleCheck(settings: object): ServiceCheck {

@@ -3,8 +3,7 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import * as v from 'valibot';
 import { failure } from '../errors.js';
-import type { AgentApi } from './agent-api.js';
-import { printable } from './agent-api.js';
+import { printable, type AgentApi } from './agent-api.js';
 import { callPatiently } from './enroll.js';
 
 /** A server's API, with a management token. */

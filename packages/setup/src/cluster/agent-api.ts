@@ -1,6 +1,5 @@
 import { SystemClock } from '@steppe/runtime';
-import type { HttpRequest } from '@steppe/runtime/http/internal';
-import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
+import { clientTls, openHttpRequest, readBody, type HttpRequest } from '@steppe/runtime/http/internal';
 import { withDeadline } from '@steppe/runtime/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { X509Certificate } from 'node:crypto';

@@ -8,8 +8,7 @@ import type { ServerResponse } from 'node:http';
 import { problemsOf } from '../errors.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, generateKeys } from '../steps/founding-keys.js';
-import type { NodeCredentials } from './enroll.js';
-import { enroll } from './enroll.js';
+import { enroll, type NodeCredentials } from './enroll.js';
 
 const clock = new SystemClock();
 const [pinned, other] = await Promise.all([generateKeys(clock.now()), generateKeys(clock.now())]);

@@ -1,22 +1,16 @@
 import { createCertificateRequest } from '@steppe/certificates';
-import type { JoinTokenParts } from '@steppe/certificates/internal';
-import { formatJoinToken, pinnedCa } from '@steppe/certificates/internal';
+import { formatJoinToken, pinnedCa, type JoinTokenParts } from '@steppe/certificates/internal';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
-import type { Problem } from '../errors.js';
-import { refusal, refuseIfAny, systemCode } from '../errors.js';
+import { refusal, refuseIfAny, systemCode, type Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { skewedClock } from '../plan/clock.js';
-import type { Endpoint } from '../plan/endpoint.js';
-import { formatEndpoint } from '../plan/endpoint.js';
+import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { isRegion } from '../plan/settings.js';
-import type { AgentApi, AgentReply } from './agent-api.js';
-import { callAgent, printable } from './agent-api.js';
-import type { Enrollment } from './enrollment-reply.js';
-import { decodeEnrollment } from './enrollment-reply.js';
+import { callAgent, printable, type AgentApi, type AgentReply } from './agent-api.js';
+import { decodeEnrollment, type Enrollment } from './enrollment-reply.js';
 
 /** With which a client agent that has been started authenticates. */
 export interface NodeCredentials {

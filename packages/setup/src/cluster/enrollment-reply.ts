@@ -1,10 +1,8 @@
-import type { AgentRole } from '@steppe/certificates/internal';
-import { certificatesIn, issuerIn, openCa } from '@steppe/certificates/internal';
+import { certificatesIn, issuerIn, openCa, type AgentRole } from '@steppe/certificates/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { createPrivateKey } from 'node:crypto';
 import * as v from 'valibot';
-import type { Endpoint } from '../plan/endpoint.js';
-import { parseEndpoint } from '../plan/endpoint.js';
+import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { isCertificateTtl } from '../plan/settings.js';
 
 /** What a server gives to a joining machine. All of it is safe to write into a configuration. */

@@ -1,8 +1,7 @@
 import type { AgentRole } from '@steppe/certificates/internal';
 import type { Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
-import type { Endpoint } from '../plan/endpoint.js';
-import { formatEndpoint } from '../plan/endpoint.js';
+import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import type { Enrollment } from './enrollment-reply.js';
 

@@ -1,8 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { renameDurablySync } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
-import type { Administration } from '../cluster/administration.js';
-import { bootstrapAcls, createJoinToken } from '../cluster/administration.js';
+import { bootstrapAcls, createJoinToken, type Administration } from '../cluster/administration.js';
 import { saveConnection } from '../connection/save-connection.js';
 import { failure, refuseIfAny } from '../errors.js';
 import { readIfPresent } from '../machine/files.js';
@@ -12,8 +11,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
 import { foundRegion } from '../steps/found-region.js';
-import type { Installation } from '../steps/installation.js';
-import { ownApi } from '../steps/installation.js';
+import { ownApi, type Installation } from '../steps/installation.js';
 import { addLocalClient } from '../steps/local-client.js';
 import type { InitFlags } from './flags.js';
 

@@ -6,8 +6,7 @@ import { dirname, join } from 'node:path';
 import { createFile, replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Environment } from '../plan/user-directories.js';
-import type { SavedConnection } from './saved-connection.js';
-import { connectionFile, savedConnection } from './saved-connection.js';
+import { connectionFile, savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Connection extends Omit<SavedConnection, 'caCert'> {
   /** In PEM. Users get a copy, because they may not be able to read the agent's. */

@@ -3,8 +3,7 @@ import { mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import type { Environment } from '../plan/user-directories.js';
-import type { SavedConnection } from './saved-connection.js';
-import { connectionFile, savedConnection } from './saved-connection.js';
+import { connectionFile, savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Login extends SavedConnection {
   /** Marks the token as one that the next login may discard. */

@@ -3,8 +3,7 @@ import { isObject } from '@steppe/values/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { systemCode } from '../errors.js';
-import type { Environment } from '../plan/user-directories.js';
-import { userDirectory } from '../plan/user-directories.js';
+import { userDirectory, type Environment } from '../plan/user-directories.js';
 
 /** How to reach a cluster. The names are those of the options of `createClient` in `@steppe/api/node`. */
 export interface SavedConnection {

@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,6 +1,5 @@
 import { machineInterfaces } from '@steppe/config';
-import type { Clock } from '@steppe/runtime';
-import { SystemClock } from '@steppe/runtime';
+import { SystemClock, type Clock } from '@steppe/runtime';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
 import type { Interfaces } from '@steppe/values';
 import { execFile } from 'node:child_process';

@@ -1,7 +1,6 @@
 import { chmodSync, chownSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Problem } from '../errors.js';
-import { failure } from '../errors.js';
+import { failure, type Problem } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
 import { UNIT_MARK, UNITS, unitText, unusablePrograms } from '../plan/units.js';
 import { createFile, isPresent, isPublic, readIfPresent } from './files.js';

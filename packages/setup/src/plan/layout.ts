@@ -1,8 +1,7 @@
 import type { AgentRole } from '@steppe/certificates/internal';
 import { join, resolve } from 'node:path';
 import { refusal } from '../errors.js';
-import type { Environment } from './user-directories.js';
-import { userDirectory } from './user-directories.js';
+import { userDirectory, type Environment } from './user-directories.js';
 
 /** The files in `keysDir`. */
 export const KEY_FILES = {

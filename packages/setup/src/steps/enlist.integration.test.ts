@@ -1,7 +1,6 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
-import type { AgentRole } from '@steppe/certificates/internal';
-import { agentNames, caPin, issuerIn, namesIn } from '@steppe/certificates/internal';
+import { agentNames, caPin, issuerIn, namesIn, type AgentRole } from '@steppe/certificates/internal';
 import { createTempDirectory, MockServer, ownLoopbackHost } from '@steppe/testing';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,8 +10,7 @@ import { createProcessHost } from '../machine/setup-host.js';
 import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { enlist } from './enlist.js';
-import type { FoundingKeys } from './founding-keys.js';
-import { issueLocally, generateKeys, randomKey } from './founding-keys.js';
+import { generateKeys, issueLocally, randomKey, type FoundingKeys } from './founding-keys.js';
 
 const YEAR_MS = 365 * 86_400_000;
 const [oldCa, newCa] = await Promise.all([generateKeys(Date.now() - 2 * YEAR_MS), generateKeys(Date.now() - YEAR_MS)]);

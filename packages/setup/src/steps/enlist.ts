@@ -7,16 +7,12 @@ import { enroll, isFinal } from '../cluster/enroll.js';
 import type { Enrollment } from '../cluster/enrollment-reply.js';
 import { findUnreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
-import type { Problem } from '../errors.js';
-import { problemsOf, refusal, refuseIfAny } from '../errors.js';
+import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import type { Endpoint } from '../plan/endpoint.js';
-import { formatEndpoint } from '../plan/endpoint.js';
+import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import type { Settings } from '../plan/settings.js';
-import { hostsOf, invalidSettings, settingsOf } from '../plan/settings.js';
-import type { Installation } from './installation.js';
+import { hostsOf, invalidSettings, settingsOf, type Settings } from '../plan/settings.js';
 import {
   completeInstallation,
   createInstallation,
@@ -28,6 +24,7 @@ import {
   writeCertificate,
   writeIntroductionToken,
   writeTrustedCas,
+  type Installation,
 } from './installation.js';
 import { otherCluster, otherRoleProblems } from './membership.js';
 import { startAgent } from './start-agent.js';

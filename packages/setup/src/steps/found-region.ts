@@ -3,29 +3,26 @@ import { privateAddress } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { InitFlags } from '../commands/flags.js';
-import type { Problem } from '../errors.js';
-import { problemsOf, refusal, refuseIfAny } from '../errors.js';
+import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { createFile, isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { CLOCK_REMEDY, implausibleClock } from '../plan/clock.js';
 import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
 import { settingsOf } from '../plan/settings.js';
-import type { FoundingKeys } from './founding-keys.js';
-import { issueLocally, readBackupKeys, generateKeys, randomKey } from './founding-keys.js';
-import type { Installation } from './installation.js';
+import { generateKeys, issueLocally, randomKey, readBackupKeys, type FoundingKeys } from './founding-keys.js';
 import {
   completeInstallation,
   createInstallation,
   needsCertificate,
   readInstallation,
   reissueCertificate,
+  type Installation,
 } from './installation.js';
 import { checkLocalClient } from './local-client.js';
 import { otherRoleProblems, pinsOf, startOver } from './membership.js';
 import { startAgent } from './start-agent.js';
-import type { Survey } from './survey.js';
-import { surveyMachine } from './survey.js';
+import { surveyMachine, type Survey } from './survey.js';
 
 /** Sets up the first server of a region, or finishes that, and starts it. The caller holds the lock. */
 export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupHost): Promise<Installation> {

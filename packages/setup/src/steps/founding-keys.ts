@@ -1,7 +1,5 @@
-import type { CertificateAuthority } from '@steppe/certificates';
-import { createCa, createCertificateRequest, issueCertificate } from '@steppe/certificates';
-import type { AgentRole } from '@steppe/certificates/internal';
-import { agentNames, openCa } from '@steppe/certificates/internal';
+import { createCa, createCertificateRequest, issueCertificate, type CertificateAuthority } from '@steppe/certificates';
+import { agentNames, openCa, type AgentRole } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -9,8 +7,7 @@ import { join } from 'node:path';
 import { refusal } from '../errors.js';
 import { readIfPresent } from '../machine/files.js';
 import { KEY_FILES } from '../plan/layout.js';
-import type { Settings } from '../plan/settings.js';
-import { durationMs, hostsOf } from '../plan/settings.js';
+import { durationMs, hostsOf, type Settings } from '../plan/settings.js';
 
 /** What the first server of a region brings, and the others get from it. */
 export interface FoundingKeys {

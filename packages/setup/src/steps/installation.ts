@@ -1,6 +1,5 @@
 import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
-import type { AgentConfig } from '@steppe/config';
-import { diskFiles, loadAgentConfig } from '@steppe/config';
+import { diskFiles, loadAgentConfig, type AgentConfig } from '@steppe/config';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
@@ -21,10 +20,8 @@ import {
 import type { SetupHost } from '../machine/setup-host.js';
 import { configurationOf } from '../plan/configuration.js';
 import { parseEndpoint } from '../plan/endpoint.js';
-import type { Layout } from '../plan/layout.js';
-import { KEY_FILES } from '../plan/layout.js';
-import type { Settings } from '../plan/settings.js';
-import { localAddress, SETTINGS } from '../plan/settings.js';
+import { KEY_FILES, type Layout } from '../plan/layout.js';
+import { localAddress, SETTINGS, type Settings } from '../plan/settings.js';
 import { issueLocally } from './founding-keys.js';
 
 /** An agent whose keys exist. Its other files can be written from this at any time. */

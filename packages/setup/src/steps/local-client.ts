@@ -1,12 +1,10 @@
 import { parseJoinToken } from '@steppe/certificates/internal';
-import type { Administration } from '../cluster/administration.js';
-import { createJoinToken } from '../cluster/administration.js';
+import { createJoinToken, type Administration } from '../cluster/administration.js';
 import type { InitFlags, JoinFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { layoutOf } from '../plan/layout.js';
-import type { Settings } from '../plan/settings.js';
-import { invalidSettings, settingsOf } from '../plan/settings.js';
+import { invalidSettings, settingsOf, type Settings } from '../plan/settings.js';
 import { enlist } from './enlist.js';
 import { readInstallation } from './installation.js';
 import { surveyMachine } from './survey.js';

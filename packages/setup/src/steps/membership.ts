@@ -1,8 +1,7 @@
 import { certificatesIn, caPin, pinnedCa } from '@steppe/certificates/internal';
 import type { Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import type { Layout } from '../plan/layout.js';
-import { layoutOf } from '../plan/layout.js';
+import { layoutOf, type Layout } from '../plan/layout.js';
 import { readInstallation, readTrustedCas } from './installation.js';
 
 export const startOver = ({ config, keysDir, dataDir }: Layout): string =>

@@ -9,10 +9,8 @@ import { readBackgroundPid, reloadBackground, startBackground, stopBackground } 
 import type { SetupHost } from '../machine/setup-host.js';
 import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
 import type { Layout } from '../plan/layout.js';
-import type { Runner, StartFacts, StartStep } from '../plan/start-plan.js';
-import { startPlan } from '../plan/start-plan.js';
-import type { Installation } from './installation.js';
-import { ownApi } from './installation.js';
+import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
+import { ownApi, type Installation } from './installation.js';
 
 const READY_TIMEOUT_MS = 120_000;
 const POLL_MS = 250;

@@ -14,8 +14,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { hasUnit, isUnitActive, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import type { Settings } from '../plan/settings.js';
-import { changedFlags, invalidSettings, localAddress } from '../plan/settings.js';
+import { changedFlags, invalidSettings, localAddress, type Settings } from '../plan/settings.js';
 import type { Runner, StartFacts } from '../plan/start-plan.js';
 import type { Installation } from './installation.js';
 

@@ -1,13 +1,10 @@
 import type { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';
 import type { Leadership } from '../leadership/leadership.js';
-import type { SingleServerOptions } from '../leadership/single-server-leadership.js';
-import { SingleServerLeadership } from '../leadership/single-server-leadership.js';
+import { SingleServerLeadership, type SingleServerOptions } from '../leadership/single-server-leadership.js';
 import type { StoragePeers } from '../leadership/storage-peers.js';
-import type { EtcdStateOptions } from './etcd/create-etcd-state.js';
-import { createEtcdState } from './etcd/create-etcd-state.js';
-import type { LmdbEngineOptions } from './lmdb/lmdb-engine.js';
-import { LmdbEngine } from './lmdb/lmdb-engine.js';
+import { createEtcdState, type EtcdStateOptions } from './etcd/create-etcd-state.js';
+import { LmdbEngine, type LmdbEngineOptions } from './lmdb/lmdb-engine.js';
 import { MemoryEngine } from './memory/memory-engine.js';
 import type { StateEngine } from './state-engine.js';
 

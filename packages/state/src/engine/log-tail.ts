@@ -1,5 +1,4 @@
-import type { Commit } from '../change/commit.js';
-import { mutationBytes } from '../change/commit.js';
+import { mutationBytes, type Commit } from '../change/commit.js';
 
 /** Log retention. The log grows to at most twice these limits before it is trimmed. */
 export interface LogTailLimits {

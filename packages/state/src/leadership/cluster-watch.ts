@@ -2,10 +2,8 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
-import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
-import { rangeEnd, SERVER_RECORD } from '../engine/etcd/etcd-keys.js';
-import type { KeyValue } from '../engine/etcd/wire/etcd-messages.js';
-import { EVENT_PUT } from '../engine/etcd/wire/etcd-messages.js';
+import { rangeEnd, SERVER_RECORD, type EtcdKeys, type ServerRecord } from '../engine/etcd/etcd-keys.js';
+import { EVENT_PUT, type KeyValue } from '../engine/etcd/wire/etcd-messages.js';
 
 export interface ClusterWatchDeps {
   readonly client: EtcdClient;

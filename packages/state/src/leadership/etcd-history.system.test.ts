@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { NetworkFault } from '@steppe/testing';
-import { eventually, RegisterHistory, SeededRandom, skipUnless, TcpProxy } from '@steppe/testing';
+import { eventually, RegisterHistory, SeededRandom, skipUnless, TcpProxy, type NetworkFault } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';
 import { EtcdCluster, HAS_ETCD } from '../testing/etcd-cluster.js';
 import { leaderOf, NoteServer, NOTES, until } from '../testing/note-server.js';

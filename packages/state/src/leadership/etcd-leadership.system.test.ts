@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { Clock } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, SystemRandom, type Clock } from '@steppe/runtime';
 import { RecordingLogger, TcpProxy, skipUnless } from '@steppe/testing';
 import { EtcdClient } from '../engine/etcd/etcd-client.js';
 import { etcdKeys } from '../engine/etcd/etcd-keys.js';
 import { EtcdLeadership } from './etcd-leadership.js';
 import { EtcdCluster, HAS_ETCD } from '../testing/etcd-cluster.js';
-import type { NoteServerOptions } from '../testing/note-server.js';
-import { leaderOf, NoteServer, NOTES, until } from '../testing/note-server.js';
+import { leaderOf, NOTES, NoteServer, until, type NoteServerOptions } from '../testing/note-server.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.2', size: 3 });

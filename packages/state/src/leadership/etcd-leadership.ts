@@ -1,18 +1,15 @@
-import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Startable } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-writer.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
-import type { KeyValue } from '../engine/etcd/wire/etcd-messages.js';
-import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION } from '../engine/etcd/wire/etcd-messages.js';
+import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION, type KeyValue } from '../engine/etcd/wire/etcd-messages.js';
 import { STATE_METRICS } from '../metrics.js';
 import { stateError } from '../errors.js';
 import { ClusterWatch, parseRecord } from './cluster-watch.js';
 import type { Leader, Leadership } from './leadership.js';
-import type { Lease } from './server-lease.js';
-import { ServerLease } from './server-lease.js';
+import { ServerLease, type Lease } from './server-lease.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 
 export interface EtcdLeadershipOptions {

@@ -3,8 +3,7 @@ import * as v from 'valibot';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-writer.js';
 import type { EtcdKeys } from '../engine/etcd/etcd-keys.js';
-import type { KeyValue, TxnRequest } from '../engine/etcd/wire/etcd-messages.js';
-import { COMPARE_CREATE_REVISION } from '../engine/etcd/wire/etcd-messages.js';
+import { COMPARE_CREATE_REVISION, type KeyValue, type TxnRequest } from '../engine/etcd/wire/etcd-messages.js';
 
 export interface LeadershipTransferDeps {
   readonly client: EtcdClient;

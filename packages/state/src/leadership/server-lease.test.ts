@@ -1,8 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
-import type { Lease } from './server-lease.js';
-import { ServerLease } from './server-lease.js';
+import { ServerLease, type Lease } from './server-lease.js';
 
 let clock: SimClock;
 let calls: string[];

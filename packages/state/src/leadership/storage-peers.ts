@@ -1,5 +1,4 @@
-import type { StateError } from '../errors.js';
-import { stateError } from '../errors.js';
+import { stateError, type StateError } from '../errors.js';
 
 /** A server that holds a replica of the region's state. */
 export interface StoragePeer {

@@ -1,5 +1,4 @@
-import type { FilterToken } from './filter-lexer.js';
-import { filterInvalid, readTokens } from './filter-lexer.js';
+import { filterInvalid, readTokens, type FilterToken } from './filter-lexer.js';
 
 /** Path to a value within a row, outermost name first. */
 export type Selector = readonly string[];

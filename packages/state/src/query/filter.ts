@@ -2,8 +2,7 @@ import { parseGoBool, patternOrProblem } from '@steppe/values';
 import { isObject, patternSize } from '@steppe/values/internal';
 import { checkPatterns, FilterBudget, notApplicable } from './filter-budget.js';
 import { filterInvalid } from './filter-lexer.js';
-import type { FilterNode, FilterValue, Selector } from './filter-parser.js';
-import { parseFilter } from './filter-parser.js';
+import { parseFilter, type FilterNode, type FilterValue, type Selector } from './filter-parser.js';
 
 /** A compiled filter expression. */
 export interface Filter {

@@ -5,8 +5,7 @@ import fc from 'fast-check';
 import { MemoryEngine } from '../engine/memory/memory-engine.js';
 import { EngineStateStore } from '../store/state-store.js';
 import { defineTable, orderedNumber } from '../table/table.js';
-import type { ListPage, ListQuery } from './list.js';
-import { creationOrder, readList } from './list.js';
+import { creationOrder, readList, type ListPage, type ListQuery } from './list.js';
 
 interface Row {
   readonly id: string;

@@ -1,12 +1,9 @@
 import { FIRST_INDEX } from '../change/commit.js';
 import { stateError } from '../errors.js';
-import type { Steps } from '../steps.js';
-import { runSync } from '../steps.js';
+import { runSync, type Steps } from '../steps.js';
 import type { StateReader } from '../store/state-snapshot.js';
-import type { RowIndexes, Table } from '../table/table.js';
-import { orderedNumber } from '../table/table.js';
-import type { Filter } from './filter.js';
-import { prepareFilter } from './filter.js';
+import { orderedNumber, type RowIndexes, type Table } from '../table/table.js';
+import { prepareFilter, type Filter } from './filter.js';
 
 /** Parameters of a list request, named as in the API. */
 export interface ListQuery {

@@ -1,7 +1,6 @@
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { createTarDecoder, createTarPacker } from 'modern-tar';
-import type { Writable } from 'node:stream';
-import { Readable } from 'node:stream';
+import { Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGunzip, createGzip } from 'node:zlib';
 import { snapshotInvalid } from './snapshot-invalid.js';

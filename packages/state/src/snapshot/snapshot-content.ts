@@ -1,12 +1,10 @@
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { count, fields, list } from '@steppe/domain/schema/internal';
+import { count, fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import type { StateImage, StoredRow } from '../change/commit.js';
 import { isKey } from '../table/table.js';
 import { snapshotInvalid } from './snapshot-invalid.js';
-import type { SnapshotSummary } from './snapshot-summary.js';
-import { TABLE_HEADER } from './snapshot-summary.js';
+import { TABLE_HEADER, type SnapshotSummary } from './snapshot-summary.js';
 
 const HEADER = fields({
   format: v.string(),

@@ -1,5 +1,4 @@
-import type { Infer, Schema } from '@steppe/domain/schema/internal';
-import { count, fields } from '@steppe/domain/schema/internal';
+import { count, fields, type Infer, type Schema } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { isTableName } from '../table/table.js';
 

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { RowIndexes } from '../table/table.js';
 import type { UnreadableRow } from '../change/commit.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 interface DiscardedRow extends RowIndexes {
   readonly row: UnreadableRow;

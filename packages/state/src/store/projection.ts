@@ -1,13 +1,9 @@
-import type { Commit, Mutation, StateImage, StoredRow } from '../change/commit.js';
-import { EMPTY_IMAGE } from '../change/commit.js';
+import { EMPTY_IMAGE, type Commit, type Mutation, type StateImage, type StoredRow } from '../change/commit.js';
 import type { EngineSink } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
-import type { Steps } from '../steps.js';
-import { runSync, runYielding, partsOf } from '../steps.js';
-import type { StoredChange } from '../table/stored-change.js';
-import { applyStored } from '../table/stored-change.js';
-import type { Table } from '../table/table.js';
-import { undeclaredTable } from '../table/table.js';
+import { partsOf, runSync, runYielding, type Steps } from '../steps.js';
+import { applyStored, type StoredChange } from '../table/stored-change.js';
+import { undeclaredTable, type Table } from '../table/table.js';
 import { TableData } from '../table/table-data.js';
 import type { GroupDraft } from './group-draft.js';
 import { rowId } from './state-draft.js';

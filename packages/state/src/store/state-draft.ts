@@ -1,13 +1,19 @@
-import type { Mutation, UnreadableRow } from '../change/commit.js';
-import { mutationBytes } from '../change/commit.js';
+import { mutationBytes, type Mutation, type UnreadableRow } from '../change/commit.js';
 import type { RangeOptions } from '../table/ordered-map.js';
-import type { PreparedRow, RowIndexes, Table, Unindexed } from '../table/table.js';
-import { indexedRow, prepareChange, prepareRow, readRow, undeclaredTable } from '../table/table.js';
-import type { RowChange } from '../table/table-data.js';
-import { TableData } from '../table/table-data.js';
+import {
+  indexedRow,
+  prepareChange,
+  prepareRow,
+  readRow,
+  undeclaredTable,
+  type PreparedRow,
+  type RowIndexes,
+  type Table,
+  type Unindexed,
+} from '../table/table.js';
+import { TableData, type RowChange } from '../table/table-data.js';
 import { DISCARDED_ROWS } from './discarded-rows.js';
-import type { StateReader } from './state-snapshot.js';
-import { StateSnapshot } from './state-snapshot.js';
+import { StateSnapshot, type StateReader } from './state-snapshot.js';
 
 /** A running transaction. Its reads include its own writes. */
 export interface StateTransaction extends StateReader {

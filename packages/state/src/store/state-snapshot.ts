@@ -1,7 +1,6 @@
 import type { UnreadableRow } from '../change/commit.js';
 import type { RangeOptions } from '../table/ordered-map.js';
-import type { RowIndexes, Table } from '../table/table.js';
-import { isSameTable } from '../table/table.js';
+import { isSameTable, type RowIndexes, type Table } from '../table/table.js';
 import type { TableData } from '../table/table-data.js';
 import { DISCARDED_ROWS } from './discarded-rows.js';
 

@@ -15,8 +15,7 @@ import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
 import { UnreadableReport } from './unreadable-report.js';
 import type { WatchTarget } from './watch-target.js';
-import type { WaitOptions } from './watches.js';
-import { Watches } from './watches.js';
+import { Watches, type WaitOptions } from './watches.js';
 
 /** A value, and the index at which it is valid. */
 export interface Indexed<T> {

@@ -1,5 +1,4 @@
-import type { Schema } from '@steppe/domain/schema/internal';
-import { decodeStored } from '@steppe/domain/schema/internal';
+import { decodeStored, type Schema } from '@steppe/domain/schema/internal';
 import type { RowCodec } from './table.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { RangeOptions } from './ordered-map.js';
-import { OrderedMap } from './ordered-map.js';
+import { OrderedMap, type RangeOptions } from './ordered-map.js';
 
 type Entry<Row> = readonly [key: string, row: Row];
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
 import fc from 'fast-check';
 import { ALLOCATIONS } from '../tables/allocations.js';
 import { sharingCodec } from './sharing-codec.js';

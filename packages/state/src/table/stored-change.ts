@@ -1,7 +1,6 @@
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { StoredRow, UnreadableRow } from '../change/commit.js';
-import type { RowIndexes, Table } from './table.js';
-import { indexedRow, readRow } from './table.js';
+import { indexedRow, readRow, type RowIndexes, type Table } from './table.js';
 import type { RowChange, TableData } from './table-data.js';
 
 /** A change in its stored form; without `stored`, the row was deleted. */

@@ -1,9 +1,7 @@
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
-import type { RangeOptions } from './ordered-map.js';
-import { OrderedMap } from './ordered-map.js';
-import type { IndexChanges } from './secondary-index.js';
-import { SecondaryIndex } from './secondary-index.js';
+import { OrderedMap, type RangeOptions } from './ordered-map.js';
+import { SecondaryIndex, type IndexChanges } from './secondary-index.js';
 import type { RowIndexes, Table, TableIndex } from './table.js';
 
 /** A row's new content; `undefined` if it was deleted. */

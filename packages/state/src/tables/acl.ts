@@ -1,4 +1,3 @@
-import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import {
   decodeAclPolicy,
   decodeAclRole,
@@ -7,13 +6,14 @@ import {
   encodeAclRole,
   encodeAclToken,
   secretDigest,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
 } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields } from '@steppe/domain/schema/internal';
+import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable, orderedNumber } from '../table/table.js';
+import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { Allocation } from '@steppe/domain';
-import { isServerTerminal, STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { isServerTerminal, STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';

@@ -1,11 +1,12 @@
 import { text, wireSchema } from '@steppe/domain';
-import type { AuthMethod, BindingRule } from '@steppe/domain/internal';
 import {
   decodeAuthMethod,
   decodeBindingRule,
   decodeBindingRuleChange,
   encodeAuthMethod,
   encodeBindingRule,
+  type AuthMethod,
+  type BindingRule,
 } from '@steppe/domain/internal';
 import { defineTable } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';

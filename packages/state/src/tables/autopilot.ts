@@ -1,5 +1,4 @@
-import type { AutopilotConfiguration } from '@steppe/domain';
-import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 

@@ -1,5 +1,4 @@
-import type { Deployment } from '@steppe/domain';
-import { isActiveDeployment, STORED_DEPLOYMENT_WIRE } from '@steppe/domain';
+import { isActiveDeployment, STORED_DEPLOYMENT_WIRE, type Deployment } from '@steppe/domain';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';

@@ -1,5 +1,4 @@
-import type { Evaluation } from '@steppe/domain';
-import { isTerminalEvaluation } from '@steppe/domain';
+import { isTerminalEvaluation, type Evaluation } from '@steppe/domain';
 import { STORED_EVALUATION_WIRE } from '@steppe/domain/internal';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';

@@ -1,10 +1,8 @@
 import { SCHEDULING_ELIGIBILITIES } from '@steppe/domain/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields } from '@steppe/domain/schema/internal';
+import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable, orderedNumber } from '../table/table.js';
+import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 
 const FORMER_NODE_ROW = fields({
   nodeId: v.string(),

@@ -1,9 +1,7 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, list } from '@steppe/domain/schema/internal';
+import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 const IMPORT_RECORD_ROW = fields({
   /** Such as `variables`. */

@@ -1,12 +1,9 @@
-import type { Job, JobKey } from '@steppe/domain';
-import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE } from '@steppe/domain';
+import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Job, type JobKey } from '@steppe/domain';
 import { VERSION_TAG_WIRE } from '@steppe/domain/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, list, plainSchema, record } from '@steppe/domain/schema/internal';
+import { fields, list, plainSchema, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable, orderedNumber } from '../table/table.js';
+import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 
 /** Identifies a job in keys and indexes. A namespace contains no slash, and a job ID no space. */

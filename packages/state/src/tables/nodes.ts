@@ -1,10 +1,8 @@
 import type { Node } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, NODE } from '@steppe/domain/schema/internal';
+import { fields, NODE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 const NODE_SECRET_ROW = fields({
   nodeId: v.string(),

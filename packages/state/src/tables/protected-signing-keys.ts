@@ -2,8 +2,7 @@ import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
 import { RowAccessError } from '../table/stored-change.js';
 import type { Table } from '../table/table.js';
-import type { KeyProtection, SigningKey } from './signing-keys.js';
-import { ENCRYPTED, SIGNING_KEYS, signingKeyCodec } from './signing-keys.js';
+import { ENCRYPTED, SIGNING_KEYS, signingKeyCodec, type KeyProtection, type SigningKey } from './signing-keys.js';
 
 const CIPHER = 'aes-256-gcm';
 const KEY_BYTES = 32;

@@ -1,5 +1,4 @@
-import type { ScalingPolicy } from '@steppe/domain';
-import { SCALING_WIRE } from '@steppe/domain';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 

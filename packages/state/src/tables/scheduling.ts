@@ -1,5 +1,11 @@
-import type { Namespace, NodePool, SchedulerConfiguration } from '@steppe/domain';
-import { NAMESPACE_WIRE, NODE_POOL_WIRE, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import {
+  NAMESPACE_WIRE,
+  NODE_POOL_WIRE,
+  SCHEDULER_CONFIGURATION_WIRE,
+  type Namespace,
+  type NodePool,
+  type SchedulerConfiguration,
+} from '@steppe/domain';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 

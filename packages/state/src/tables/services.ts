@@ -1,10 +1,8 @@
 import type { StoredService } from '@steppe/domain';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, STORED_SERVICE } from '@steppe/domain/schema/internal';
+import { fields, STORED_SERVICE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 /** Identifies a service in one of the region's namespaces. */
 export const serviceKey = ({ namespace, serviceName }: Pick<StoredService, 'namespace' | 'serviceName'>): string =>

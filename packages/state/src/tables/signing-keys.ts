@@ -1,11 +1,9 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, record } from '@steppe/domain/schema/internal';
+import { fields, record, type Infer } from '@steppe/domain/schema/internal';
 import { Secret } from '@steppe/values';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { RowAccessError } from '../table/stored-change.js';
-import type { RowCodec, RowIndexes } from '../table/table.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowCodec, type RowIndexes } from '../table/table.js';
 
 const SIGNING_KEY_ROW = fields({
   /** UUID by which tokens refer to the key. */

@@ -1,11 +1,9 @@
 import type { VariableKey } from '@steppe/domain';
 import { LOCK_WIRE } from '@steppe/domain/internal';
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, plainSchema } from '@steppe/domain/schema/internal';
+import { fields, plainSchema, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import type { RowIndexes } from '../table/table.js';
-import { defineTable } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 const VARIABLE_ROW = fields({
   namespace: v.string(),

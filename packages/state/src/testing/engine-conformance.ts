@@ -1,5 +1,4 @@
-import { silentLogger, noMetrics } from '@steppe/runtime';
-import type { Clock } from '@steppe/runtime';
+import { noMetrics, silentLogger, type Clock } from '@steppe/runtime';
 import assert from 'node:assert/strict';
 import type { Commit, Mutation, StateImage } from '../change/commit.js';
 import type { EngineSink, StateEngine } from '../engine/state-engine.js';

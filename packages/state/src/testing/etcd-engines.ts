@@ -1,10 +1,8 @@
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import type { Mutation, StateImage } from '../change/commit.js';
-import type { EtcdClientOptions } from '../engine/etcd/etcd-client.js';
-import { EtcdClient } from '../engine/etcd/etcd-client.js';
-import type { EtcdEngineDeps } from '../engine/etcd/etcd-engine.js';
+import { EtcdClient, type EtcdClientOptions } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-writer.js';
-import { EtcdEngine } from '../engine/etcd/etcd-engine.js';
+import { EtcdEngine, type EtcdEngineDeps } from '../engine/etcd/etcd-engine.js';
 import { etcdKeys } from '../engine/etcd/etcd-keys.js';
 import type { EngineSink } from '../engine/state-engine.js';
 import type { EtcdCluster } from './etcd-cluster.js';

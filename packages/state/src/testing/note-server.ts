@@ -1,9 +1,6 @@
-import type { Clock, Logger } from '@steppe/runtime';
-import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { EtcdState } from '../engine/etcd/create-etcd-state.js';
-import { createEtcdState } from '../engine/etcd/create-etcd-state.js';
-import { EngineStateStore } from '../store/state-store.js';
-import type { Indexed } from '../store/state-store.js';
+import { noMetrics, silentLogger, SystemClock, SystemRandom, type Clock, type Logger } from '@steppe/runtime';
+import { createEtcdState, type EtcdState } from '../engine/etcd/create-etcd-state.js';
+import { EngineStateStore, type Indexed } from '../store/state-store.js';
 import { defineTable } from '../table/table.js';
 
 export const NOTES = defineTable<{ id: string; text: string; createIndex: number; modifyIndex: number }>({

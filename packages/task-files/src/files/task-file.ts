@@ -1,8 +1,14 @@
-import type { Directory, FileAttributes, FileOwner } from '@steppe/client/files';
-import { openBelow, readRegular, updateFile, using } from '@steppe/client/files';
+import {
+  openBelow,
+  readRegular,
+  updateFile,
+  using,
+  type Directory,
+  type FileAttributes,
+  type FileOwner,
+} from '@steppe/client/files';
 import { basename, dirname } from 'node:path';
-import type { TaskPath } from './task-path.js';
-import { splitTaskPath } from './task-path.js';
+import { splitTaskPath, type TaskPath } from './task-path.js';
 
 /** The largest file that a template can read, or have as its source. */
 const MAX_FILE_MIB = 32;

@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { OWN_FOLDER } from '@steppe/client';
+import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
 import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
 import { dirname, isAbsolute, join, normalize, relative, sep } from 'node:path';
 

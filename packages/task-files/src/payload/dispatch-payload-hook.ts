@@ -1,5 +1,10 @@
-import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
-import { HOOK_ORDER } from '@steppe/client';
+import {
+  HOOK_ORDER,
+  type AllocationHook,
+  type AllocHookContext,
+  type AttachedHook,
+  type TaskHookContext,
+} from '@steppe/client';
 import { taskOwner } from '@steppe/client/files';
 import { errorMessage } from '@steppe/values';
 import { writeTaskFile } from '../files/task-file.js';

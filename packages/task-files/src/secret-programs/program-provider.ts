@@ -4,8 +4,7 @@ import { describeFailure } from '@steppe/extension/internal';
 import { basename } from 'node:path';
 import * as v from 'valibot';
 import { stringsIn } from '../calls/task-caller.js';
-import type { ProgramResult } from './run-program.js';
-import { runProgram } from './run-program.js';
+import { runProgram, type ProgramResult } from './run-program.js';
 
 const FINGERPRINT = v.object({ type: v.literal('secrets'), version: v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/)) });
 const FAILURE = v.object({ error: v.pipe(v.string(), v.nonEmpty()), result: v.optional(v.unknown()) });

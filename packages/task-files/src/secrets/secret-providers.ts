@@ -2,8 +2,7 @@ import { decodeJson, jsonMap } from '@steppe/domain/decoding/internal';
 import type { ProvidedSecret, SecretProvider, SecretRequest, TaskCall } from '@steppe/extension';
 import { collectByKey } from '@steppe/runtime';
 import * as v from 'valibot';
-import type { TaskCaller } from '../calls/task-caller.js';
-import { boundedTtl, encodeResult, InvalidCall } from '../calls/task-caller.js';
+import { boundedTtl, encodeResult, InvalidCall, type TaskCaller } from '../calls/task-caller.js';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';
 
 const NAME = /^[\w-]{1,64}$/;

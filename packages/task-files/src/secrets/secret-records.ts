@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
 import { openBelow, recordsDirectory, using } from '@steppe/client/files';
 import type { SecretRecord } from '@steppe/extension/internal';
 import { SerialQueue } from '@steppe/runtime/internal';

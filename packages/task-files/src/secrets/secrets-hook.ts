@@ -1,11 +1,8 @@
-import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
-import { HOOK_ORDER } from '@steppe/client';
+import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
 import { FairSemaphore } from '@steppe/runtime/internal';
 import { TaskCaller } from '../calls/task-caller.js';
-import type { TaskSecretsDeps } from './task-secrets.js';
-import { TaskSecrets } from './task-secrets.js';
-import type { VaultBlocksDeps } from './vault-blocks.js';
-import { VaultBlocks } from './vault-blocks.js';
+import { TaskSecrets, type TaskSecretsDeps } from './task-secrets.js';
+import { VaultBlocks, type VaultBlocksDeps } from './vault-blocks.js';
 
 type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> & Pick<VaultBlocksDeps, 'store'>;
 

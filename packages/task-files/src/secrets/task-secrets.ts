@@ -1,12 +1,17 @@
-import type { AllocHookContext, TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import {
+  TASK_EVENTS,
+  type AllocHookContext,
+  type TaskHook,
+  type TaskHookContext,
+  type TaskStartContext,
+  type Variables,
+} from '@steppe/client';
 import type { Task } from '@steppe/domain';
 import type { ProvidedSecret, SecretRequest } from '@steppe/extension';
 import type { Clock, Random } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { TaskCaller } from '../calls/task-caller.js';
-import { InvalidCall } from '../calls/task-caller.js';
+import { InvalidCall, type TaskCaller } from '../calls/task-caller.js';
 import { tokenOf } from '../templates/task-data.js';
 import { loadSecrets, saveSecrets } from './saved-secrets.js';
 import type { SecretProviders } from './secret-providers.js';

@@ -1,5 +1,4 @@
-import type { TaskHookContext, Variables } from '@steppe/client';
-import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import { hookFailure, TASK_EVENTS, type TaskHookContext, type Variables } from '@steppe/client';
 import type { SecretRequest } from '@steppe/extension';
 import type { SecretStore, StoredSecret, StoreFailure, StoreTask } from '@steppe/extension/internal';
 import type { Clock, Timer } from '@steppe/runtime';

@@ -1,16 +1,16 @@
-import type {
-  AllocationHook,
-  AttachedHook,
-  AllocHookContext,
-  TaskHookContext,
-  TaskApi,
-  TaskHook,
-  Variables,
+import {
+  HOOK_ORDER,
+  TASK_EVENTS,
+  type AllocationHook,
+  type AllocHookContext,
+  type AttachedHook,
+  type TaskApi,
+  type TaskHook,
+  type TaskHookContext,
+  type Variables,
 } from '@steppe/client';
-import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/values';
-import type { ApiSocketDeps } from './api-socket.js';
-import { ApiSocket } from './api-socket.js';
+import { ApiSocket, type ApiSocketDeps } from './api-socket.js';
 import { CONNECTION_LIMITS, REQUEST_LIMITS, SocketShares } from './socket-shares.js';
 
 /** Lets tasks reach the HTTP API at `secrets/api.sock`, wherever the agent listens. */

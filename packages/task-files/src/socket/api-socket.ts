@@ -1,10 +1,8 @@
 import type { TaskApi } from '@steppe/client';
-import type { Directory } from '@steppe/client/files';
-import { openBelow, using } from '@steppe/client/files';
+import { openBelow, using, type Directory } from '@steppe/client/files';
 import { once } from 'node:events';
-import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import { basename, dirname } from 'node:path';
 
 const SOCKET = 'api.sock';

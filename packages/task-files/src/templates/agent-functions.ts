@@ -2,8 +2,7 @@ import type { SecretRequest, TaskCall, TemplateFunction } from '@steppe/extensio
 import { collectByKey } from '@steppe/runtime';
 import { isTaskFunction, Template } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
-import type { TaskCaller } from '../calls/task-caller.js';
-import { boundedTtl, encodeResult, InvalidCall, stringsIn } from '../calls/task-caller.js';
+import { boundedTtl, encodeResult, InvalidCall, stringsIn, type TaskCaller } from '../calls/task-caller.js';
 import type { SecretProviders } from '../secrets/secret-providers.js';
 import type { CallRequest } from './render/render-messages.js';
 

@@ -2,8 +2,7 @@ import type { TaskApi } from '@steppe/client';
 import { decodeJson, decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { CatalogRequest } from '@steppe/template';
 import * as v from 'valibot';
-import type { ApiSource } from './api-source.js';
-import { known, urlOf } from './api-source.js';
+import { known, urlOf, type ApiSource } from './api-source.js';
 
 /** Consul has no blocking queries for datacenters, nor for the description of its agent. */
 const DATACENTERS_POLL_MS = 15_000;

@@ -1,8 +1,6 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import type { Clock, Random } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { DataChange } from './change-causes.js';
-import { ChangeCauses } from './change-causes.js';
+import { sleep, type Clock, type Random } from '@steppe/runtime';
+import { ChangeCauses, type DataChange } from './change-causes.js';
 import { applyChanges } from './change-modes.js';
 import type { TemplateFile } from './template-file.js';
 

@@ -1,11 +1,9 @@
 import type { ConsulApi } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
 import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
-import type { CatalogRequest, DataRequest } from '@steppe/template';
-import { textFromBytes } from '@steppe/template';
+import { textFromBytes, type CatalogRequest, type DataRequest } from '@steppe/template';
 import * as v from 'valibot';
-import type { ApiSource } from './api-source.js';
-import { goList, known, PENDING, RESPONSE, urlOf } from './api-source.js';
+import { goList, known, PENDING, RESPONSE, urlOf, type ApiSource } from './api-source.js';
 import { catalogSource } from './catalog-source.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 

@@ -1,5 +1,4 @@
-import type { Variables } from '@steppe/client';
-import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import { hookFailure, TASK_EVENTS, type Variables } from '@steppe/client';
 import { parseEnvFile, textFromBytes } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';

@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
 import type { DataFailure } from './data-failure.js';
 
 /** Tells a running task that the data of its templates cannot be read. */

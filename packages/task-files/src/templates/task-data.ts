@@ -1,29 +1,28 @@
 import type { TaskHookContext } from '@steppe/client';
 import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
-import type { Clock } from '@steppe/runtime';
-import { Deferred, sleep } from '@steppe/runtime';
+import { Deferred, sleep, type Clock } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
-import type { DataAnswer, DataReplies, VariablePlace } from '@steppe/template';
-import { requestName } from '@steppe/template';
+import { requestName, type DataAnswer, type DataReplies, type VariablePlace } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
 import { readTaskFile } from '../files/task-file.js';
 import { taskPath } from '../files/task-path.js';
-import type { CallResult } from './agent-functions.js';
-import { callName } from './agent-functions.js';
-import type { ApiSource } from './api-source.js';
-import { apiSource } from './api-source.js';
+import { callName, type CallResult } from './agent-functions.js';
+import { apiSource, type ApiSource } from './api-source.js';
 import type { DataChange } from './change-causes.js';
-import type { ConsulAccess } from './consul-source.js';
-import { consulSource } from './consul-source.js';
-import type { DataFailure } from './data-failure.js';
-import { countedFailure, worstFailure } from './data-failure.js';
-import type { CallRequest, Dependency, EncodedData, RenderRequest } from './render/render-messages.js';
-import { MAX_CALLS, requestKey } from './render/render-messages.js';
+import { consulSource, type ConsulAccess } from './consul-source.js';
+import { countedFailure, worstFailure, type DataFailure } from './data-failure.js';
+import {
+  MAX_CALLS,
+  requestKey,
+  type CallRequest,
+  type Dependency,
+  type EncodedData,
+  type RenderRequest,
+} from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import type { VaultSource } from './vault-source.js';
 import { watchCall } from './watched-call.js';
-import type { WatchedSourceDeps } from './watched-source.js';
-import { watchSource } from './watched-source.js';
+import { watchSource, type WatchedSourceDeps } from './watched-source.js';
 
 export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly task: TaskHookContext;

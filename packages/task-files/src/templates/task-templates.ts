@@ -1,20 +1,20 @@
-import type {
-  ConsulApi,
-  CurrentAllocation,
-  AllocHookContext,
-  TaskStartContext,
-  TaskHookContext,
-  TaskHook,
-  Variables,
+import {
+  hookFailure,
+  TASK_EVENTS,
+  type AllocHookContext,
+  type ConsulApi,
+  type CurrentAllocation,
+  type TaskHook,
+  type TaskHookContext,
+  type TaskStartContext,
+  type Variables,
 } from '@steppe/client';
-import { hookFailure, TASK_EVENTS } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
 import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { abortable, SerialQueue, withDeadline, withSignals } from '@steppe/runtime/internal';
 import type { VariablePlace } from '@steppe/template';
-import type { Interfaces } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type Interfaces } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { TaskCaller } from '../calls/task-caller.js';
 import type { AgentFunctions } from './agent-functions.js';
@@ -25,8 +25,7 @@ import { hadConsul, rememberConsul } from './consul-memory.js';
 import { consulAccess } from './consul-source.js';
 import { envVariables } from './env-variables.js';
 import { OutageEvents } from './outage-events.js';
-import type { Dependency } from './render/render-messages.js';
-import { isUnconfigured } from './render/render-messages.js';
+import { isUnconfigured, type Dependency } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer } from './task-renderer.js';

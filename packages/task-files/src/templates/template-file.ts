@@ -1,13 +1,10 @@
-import type { TaskHookContext } from '@steppe/client';
-import { OWN_FOLDER } from '@steppe/client';
+import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
 import { PRIVATE_DIR } from '@steppe/client/internal';
-import type { FileOwner } from '@steppe/client/files';
-import { isMountedFile, taskOwner } from '@steppe/client/files';
+import { isMountedFile, taskOwner, type FileOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
 import { join } from 'node:path';
 import { FileTooLarge, readTaskFile, writeTaskFile } from '../files/task-file.js';
-import type { TaskPath } from '../files/task-path.js';
-import { taskPath } from '../files/task-path.js';
+import { taskPath, type TaskPath } from '../files/task-path.js';
 
 export interface TemplateFileDeps {
   readonly task: TaskHookContext;

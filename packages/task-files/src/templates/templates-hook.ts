@@ -1,5 +1,4 @@
-import type { AllocationHook, AttachedHook, AllocHookContext } from '@steppe/client';
-import { HOOK_ORDER } from '@steppe/client';
+import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';
@@ -8,8 +7,7 @@ import { AgentFunctions } from './agent-functions.js';
 import { RenderPool } from './render/render-pool.js';
 import { renderSimple } from './render/render-simple.js';
 import { TemplateShares } from './shares/template-shares.js';
-import type { TaskTemplatesDeps } from './task-templates.js';
-import { TaskTemplates } from './task-templates.js';
+import { TaskTemplates, type TaskTemplatesDeps } from './task-templates.js';
 
 /** Writes the files of templates. */
 export class TemplatesHook implements AllocationHook {

@@ -1,8 +1,7 @@
 import type { TaskHookContext } from '@steppe/client';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { SecretStore, StoredSecret, StoreFailure, StoreListener, StoreRequest } from '@steppe/extension/internal';
-import type { DataRequest } from '@steppe/template';
-import { requestName } from '@steppe/template';
+import { requestName, type DataRequest } from '@steppe/template';
 import * as v from 'valibot';
 import { SecretRecords } from '../secrets/secret-records.js';
 import { finalText, missingCause } from '../secrets/store-failure.js';

@@ -1,7 +1,6 @@
 import type { TaskApi, TaskApiReply } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
-import type { Clock, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Random } from '@steppe/runtime';
 import { withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { AllocationShare } from './shares/template-shares.js';

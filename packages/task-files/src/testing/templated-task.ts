@@ -1,7 +1,6 @@
 import type { TaskHookContext, UntimedEvent } from '@steppe/client';
 import { templateSettings } from '@steppe/config';
-import type { Job } from '@steppe/domain';
-import { JOB_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import { JOB_WIRE, TASK_STATE_WIRE, type Job } from '@steppe/domain';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import type { SecretStore } from '@steppe/extension/internal';
 import { createTempDirectory, eventually, SeededRandom, SimClock } from '@steppe/testing';

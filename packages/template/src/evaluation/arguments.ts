@@ -1,8 +1,14 @@
-import type { ParameterType, ParameterValues } from '../values/go-value.js';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, GoMap, integerOf, typeName } from '../values/go-value.js';
-import type { Operand } from '../syntax/nodes.js';
-import { describeNode } from '../syntax/nodes.js';
+import {
+  GoInteger,
+  GoList,
+  GoMap,
+  integerOf,
+  typeName,
+  type GoValue,
+  type ParameterType,
+  type ParameterValues,
+} from '../values/go-value.js';
+import { describeNode, type Operand } from '../syntax/nodes.js';
 
 /** Types that accept `nil`. */
 const MAY_BE_NIL: ReadonlySet<ParameterType> = new Set([

@@ -1,14 +1,28 @@
 import { errorMessage, goQuote } from '@steppe/values';
 import type { ParsedTemplates } from '../syntax/parser.js';
-import type { Command, Operand, Pipeline, RangeNode, TemplateNode } from '../syntax/nodes.js';
-import { describeNode } from '../syntax/nodes.js';
+import {
+  describeNode,
+  type Command,
+  type Operand,
+  type Pipeline,
+  type RangeNode,
+  type TemplateNode,
+} from '../syntax/nodes.js';
 import { executionError, isTemplateError, tooLarge } from '../syntax/template-error.js';
 import { printValue } from '../values/format-value.js';
-import type { GoFunctions } from '../values/go-function.js';
-import type { GoFunction, ParameterType } from '../values/go-value.js';
-import { goVariadic } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, GoMap, GoObject, integerOf, missingValue, typeName } from '../values/go-value.js';
+import { goVariadic, type GoFunctions } from '../values/go-function.js';
+import {
+  GoInteger,
+  GoList,
+  GoMap,
+  GoObject,
+  integerOf,
+  missingValue,
+  typeName,
+  type GoFunction,
+  type GoValue,
+  type ParameterType,
+} from '../values/go-value.js';
 import { sortedEntries } from '../values/map-order.js';
 import { Scope } from '../values/scope.js';
 import { isTrue } from '../values/truth.js';

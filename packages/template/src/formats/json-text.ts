@@ -1,6 +1,5 @@
 import { compareBytes, quoteJson } from '@steppe/values';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, GoMap, typeName } from '../values/go-value.js';
+import { GoInteger, GoList, GoMap, typeName, type GoValue } from '../values/go-value.js';
 import { StringBuilder } from '../values/string-builder.js';
 
 export interface JsonStyle {

@@ -1,7 +1,6 @@
 import { compareBytes, trimSpace } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, GoMap, GoObject } from '../values/go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, type GoValue } from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
 import { StringBuilder } from '../values/string-builder.js';
 

@@ -1,11 +1,9 @@
 import { decodeBase64 } from '@steppe/values';
 import type { ScalarTag } from 'yaml' with { 'resolution-mode': 'require' };
 import { isInt64 } from '../values/based-integer.js';
-import type { GoKey, GoValue } from '../values/go-value.js';
-import { anyList, GoInteger, GoMap } from '../values/go-value.js';
+import { anyList, GoInteger, GoMap, type GoKey, type GoValue } from '../values/go-value.js';
 import loadYaml from './load-yaml.cjs';
-import type { YamlScalar } from './yaml-scalar.js';
-import { yamlScalar } from './yaml-scalar.js';
+import { yamlScalar, type YamlScalar } from './yaml-scalar.js';
 
 /** Maximum number of alias expansions. */
 const MAX_ALIASES = 10_000;

@@ -1,10 +1,8 @@
 import { bytesFromText, textFromBytes } from '../values/bytes.js';
 import { isEqual, isLess } from '../values/comparison.js';
 import { printValue } from '../values/format-value.js';
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction, goVariadic } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, GoMap, integerOf, missingValue, typeName } from '../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../values/go-function.js';
+import { GoInteger, GoList, GoMap, integerOf, missingValue, typeName, type GoValue } from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
 import { goPrintf } from '../values/printf.js';
 import { isTrue } from '../values/truth.js';

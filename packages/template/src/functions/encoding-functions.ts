@@ -5,11 +5,8 @@ import { tomlText } from '../formats/toml-text.js';
 import { yamlText } from '../formats/yaml-text.js';
 import { parseYaml } from '../formats/yaml-value.js';
 import { bytesFromText, textFromBytes } from '../values/bytes.js';
-import type { GoFunctions } from '../values/go-function.js';
-import type { GoFunction } from '../values/go-value.js';
-import { goFunction } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { anyMap, GoMap, GoObject } from '../values/go-value.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
+import { anyMap, GoMap, GoObject, type GoFunction, type GoValue } from '../values/go-value.js';
 import { fromJson } from '../values/json-value.js';
 
 const hash = (algorithm: 'md5' | 'sha256'): GoFunction =>

@@ -1,5 +1,4 @@
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction } from '../values/go-function.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
 import type { TemplateContext } from './template-context.js';
 
 export function environmentFunctions({ env }: Pick<TemplateContext, 'env'>): GoFunctions {

@@ -1,8 +1,5 @@
-import type { GoFunctions } from '../values/go-function.js';
-import type { GoFunction } from '../values/go-value.js';
-import { goFunction } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { anyMap, GoList, GoMap, integerOf } from '../values/go-value.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
+import { anyMap, GoList, GoMap, integerOf, type GoFunction, type GoValue } from '../values/go-value.js';
 import { mergeInto, setEntry } from '../values/map-changes.js';
 import { sortedEntries } from '../values/map-order.js';
 import { printValue } from '../values/format-value.js';

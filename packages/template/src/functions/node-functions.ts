@@ -1,7 +1,6 @@
 import { findAddresses } from '@steppe/values';
 import { formatGoTime } from '../formats/go-time.js';
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction, goVariadic } from '../values/go-function.js';
+import { goFunction, goVariadic, type GoFunctions } from '../values/go-function.js';
 import { knownValue } from './data/known-value.js';
 import type { TemplateContext } from './template-context.js';
 

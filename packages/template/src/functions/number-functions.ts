@@ -1,9 +1,6 @@
 import { goQuote, parseGoBool } from '@steppe/values';
-import type { GoFunctions } from '../values/go-function.js';
-import type { GoFunction } from '../values/go-value.js';
-import { goFunction, goVariadic } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { GoInteger, GoList, integerOf, typeName } from '../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../values/go-function.js';
+import { GoInteger, GoList, integerOf, typeName, type GoFunction, type GoValue } from '../values/go-value.js';
 import { parseGoFloat } from '../values/parse-float.js';
 import { goPrintf } from '../values/printf.js';
 import { checkCount } from '../values/string-builder.js';

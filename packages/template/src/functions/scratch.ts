@@ -1,7 +1,5 @@
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction } from '../values/go-function.js';
-import type { GoValue } from '../values/go-value.js';
-import { anyList, anyMap, GoMap, GoObject } from '../values/go-value.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
+import { anyList, anyMap, GoMap, GoObject, type GoValue } from '../values/go-value.js';
 import { setEntry } from '../values/map-changes.js';
 import { sortedEntries } from '../values/map-order.js';
 

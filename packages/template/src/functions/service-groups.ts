@@ -1,7 +1,5 @@
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction } from '../values/go-function.js';
-import type { GoKey, GoValue } from '../values/go-value.js';
-import { anyList, GoList, GoMap, GoObject, typeName } from '../values/go-value.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
+import { anyList, GoList, GoMap, GoObject, typeName, type GoKey, type GoValue } from '../values/go-value.js';
 
 /**
  * Groups services by keys; an instance can be in several groups.

@@ -1,9 +1,8 @@
 import { wildcardMatcher } from '@steppe/values/internal';
 import type { TemplateData } from '../data/data-request.js';
 import { jsonText } from '../formats/json-text.js';
-import type { GoFunctions } from '../values/go-function.js';
 import type { GoFunction } from '../values/go-value.js';
-import { goVariadic } from '../values/go-function.js';
+import { goVariadic, type GoFunctions } from '../values/go-function.js';
 import { fromJson } from '../values/json-value.js';
 import { catalogFunctions } from './data/catalog-functions.js';
 import { consulServiceFunctions } from './data/consul-service-functions.js';

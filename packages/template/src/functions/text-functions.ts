@@ -1,6 +1,5 @@
 import { lowerCase, trimCharacters, trimSpace, upperCase } from '@steppe/values';
-import type { GoFunctions } from '../values/go-function.js';
-import { goFunction } from '../values/go-function.js';
+import { goFunction, type GoFunctions } from '../values/go-function.js';
 import { textList, textMap } from '../values/go-value.js';
 import {
   compiled,

@@ -1,5 +1,4 @@
-import type { CompiledPattern } from '@steppe/values';
-import { patternOrProblem } from '@steppe/values';
+import { patternOrProblem, type CompiledPattern } from '@steppe/values';
 import { checkCount, checkLength } from '../values/string-builder.js';
 
 /** Splits a string like Go's `strings.Split`: an empty separator splits it into characters. */

@@ -2,8 +2,7 @@ import { errorMessage, goQuote } from '@steppe/values';
 import { Scope } from '../values/scope.js';
 import { parseNumber, unquoteGo } from './go-literals.js';
 import type { Command, Operand, Pipeline, TemplateNode } from './nodes.js';
-import type { Delimiters, Token } from './scanner.js';
-import { scanTemplate } from './scanner.js';
+import { scanTemplate, type Delimiters, type Token } from './scanner.js';
 import { syntaxError, tooLarge } from './template-error.js';
 
 export interface ParseOptions {

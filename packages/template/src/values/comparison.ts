@@ -1,7 +1,6 @@
 import { compareBytes } from '@steppe/values';
 import { printValue } from './format-value.js';
-import type { GoValue } from './go-value.js';
-import { GoInteger, GoList, GoMap, integerOf, typeName } from './go-value.js';
+import { GoInteger, GoList, GoMap, integerOf, typeName, type GoValue } from './go-value.js';
 import { JsonNumber } from './json-number.js';
 
 type Basic = {

@@ -1,6 +1,5 @@
 import { formatFloat } from './format-float.js';
-import type { GoValue } from './go-value.js';
-import { GoInteger, GoList, GoMap } from './go-value.js';
+import { GoInteger, GoList, GoMap, type GoValue } from './go-value.js';
 import { sortedEntries } from './map-order.js';
 import { StringBuilder } from './string-builder.js';
 

@@ -1,8 +1,7 @@
 import { goQuote } from '@steppe/values';
 import { isInt64 } from './based-integer.js';
 import { goFunction } from './go-function.js';
-import type { GoValue } from './go-value.js';
-import { anyList, anyMap, GoInteger, GoObject } from './go-value.js';
+import { anyList, anyMap, GoInteger, GoObject, type GoValue } from './go-value.js';
 
 /** Go's `json.Number`: a string in comparisons and formats, and a number when it is encoded. */
 export class JsonNumber extends GoObject {

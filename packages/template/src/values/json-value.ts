@@ -1,5 +1,4 @@
-import type { GoValue } from './go-value.js';
-import { anyList, anyMap, GoInteger } from './go-value.js';
+import { anyList, anyMap, GoInteger, type GoValue } from './go-value.js';
 
 /**
  * Converts a decoded JSON value. All its numbers are floats, as in Go.

@@ -1,6 +1,5 @@
 import { StepBudget } from './step-budget.js';
-import type { GoKey, GoValue } from './go-value.js';
-import { GoList, GoMap, GoObject } from './go-value.js';
+import { GoList, GoMap, GoObject, type GoKey, type GoValue } from './go-value.js';
 import { isTrue } from './truth.js';
 
 /** Sets a key of a map in place, as some functions do. @throws an `Error` if the map would contain itself */

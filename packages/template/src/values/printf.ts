@@ -2,8 +2,7 @@ import { goQuote } from '@steppe/values';
 import { bytesFromText } from './bytes.js';
 import { formatExponent, formatFixed, formatGeneral } from './format-float.js';
 import { formatValue, printValue } from './format-value.js';
-import type { GoValue } from './go-value.js';
-import { GoInteger, GoList, GoMap, GoObject, integerOf, typeName } from './go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, integerOf, typeName, type GoValue } from './go-value.js';
 
 /** Larger widths and precisions are errors in Go, too. */
 const MAX_SIZE = 1_000_000;

@@ -1,5 +1,4 @@
-import type { GoValue } from './go-value.js';
-import { GoInteger, GoList, GoMap, GoObject } from './go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, type GoValue } from './go-value.js';
 
 /** Whether `if` treats a value as true: everything except zero, nil, and empty strings, lists and maps. */
 export function isTrue(value: GoValue): boolean {

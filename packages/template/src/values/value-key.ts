@@ -1,5 +1,4 @@
-import type { GoValue } from './go-value.js';
-import { GoInteger, GoList, GoMap, typeName } from './go-value.js';
+import { GoInteger, GoList, GoMap, typeName, type GoValue } from './go-value.js';
 import { JsonNumber } from './json-number.js';
 import { sortedEntries } from './map-order.js';
 import { StringBuilder } from './string-builder.js';

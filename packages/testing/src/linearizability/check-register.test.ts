@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { RegisterAction, RegisterOperation } from './check-register.js';
-import { isLinearizable } from './check-register.js';
+import { isLinearizable, type RegisterAction, type RegisterOperation } from './check-register.js';
 import { RegisterHistory } from './register-history.js';
 import { SeededRandom } from '@steppe/runtime/simulation';
 

@@ -1,5 +1,4 @@
-import type { RegisterAction, RegisterOperation } from './check-register.js';
-import { isLinearizable } from './check-register.js';
+import { isLinearizable, type RegisterAction, type RegisterOperation } from './check-register.js';
 
 /** Outcome of a failed operation: `nothing` had no effect, `unknown` may have had one. */
 export type FailedOutcome = 'nothing' | 'unknown';

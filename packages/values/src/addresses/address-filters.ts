@@ -1,7 +1,6 @@
 import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { patternOrProblem } from '../pattern/text-pattern.js';
-import type { InterfaceAddress } from './interfaces.js';
-import { byPreference, familyOf, isForwardable, isPrivate, isPublic } from './interfaces.js';
+import { byPreference, familyOf, isForwardable, isPrivate, isPublic, type InterfaceAddress } from './interfaces.js';
 
 type Addresses = readonly InterfaceAddress[];
 

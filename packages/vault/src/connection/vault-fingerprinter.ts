@@ -1,10 +1,8 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
 import * as v from 'valibot';
-import type { VaultApi } from './vault-api.js';
-import { causeOf } from './vault-api.js';
+import { causeOf, type VaultApi } from './vault-api.js';
 import { SEAL_STATUS } from './vault-client.js';
 
 /** The start of the agent waits for the first attempt. */

@@ -1,6 +1,5 @@
 import type { VaultSettings } from '@steppe/config';
-import type { HttpRequest } from '@steppe/runtime/http/internal';
-import { clientTls } from '@steppe/runtime/http/internal';
+import { clientTls, type HttpRequest } from '@steppe/runtime/http/internal';
 import { errorMessage } from '@steppe/values';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';

@@ -1,7 +1,6 @@
 import { VaultClient } from '../connection/vault-client.js';
 import { VaultFingerprinter } from '../connection/vault-fingerprinter.js';
-import type { NodeSessionsDeps } from '../tokens/node-sessions.js';
-import { NodeSessions } from '../tokens/node-sessions.js';
+import { NodeSessions, type NodeSessionsDeps } from '../tokens/node-sessions.js';
 
 export type VaultPartsDeps = Omit<NodeSessionsDeps, 'api'>;
 

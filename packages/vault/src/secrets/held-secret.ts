@@ -3,8 +3,7 @@ import { hash } from 'node:crypto';
 import * as v from 'valibot';
 import { SCHEDULE } from './schedule.js';
 import { ENGINES } from './secret-requests.js';
-import type { Lease } from './secret-response.js';
-import { decodeResponse } from './secret-response.js';
+import { decodeResponse, type Lease } from './secret-response.js';
 
 const VERSION = 1;
 

@@ -1,7 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
-import type { Life, Moment } from './schedule.js';
-import { afterRefusal, afterRenewal, firstSchedule, MIN_INTERVAL_MS, nextStep, retryPause } from './schedule.js';
+import {
+  afterRefusal,
+  afterRenewal,
+  firstSchedule,
+  MIN_INTERVAL_MS,
+  nextStep,
+  retryPause,
+  type Life,
+  type Moment,
+} from './schedule.js';
 
 const RUNS = 1_000;
 const KINDS = ['renewable', 'fixed', 'rotated', 'lasting'] as const;

@@ -1,7 +1,6 @@
 import type { TemplateSettings } from '@steppe/config';
 import type { StoreFailure } from '@steppe/extension/internal';
-import type { Clock, Random } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Random } from '@steppe/runtime';
 import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { causeOf, isOutage } from '../connection/vault-api.js';

@@ -1,11 +1,9 @@
 import { decodeValue, jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import type { StoreRequest } from '@steppe/extension/internal';
 import * as v from 'valibot';
-import type { JsonObject, VaultApi, VaultRequest } from '../connection/vault-api.js';
-import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from '../connection/vault-api.js';
 import type { Life } from './schedule.js';
-import type { Lease, SecretResponse } from './secret-response.js';
-import { decodeRenewal, decodeResponse, noValid } from './secret-response.js';
+import { decodeRenewal, decodeResponse, noValid, type Lease, type SecretResponse } from './secret-response.js';
 
 export const ENGINES = ['kv1', 'kv2', 'other'] as const;
 /** The secrets engine of a path; `other` also if Vault does not tell. */

@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { StoreFailure, StoreRequest } from '@steppe/extension/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
-import type { JsonObject, VaultRequest } from '../connection/vault-api.js';
-import { VaultRefusal } from '../connection/vault-api.js';
+import { VaultRefusal, type JsonObject, type VaultRequest } from '../connection/vault-api.js';
 import { VaultSecret } from './vault-secret.js';
 
 const DAY_MS = 86_400_000;

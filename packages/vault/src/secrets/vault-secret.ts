@@ -10,15 +10,19 @@ import type {
 import { errorMessage } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
-import type { VaultApi } from '../connection/vault-api.js';
-import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal, type VaultApi } from '../connection/vault-api.js';
 import { blockValues } from './block-values.js';
-import type { HeldSecret } from './held-secret.js';
-import { decodeHeld, encodeHeld, leaseOf, ownerOf } from './held-secret.js';
-import type { Moment } from './schedule.js';
-import { afterRefusal, afterRenewal, firstSchedule, hasExpired, nextStep, retryPause } from './schedule.js';
-import type { SecretAttemptsDeps } from './secret-attempts.js';
-import { SecretAttempts } from './secret-attempts.js';
+import { decodeHeld, encodeHeld, leaseOf, ownerOf, type HeldSecret } from './held-secret.js';
+import {
+  afterRefusal,
+  afterRenewal,
+  firstSchedule,
+  hasExpired,
+  nextStep,
+  retryPause,
+  type Moment,
+} from './schedule.js';
+import { SecretAttempts, type SecretAttemptsDeps } from './secret-attempts.js';
 import { fetchSecret, renewLease } from './secret-requests.js';
 import { lifeOf } from './secret-response.js';
 

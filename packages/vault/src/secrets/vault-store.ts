@@ -1,8 +1,7 @@
 import type { TemplateSettings } from '@steppe/config';
 import type { SecretStore } from '@steppe/extension/internal';
 import type { VaultSessions } from '../tokens/vault-sessions.js';
-import type { VaultSecretDeps } from './vault-secret.js';
-import { VaultSecret } from './vault-secret.js';
+import { VaultSecret, type VaultSecretDeps } from './vault-secret.js';
 
 export interface VaultStoreDeps extends Pick<VaultSecretDeps, 'api' | 'clock' | 'random' | 'maxOutagePauseMs'> {
   readonly sessions: VaultSessions;

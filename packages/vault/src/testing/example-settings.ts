@@ -1,5 +1,4 @@
-import type { VaultSettings } from '@steppe/config';
-import { defaultAgentConfig } from '@steppe/config';
+import { defaultAgentConfig, type VaultSettings } from '@steppe/config';
 
 export function exampleSettings(settings: Partial<VaultSettings> = {}): VaultSettings {
   const [defaults] = defaultAgentConfig().vault;

@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
 import { errorMessage } from '@steppe/values';
 
 const NEW_TOKEN = 'Vault: new Vault token acquired';

@@ -1,8 +1,7 @@
 import type { AllocHookContext, AttachedHook, TaskHookContext } from '@steppe/client';
 import type { VaultSettings } from '@steppe/config';
 import type { VaultApi } from '../connection/vault-api.js';
-import type { TaskTokenDeps } from './task-token.js';
-import { TaskToken } from './task-token.js';
+import { TaskToken, type TaskTokenDeps } from './task-token.js';
 import { DiskTokenFiles } from './token-files.js';
 import { TokenRequests } from './token-requests.js';
 import type { VaultSession, VaultSessions } from './vault-sessions.js';

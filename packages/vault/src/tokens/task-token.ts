@@ -1,5 +1,11 @@
-import type { TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
-import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import {
+  hookFailure,
+  TASK_EVENTS,
+  type TaskHook,
+  type TaskHookContext,
+  type TaskStartContext,
+  type Variables,
+} from '@steppe/client';
 import type { CatchUp } from '@steppe/extension/internal';
 import { raceDeadline, SerialQueue, withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -7,8 +13,7 @@ import { EventEmitter, once } from 'node:events';
 import { causeOf } from '../connection/vault-api.js';
 import { applyChangeMode } from './change-mode.js';
 import type { TokenFiles } from './token-files.js';
-import type { TokenKeeperDeps } from './token-keeper.js';
-import { TokenKeeper } from './token-keeper.js';
+import { TokenKeeper, type TokenKeeperDeps } from './token-keeper.js';
 import type { HeldToken } from './token-life.js';
 import { LoginRefused } from './token-requests.js';
 import type { VaultSession } from './vault-sessions.js';

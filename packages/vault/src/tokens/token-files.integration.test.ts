@@ -3,8 +3,7 @@ import { recordsDirectory } from '@steppe/client/files';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TokenRecord } from './token-files.js';
-import { DiskTokenFiles } from './token-files.js';
+import { DiskTokenFiles, type TokenRecord } from './token-files.js';
 
 const RECORD: TokenRecord = {
   token: { value: 'hvs.example', lifetimeMs: 60_000, expiresAtMs: 60_000, plan: 'renew' },

@@ -2,8 +2,15 @@ import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { causeOf, VaultRefusal } from '../connection/vault-api.js';
 import { VAULT_METRICS } from '../metrics.js';
-import type { HeldToken, TokenInput, TokenLife } from './token-life.js';
-import { isLive, newTokenLife, tokenTransition, toRenew } from './token-life.js';
+import {
+  isLive,
+  newTokenLife,
+  tokenTransition,
+  toRenew,
+  type HeldToken,
+  type TokenInput,
+  type TokenLife,
+} from './token-life.js';
 import type { TokenRequests } from './token-requests.js';
 
 export interface TokenKeeperDeps {

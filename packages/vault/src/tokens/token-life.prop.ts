@@ -1,7 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
-import type { TokenInput } from './token-life.js';
-import { LOGIN_GAP_MS, MAX_RETRY_MS, newTokenLife, REQUEST_GAP_MS, tokenTransition, toRenew } from './token-life.js';
+import {
+  LOGIN_GAP_MS,
+  MAX_RETRY_MS,
+  newTokenLife,
+  REQUEST_GAP_MS,
+  tokenTransition,
+  toRenew,
+  type TokenInput,
+} from './token-life.js';
 
 interface Role {
   readonly ttlMs: number;

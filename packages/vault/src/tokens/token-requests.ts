@@ -3,8 +3,7 @@ import type { VaultSettings } from '@steppe/config';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import * as v from 'valibot';
-import type { VaultApi } from '../connection/vault-api.js';
-import { isOutage, VaultRefusal } from '../connection/vault-api.js';
+import { isOutage, VaultRefusal, type VaultApi } from '../connection/vault-api.js';
 import type { Grant, HeldToken } from './token-life.js';
 
 export interface TokenRequestsDeps {

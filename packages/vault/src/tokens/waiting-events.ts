@@ -1,5 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
-import { TASK_EVENTS } from '@steppe/client';
+import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
 
 type WaitingTask = Pick<TaskHookContext, 'note' | 'state'>;

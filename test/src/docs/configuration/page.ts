@@ -5,8 +5,7 @@ import { code, defaultCell, typeCell } from './cells.js';
 import { CLIENT_SECTIONS } from './client-sections.js';
 import { DRIVER_SECTIONS } from './driver-sections.js';
 import { ENVIRONMENT } from './environment.js';
-import type { SchemaKey } from './schema-keys.js';
-import { SCHEMA_KEYS } from './schema-keys.js';
+import { SCHEMA_KEYS, type SchemaKey } from './schema-keys.js';
 import type { Section } from './section.js';
 import { SERVER_SECTIONS } from './server-sections.js';
 

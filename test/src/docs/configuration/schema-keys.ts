@@ -2,8 +2,7 @@ import { execOptions, rawExecOptions } from '@steppe/client';
 import { AGENT_SCHEMA } from '../../../../packages/config/src/schema/agent-schema.js';
 import { CLIENT_OPTIONS } from '../../../../packages/config/src/schema/client-options.js';
 import { DRIVER_SETTINGS } from '../../../../packages/config/src/schema/driver-settings.js';
-import type { Block, Field } from '../../../../packages/config/src/schema/field.js';
-import { fieldName, string } from '../../../../packages/config/src/schema/field.js';
+import { fieldName, string, type Block, type Field } from '../../../../packages/config/src/schema/field.js';
 import { readPodmanPlugin } from '../../../../packages/containers/src/podman/podman-driver.js';
 import { readPluginSettings } from '../../../../packages/containers/src/settings/plugin-settings.js';
 

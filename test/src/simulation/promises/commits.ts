@@ -1,14 +1,12 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
 import type { Allocation, Deployment, Job, Node } from '@steppe/domain';
-import type { Commit, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Commit, type StateSnapshot } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { isBatch } from '../job-file.js';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { checkDisruption, checkPromotion, checkRestarts } from './disruptions.js';
-import type { View } from './ledger.js';
-import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey } from './ledger.js';
+import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey, type View } from './ledger.js';
 import { checkPlacement } from './placements.js';
 import { specOf } from './room.js';
 

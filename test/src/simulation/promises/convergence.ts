@@ -4,10 +4,8 @@ import type { JobHealth } from '@steppe/region/internal';
 import { NODES } from '@steppe/state';
 import { behaviorOf, isBatch, isOnEveryNode } from '../job-file.js';
 import { allocationsOf, deploymentOf, groupIn, isCanary, isHealthy, isLive, isRunning, label } from '../rows.js';
-import type { View } from './ledger.js';
-import { groupKey, versionKey, Violation, workKey } from './ledger.js';
-import type { Spec } from './room.js';
-import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specOf } from './room.js';
+import { groupKey, versionKey, Violation, workKey, type View } from './ledger.js';
+import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specOf, type Spec } from './room.js';
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {

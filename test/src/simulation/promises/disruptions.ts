@@ -2,8 +2,7 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
-import type { View } from './ledger.js';
-import { hasJustChanged, PLAN_AGE_MS, versionKey, Violation } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, versionKey, Violation, type View } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
 
 export function checkDisruption(view: View, before: Allocation, after: Allocation): void {

@@ -3,8 +3,7 @@ import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOf, allocationsOn, deploymentOf, groupIn, isCanary, isLive, jobIn, label } from '../rows.js';
-import type { View } from './ledger.js';
-import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey, type View } from './ledger.js';
 import { hasStickyVolume, isAllowedOn, isVolumeFor, nodesWithRoom, shortage, specOf } from './room.js';
 
 export function checkPlacement(view: View, placed: Allocation, before: View['state']): void {

@@ -1,7 +1,6 @@
 // Promises about a region that has been left alone for hours.
 import type { Job } from '@steppe/domain';
-import type { JobHealth } from '@steppe/region/internal';
-import { JobHealthCache } from '@steppe/region/internal';
+import { JobHealthCache, type JobHealth } from '@steppe/region/internal';
 import { runSync } from '@steppe/runtime/internal';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, NODES } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
@@ -20,10 +19,8 @@ import {
 } from '../rows.js';
 import type { Server } from '../server.js';
 import { HOUR } from '../time.js';
-import type { Reason } from './convergence.js';
-import { checkConvergence } from './convergence.js';
-import type { View } from './ledger.js';
-import { Violation } from './ledger.js';
+import { checkConvergence, type Reason } from './convergence.js';
+import { Violation, type View } from './ledger.js';
 
 /** @returns the reasons for which jobs lack something */
 export function checkRest(view: View): readonly Reason[] {

@@ -3,8 +3,7 @@ import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
 import { NODES } from '@steppe/state';
 import { VOLUME } from '../job-file.js';
 import { allocationsOf, allocationsOn, groupIn, hasEnded, isLive } from '../rows.js';
-import type { View } from './ledger.js';
-import { versionKey } from './ledger.js';
+import { versionKey, type View } from './ledger.js';
 
 /** A group in one version of its job. */
 export interface Spec {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ClaimKind, Demand } from './connection-budget.js';
-import { ConnectionBudget, TICK_MS } from './connection-budget.js';
+import { ConnectionBudget, TICK_MS, type ClaimKind, type Demand } from './connection-budget.js';
 
 const LIMIT = 4;
 

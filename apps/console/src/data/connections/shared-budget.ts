@@ -1,5 +1,4 @@
-import type { Demand } from './connection-budget.js';
-import { ConnectionBudget, TICK_MS } from './connection-budget.js';
+import { ConnectionBudget, TICK_MS, type Demand } from './connection-budget.js';
 
 /** Browsers open six HTTP/1.1 connections to a server for all tabs together. Two stay free for ordinary requests. */
 const LIMIT = 4;

@@ -4,8 +4,15 @@ import { deadlineSignal } from '../deadline.js';
 import { problemOf } from '../problem-of.js';
 import { region } from '../region.js';
 import { setToken } from '../session.js';
-import type { LoginFailure, PendingLogin } from './pending-login.js';
-import { decodePendingLogin, failureIn, NOT_STARTED_HERE, remedyFor, shortened } from './pending-login.js';
+import {
+  decodePendingLogin,
+  failureIn,
+  NOT_STARTED_HERE,
+  remedyFor,
+  shortened,
+  type LoginFailure,
+  type PendingLogin,
+} from './pending-login.js';
 
 const KEY = 'steppe.login';
 const TIMEOUT_MS = 60_000;

@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { ApiRequest, ApiResponse } from '@steppe/api';
-import { ApiClient, ConnectionFailed } from '@steppe/api';
-import type { Outage } from './diagnose.js';
-import { diagnose } from './diagnose.js';
+import { ApiClient, ConnectionFailed, type ApiRequest, type ApiResponse } from '@steppe/api';
+import { diagnose, type Outage } from './diagnose.js';
 import { Probe } from './probe.js';
 
 type Reply = Error | { readonly status: number; readonly body: string; readonly code?: string };

@@ -1,10 +1,7 @@
-import type { AgentMember, ApiClient } from '@steppe/api';
-import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type AgentMember, type ApiClient } from '@steppe/api';
 import { healthReportIn } from '../health-report.js';
-import type { Evidence } from './diagnose.js';
-import { isStarting } from './diagnose.js';
-import type { Quorum } from './quorum.js';
-import { quorumOf } from './quorum.js';
+import { isStarting, type Evidence } from './diagnose.js';
+import { quorumOf, type Quorum } from './quorum.js';
 
 interface ProbeOptions {
   /** Both clients are for the region that the page shows, and do not retry. Public routes need no valid token. */

@@ -6,8 +6,7 @@ import { homeRegion, region } from '../region.js';
 import { onSession, token } from '../session.js';
 import { Store } from '../store.js';
 import { runWhileVisible } from '../while-visible.js';
-import type { Evidence, Outage } from './diagnose.js';
-import { diagnose } from './diagnose.js';
+import { diagnose, type Evidence, type Outage } from './diagnose.js';
 import { LEADER_ERRORS, Probe } from './probe.js';
 
 /** Pauses between probes, milliseconds. A failed request ends them early, but not before the shortest is over. */

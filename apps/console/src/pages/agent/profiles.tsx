@@ -7,8 +7,7 @@ import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { Empty } from '../../parts/empty.js';
 import { FlameGraph } from '../../parts/flame-graph.js';
-import type { Frame } from '../../parts/frames.js';
-import { framesOf } from '../../parts/frames.js';
+import { framesOf, type Frame } from '../../parts/frames.js';
 import type { Target } from './target.js';
 
 const PROFILE_SECONDS = 3;

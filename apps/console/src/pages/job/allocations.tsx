@@ -5,16 +5,14 @@ import { useQuery } from '../../data/use-query.js';
 import { ALLOCATION_COLUMNS } from '../../parts/allocation-columns.js';
 import { Card } from '../../parts/card.js';
 import { Choice } from '../../parts/choice.js';
-import type { Column } from '../../parts/data-table.js';
-import { DataTable } from '../../parts/data-table.js';
+import { DataTable, type Column } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
 import { worstFirst } from '../../parts/allocation-status.js';
 import { isCurrent } from './group-counts.js';
 import { tabLink } from './tab-link.js';
-import type { JobView } from './use-job.js';
-import { newestFirst } from './use-job.js';
+import { newestFirst, type JobView } from './use-job.js';
 
 const MAX_CURRENT = 10;
 

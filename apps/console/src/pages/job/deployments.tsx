@@ -1,15 +1,13 @@
 import type { Deployment } from '@steppe/api';
 import { Rocket } from 'lucide-preact';
 import { Card } from '../../parts/card.js';
-import type { Column } from '../../parts/data-table.js';
-import { DataTable } from '../../parts/data-table.js';
+import { DataTable, type Column } from '../../parts/data-table.js';
 import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
 import { isActive } from './deployment-progress.js';
 import { formatDuration } from './duration.js';
-import type { JobView } from './use-job.js';
-import { newestFirst } from './use-job.js';
+import { newestFirst, type JobView } from './use-job.js';
 
 function healthyOf({ TaskGroups }: Deployment): string {
   const groups = Object.values(TaskGroups ?? {});

@@ -4,8 +4,7 @@ import { useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { Action } from '../../parts/action.js';
 import { IfAllowed } from '../../parts/if-allowed.js';
-import type { JobKey } from './job-key.js';
-import { pathOf } from './job-key.js';
+import { pathOf, type JobKey } from './job-key.js';
 
 /** Encodes a string as base64. */
 const base64Of = (text: string): string =>

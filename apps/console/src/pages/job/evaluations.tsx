@@ -5,8 +5,7 @@ import { Card } from '../../parts/card.js';
 import { DataTable } from '../../parts/data-table.js';
 import { EVALUATION_COLUMNS } from '../../parts/evaluation-columns.js';
 import { Shown } from '../../parts/shown.js';
-import type { JobView } from './use-job.js';
-import { newestFirst } from './use-job.js';
+import { newestFirst, type JobView } from './use-job.js';
 
 /** The evaluations of a job, the newest first. */
 export function Evaluations({ view: { of } }: { readonly view: JobView }) {

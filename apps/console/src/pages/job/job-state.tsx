@@ -3,8 +3,7 @@ import { Link } from 'wouter-preact';
 import { jobLink } from '../../data/job-link.js';
 import { useLive } from '../../data/use-live.js';
 import { Callout } from '../../parts/callout.js';
-import type { Fact } from '../../parts/facts.js';
-import { Facts } from '../../parts/facts.js';
+import { Facts, type Fact } from '../../parts/facts.js';
 import { toneOf } from '../../parts/label.js';
 import { LogTail } from '../../parts/log-tail.js';
 import { Moment, msOf } from '../../parts/moment.js';
@@ -15,8 +14,7 @@ import { causeOfVersion } from './failure-cause.js';
 import { isLauncher } from './job-kind.js';
 import { Rollout } from './rollout.js';
 import { tabLink } from './tab-link.js';
-import type { JobView } from './use-job.js';
-import { isTroubled, newestFirst } from './use-job.js';
+import { isTroubled, newestFirst, type JobView } from './use-job.js';
 
 /** What needs attention in a job, with its cause, and its active deployment. Nothing for a healthy job. */
 export function JobState({ view }: { readonly view: JobView }) {

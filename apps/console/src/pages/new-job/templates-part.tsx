@@ -12,8 +12,7 @@ import { pathProblem } from '../variables/path-problem.js';
 import { variableLink } from '../variables/variable-address.js';
 import { isDraft } from './draft.js';
 import { EXAMPLE } from './example.js';
-import type { JobTemplate } from './job-templates.js';
-import { TEMPLATES_DIRECTORY, useJobTemplates } from './job-templates.js';
+import { TEMPLATES_DIRECTORY, useJobTemplates, type JobTemplate } from './job-templates.js';
 
 interface ChooseProps {
   /** The job file in the editor. */

@@ -1,7 +1,6 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { JobFile } from '../../data/job-source.js';
-import { InvalidValues, isParseError, parseJob } from '../../data/job-source.js';
+import { InvalidValues, isParseError, parseJob, type JobFile } from '../../data/job-source.js';
 import type { CodeProblem } from '../../parts/code-editor/code-problem.js';
 import { isDraft } from './draft.js';
 import { parseProblems, validationProblems } from './job-problems.js';

@@ -1,15 +1,12 @@
-import type { JobInput, JobPlanResponse } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type JobInput, type JobPlanResponse } from '@steppe/api';
 import { useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { jobLink } from '../../data/job-link.js';
-import type { JobFile } from '../../data/job-source.js';
-import { parseJob } from '../../data/job-source.js';
+import { parseJob, type JobFile } from '../../data/job-source.js';
 import { problemOf } from '../../data/problem-of.js';
 import { keepDraft } from './draft.js';
-import type { JobCheck } from './use-job-check.js';
-import { failed, passed } from './use-job-check.js';
+import { failed, passed, type JobCheck } from './use-job-check.js';
 
 /** A plan that the user can submit. */
 export interface Planned {

@@ -2,11 +2,9 @@ import type { Allocation, AllocationListStub } from '@steppe/api';
 import { Boxes } from 'lucide-preact';
 import { useIsUnrestricted } from '../../data/use-identity.js';
 import { ALLOCATION_COLUMNS, isTerminal } from '../../parts/allocation-columns.js';
-import type { Column } from '../../parts/data-table.js';
-import { DataTable } from '../../parts/data-table.js';
+import { DataTable, type Column } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
-import type { Resource } from '../../parts/usage/amounts.js';
-import { formatAmount } from '../../parts/usage/amounts.js';
+import { formatAmount, type Resource } from '../../parts/usage/amounts.js';
 import { Clipped } from './clipped.js';
 import { reservationOf } from './reservation.js';
 

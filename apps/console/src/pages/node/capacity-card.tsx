@@ -1,14 +1,11 @@
 import type { NodeListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
 import { Card } from '../../parts/card.js';
-import type { Column } from '../../parts/data-table.js';
-import { DataTable } from '../../parts/data-table.js';
-import type { Resource } from '../../parts/usage/amounts.js';
-import { formatAmount } from '../../parts/usage/amounts.js';
+import { DataTable, type Column } from '../../parts/data-table.js';
+import { formatAmount, type Resource } from '../../parts/usage/amounts.js';
 import { UsageBar } from '../../parts/usage/usage-bar.js';
 import { useNodeUsage } from '../../parts/usage/use-usage.js';
-import type { CapacityGroup } from './capacity.js';
-import { capacityGroups } from './capacity.js';
+import { capacityGroups, type CapacityGroup } from './capacity.js';
 import { Clipped } from './clipped.js';
 
 function resourceColumns(resource: Resource, noun: string): readonly Column<CapacityGroup>[] {

@@ -1,6 +1,5 @@
 import type { AllocationListStub, NodeListStub } from '@steppe/api';
-import type { Resource } from '../../parts/usage/amounts.js';
-import { formatAmount } from '../../parts/usage/amounts.js';
+import { formatAmount, type Resource } from '../../parts/usage/amounts.js';
 import { BYTES_PER_MB, reservationOf, sum } from './reservation.js';
 
 /** Narrower segments could not be told apart. */

@@ -2,12 +2,10 @@ import { Link } from 'wouter-preact';
 import { counted } from '../../data/units.js';
 import type { Live } from '../../data/live-query.js';
 import { WORST_FIRST } from '../../parts/allocation-status.js';
-import type { Tone } from '../../parts/label.js';
-import { toneOf } from '../../parts/label.js';
+import { toneOf, type Tone } from '../../parts/label.js';
 import { ALL_KINDS, KINDS } from './kinds.js';
 import type { Kind } from './problem.js';
-import type { Counts, RegionState } from './use-region-state.js';
-import { sumOf } from './use-region-state.js';
+import { sumOf, type Counts, type RegionState } from './use-region-state.js';
 
 interface TallyProps {
   readonly kind: Kind;

@@ -1,7 +1,6 @@
 import type { JobHealth } from '@steppe/api';
 import { jobLink } from '../../data/job-link.js';
-import type { Problem } from './problem.js';
-import { timeOf } from './problem.js';
+import { timeOf, type Problem } from './problem.js';
 
 /** The kinds of health that need attention, the worst first. */
 export const TROUBLED = ['failing', 'blocked', 'degraded'] as const;

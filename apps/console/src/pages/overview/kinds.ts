@@ -1,5 +1,4 @@
-import type { LucideIcon } from 'lucide-preact';
-import { Boxes, Cpu, Server } from 'lucide-preact';
+import { Boxes, Cpu, Server, type LucideIcon } from 'lucide-preact';
 import { HEALTHS, NEEDS_ATTENTION } from './job-problems.js';
 import type { Kind } from './problem.js';
 

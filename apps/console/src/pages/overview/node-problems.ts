@@ -1,7 +1,6 @@
 import type { Node, NodeListStub } from '@steppe/api';
 import { shortened } from '../../data/message-text.js';
-import type { Problem } from './problem.js';
-import { timeOf } from './problem.js';
+import { timeOf, type Problem } from './problem.js';
 
 export const LOST_NODES = 'Status == "down" or Status == "disconnected"';
 /** Selects the nodes for which {@link nodeProblem} finds something. A draining node is ineligible. */

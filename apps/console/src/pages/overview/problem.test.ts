@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api';
-import type { NodeDetails } from './node-problems.js';
-import { nodeProblem } from './node-problems.js';
-import type { Problem } from './problem.js';
-import { shownOf } from './problem.js';
+import { nodeProblem, type NodeDetails } from './node-problems.js';
+import { shownOf, type Problem } from './problem.js';
 import { serverProblems } from './server-problems.js';
 
 const many = (count: number, kind: Problem['kind'], status: Problem['status']): readonly Problem[] =>

@@ -6,8 +6,7 @@ import { Label } from '../../parts/label.js';
 import { Moment } from '../../parts/moment.js';
 import { SignInLink } from '../../parts/sign-in-link.js';
 import { ALL_KINDS, KINDS } from './kinds.js';
-import type { Problem } from './problem.js';
-import { toneOfProblem } from './problem.js';
+import { toneOfProblem, type Problem } from './problem.js';
 import type { RegionState } from './use-region-state.js';
 
 function ProblemRow({ of: problem }: { readonly of: Problem }) {

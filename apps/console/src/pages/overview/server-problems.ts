@@ -1,6 +1,5 @@
 import type { AgentHealthResponse, AgentMember, OperatorHealthReply, ServerHealth } from '@steppe/api';
-import type { Problem } from './problem.js';
-import { timeOf } from './problem.js';
+import { timeOf, type Problem } from './problem.js';
 
 /** What is known about the servers. A token may allow only some of it. */
 interface ServerFacts {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Findings, Source } from './verdict.js';
-import { verdictOf } from './verdict.js';
+import { verdictOf, type Findings, type Source } from './verdict.js';
 
 const DENIED = { value: undefined, problem: 'No.', status: 403 };
 const sources = (job: object = {}, others: object = {}): readonly Source[] => [

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { AgentMember } from '@steppe/api';
-import type { ServerFacts } from './server-rows.js';
-import { serverRows, shortDuration, summaryOf } from './server-rows.js';
+import { serverRows, shortDuration, summaryOf, type ServerFacts } from './server-rows.js';
 
 const addressOf = (index: number): string => `10.0.0.${index}:4647`;
 

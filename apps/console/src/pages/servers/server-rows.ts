@@ -1,7 +1,6 @@
 import type { AgentMember, ReplyAt } from '@steppe/api';
 import { addressOf } from '../../data/address.js';
-import type { Peer } from '../../data/outage/quorum.js';
-import { nameOfPeer, needsMajority, quorumOf } from '../../data/outage/quorum.js';
+import { nameOfPeer, needsMajority, quorumOf, type Peer } from '../../data/outage/quorum.js';
 import type { Tone } from '../../parts/label.js';
 
 type Autopilot = ReplyAt<'get', '/v1/operator/autopilot/health'>;

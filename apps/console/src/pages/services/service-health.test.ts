@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { InstanceHealth } from './service-health.js';
-import { serviceHealthOf } from './service-health.js';
+import { serviceHealthOf, type InstanceHealth } from './service-health.js';
 
 test.each<readonly [readonly InstanceHealth[], string, string]>([
   [['healthy', 'healthy'], 'healthy', '2 of 2 instances healthy'],

@@ -3,8 +3,7 @@ import { client } from '../../data/client.js';
 import { useEach } from '../../data/use-each.js';
 import { serviceLink } from '../../parts/service-link.js';
 import { readChecks } from './read-checks.js';
-import type { InstanceHealth, ServiceHealth } from './service-health.js';
-import { serviceHealthOf } from './service-health.js';
+import { serviceHealthOf, type InstanceHealth, type ServiceHealth } from './service-health.js';
 
 export interface ServiceKey {
   readonly ServiceName: string;

@@ -1,5 +1,4 @@
-import type { Variable } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type Variable } from '@steppe/api';
 import { client } from '../../data/client.js';
 import type { Items } from './items.js';
 import type { VariableKey } from './variable-address.js';

@@ -4,8 +4,7 @@ import { DataTable } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Secret } from '../../parts/secret.js';
 import type { Draft } from './drafts.js';
-import type { Difference, Items } from './items.js';
-import { differences, itemsOf, rebased, rowsOf } from './items.js';
+import { differences, itemsOf, rebased, rowsOf, type Difference, type Items } from './items.js';
 
 /** The items of a draft; `undefined` while they cannot be stored. */
 export function validItems({ written }: Draft): Items | undefined {

@@ -3,8 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { CodeEditor } from '../../parts/code-editor.js';
-import type { Row, Written } from './items.js';
-import { itemsOf, jsonOf, newRow, rowsOf } from './items.js';
+import { itemsOf, jsonOf, newRow, rowsOf, type Row, type Written } from './items.js';
 
 const MAX_LINES = 12;
 const linesOf = (text: string): number => text.split('\n').length;

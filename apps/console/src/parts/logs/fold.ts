@@ -1,5 +1,4 @@
-import type { Line } from './line-buffer.js';
-import { LIVE } from './line-buffer.js';
+import { LIVE, type Line } from './line-buffer.js';
 
 /** Earlier lines of a folded writer that stay visible. */
 const KEPT = 5;

@@ -1,5 +1,4 @@
-import type { Span } from './ansi.js';
-import { spansOf } from './ansi.js';
+import { spansOf, type Span } from './ansi.js';
 
 /** A line of a log. @typeParam O - what has written it */
 export interface Line<O = unknown> {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Chunk, ReadEnd } from './log-cursor.js';
-import { LogCursor } from './log-cursor.js';
+import { LogCursor, type Chunk, type ReadEnd } from './log-cursor.js';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 

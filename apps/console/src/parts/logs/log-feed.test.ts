@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { UnexpectedResponse } from '@steppe/api';
-import type { WantedLog } from './log-feed.js';
-import { LogFeed } from './log-feed.js';
-import type { Logged } from './log-sources.js';
-import { sourcesOf } from './log-sources.js';
+import { LogFeed, type WantedLog } from './log-feed.js';
+import { sourcesOf, type Logged } from './log-sources.js';
 
 const { signal } = new AbortController();
 const log = (allocationId: string, nodeId = 'node', finishedAt = ''): WantedLog => ({

@@ -1,8 +1,6 @@
 import { UnexpectedResponse } from '@steppe/api';
-import type { Line } from './line-buffer.js';
-import { LineBuffer, LIVE } from './line-buffer.js';
-import type { Chunk } from './log-cursor.js';
-import { LogCursor } from './log-cursor.js';
+import { LineBuffer, LIVE, type Line } from './line-buffer.js';
+import { LogCursor, type Chunk } from './log-cursor.js';
 
 export type LogType = 'stdout' | 'stderr';
 

@@ -8,8 +8,7 @@ import { nodeItem, shortId } from './describe.js';
 import type { Item } from './item.js';
 import { narrow } from './narrow.js';
 import { isIdPrefix } from './rank.js';
-import type { Source } from './source.js';
-import { EVERYWHERE, fuzzy, PAGE } from './source.js';
+import { EVERYWHERE, fuzzy, PAGE, type Source } from './source.js';
 
 const withQuery = (path: string, query: Readonly<Record<string, string>>): string =>
   `${path}?${new URLSearchParams(query).toString()}`;

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { KeyPress } from './keys.js';
-import { intentOf } from './keys.js';
+import { intentOf, type KeyPress } from './keys.js';
 
 test.each<[Partial<KeyPress>, string | undefined]>([
   [{ key: '/' }, 'palette'],

@@ -1,4 +1,3 @@
-import type { LucideIcon } from 'lucide-preact';
 import {
   Box,
   Boxes,
@@ -20,6 +19,7 @@ import {
   Users,
   Waypoints,
   Zap,
+  type LucideIcon,
 } from 'lucide-preact';
 import { Label, toneOf } from '../label.js';
 import { Moment } from '../moment.js';

@@ -1,6 +1,5 @@
 import { PanelTop } from 'lucide-preact';
-import type { Item } from './item.js';
-import { keyOf } from './item.js';
+import { keyOf, type Item } from './item.js';
 
 const CONTROLS = '.page-head .actions :is(a, button), .action > button, :is(a, button).primary, .tabs a';
 /** The name of a button in a row does not tell which row it is for. */

@@ -1,5 +1,4 @@
-import type { Item, Kind } from './item.js';
-import { keyOf, KINDS } from './item.js';
+import { keyOf, KINDS, type Item, type Kind } from './item.js';
 
 /** How well a text matches; lower is better. */
 export const RANK = { exact: 0, prefix: 1, word: 2, part: 3, scattered: 4, none: 5 } as const;

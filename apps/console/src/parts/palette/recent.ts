@@ -1,5 +1,4 @@
-import type { Item } from './item.js';
-import { KINDS } from './item.js';
+import { KINDS, type Item } from './item.js';
 
 const MAX_RECENT = 5;
 

@@ -1,5 +1,4 @@
-import type { FuzzyMatch } from '@steppe/api';
-import { UnexpectedResponse } from '@steppe/api';
+import { UnexpectedResponse, type FuzzyMatch } from '@steppe/api';
 import { client } from '../../data/client.js';
 import type { Item } from './item.js';
 

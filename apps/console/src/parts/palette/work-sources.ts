@@ -7,8 +7,7 @@ import { allocationItem, shortId } from './describe.js';
 import type { Item } from './item.js';
 import { narrow } from './narrow.js';
 import { isAddressPrefix, isIdPrefix } from './rank.js';
-import type { Source } from './source.js';
-import { EVERYWHERE, fuzzy, hasStatus, PAGE } from './source.js';
+import { EVERYWHERE, fuzzy, hasStatus, PAGE, type Source } from './source.js';
 
 /** Without fuzzy search, each job with a matching task group or task takes a request. */
 const MAX_JOBS_READ = 4;

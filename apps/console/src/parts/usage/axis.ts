@@ -1,6 +1,5 @@
 import type { Resource } from './amounts.js';
-import type { Series } from './history.js';
-import { peakOf } from './history.js';
+import { peakOf, type Series } from './history.js';
 
 /** The height of an axis when nothing is reserved or limited, so that noise stays flat. */
 const LEAST_TOP: Readonly<Record<Resource, number>> = { CPU: 100, Memory: 16 * 2 ** 20 };

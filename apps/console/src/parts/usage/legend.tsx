@@ -1,5 +1,4 @@
-import type { Amounts, Resource, TotalName } from './amounts.js';
-import { formatAmount } from './amounts.js';
+import { formatAmount, type Amounts, type Resource, type TotalName } from './amounts.js';
 
 interface LegendProps {
   readonly resource: Resource;

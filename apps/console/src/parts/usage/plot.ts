@@ -1,10 +1,8 @@
 import UPlot from 'uplot';
 import styles from 'uplot/dist/uPlot.min.css' with { type: 'text' };
-import type { Resource, TotalName } from './amounts.js';
-import { formatAmount } from './amounts.js';
+import { formatAmount, type Resource, type TotalName } from './amounts.js';
 import { apart, timeAxis, valueAxis } from './axis.js';
-import type { Series } from './history.js';
-import { currentAmounts, dottedIndexes } from './history.js';
+import { currentAmounts, dottedIndexes, type Series } from './history.js';
 
 // The content security policy allows constructed style sheets. The layer lets the console's own rules win.
 const sheet = new CSSStyleSheet();

@@ -1,5 +1,4 @@
-import type { Resource } from './amounts.js';
-import { describeAmounts, formatAmount } from './amounts.js';
+import { describeAmounts, formatAmount, type Resource } from './amounts.js';
 import type { CurrentUsage } from './use-usage.js';
 
 /** The share of the total from which usage needs attention. */

@@ -1,6 +1,5 @@
 import type { PathParameters } from '@steppe/http';
-import type { Permission } from '@steppe/http/internal';
-import { namespacePermission } from '@steppe/http/internal';
+import { namespacePermission, type Permission } from '@steppe/http/internal';
 
 interface AllocationTarget {
   readonly id: string;

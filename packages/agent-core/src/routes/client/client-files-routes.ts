@@ -1,8 +1,13 @@
 import type { AllocFiles, ClientRuntime } from '@steppe/client';
-import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { defineRoute, json } from '@steppe/http';
-import type { Permission } from '@steppe/http/internal';
-import { checkedLater, flagParameter } from '@steppe/http/internal';
+import {
+  defineRoute,
+  json,
+  type ApiRequest,
+  type HttpRouteContribution,
+  type PathParameters,
+  type Query,
+} from '@steppe/http';
+import { checkedLater, flagParameter, type Permission } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { isSteppeError } from '@steppe/values';

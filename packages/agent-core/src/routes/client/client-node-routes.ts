@@ -1,6 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { HttpRouteContribution } from '@steppe/http';
-import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE, type HttpRouteContribution } from '@steppe/http';
 import { encodeHostUsage, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
 import { nodeIdentityRoutes } from './node-identity-routes.js';
 import { nodeMetadataRoutes } from './node-metadata-routes.js';

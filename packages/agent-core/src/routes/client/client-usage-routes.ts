@@ -1,7 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { UsageSampler } from '@steppe/client/internal';
-import type { HttpRouteContribution } from '@steppe/http';
-import { apiError, defineRoute, json, NODE_READ } from '@steppe/http';
+import { apiError, defineRoute, json, NODE_READ, type HttpRouteContribution } from '@steppe/http';
 import { checkedLater } from '@steppe/http/internal';
 import { TEXT } from '@steppe/http/schema';
 import { agentError } from '../errors.js';

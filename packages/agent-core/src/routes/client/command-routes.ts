@@ -1,8 +1,16 @@
 import { callerLabel } from '@steppe/acl';
 import type { ClientRuntime, HostedTask } from '@steppe/client';
 import type { Task } from '@steppe/domain';
-import type { ApiRequest, HttpRouteContribution, PathParameters, Query, Reply } from '@steppe/http';
-import { apiError, defineRoute, stream } from '@steppe/http';
+import {
+  apiError,
+  defineRoute,
+  stream,
+  type ApiRequest,
+  type HttpRouteContribution,
+  type PathParameters,
+  type Query,
+  type Reply,
+} from '@steppe/http';
 import { checkedLater } from '@steppe/http/internal';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import type { Logger } from '@steppe/runtime';

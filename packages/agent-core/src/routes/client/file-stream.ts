@@ -1,6 +1,5 @@
 import type { FileFrame } from '@steppe/client';
-import type { ByteSink, Reply } from '@steppe/http';
-import { stream } from '@steppe/http';
+import { stream, type ByteSink, type Reply } from '@steppe/http';
 import type { Clock } from '@steppe/runtime';
 import { encodeJson } from '@steppe/values';
 

@@ -1,6 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { AnyHttpRoute } from '@steppe/http';
-import { defineRoute, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { defineRoute, json, NODE_READ, NODE_WRITE, type AnyHttpRoute } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
 import { objectOf } from '@steppe/http/schema';
 import { agentError } from '../errors.js';

@@ -1,6 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { AnyHttpRoute, Reply } from '@steppe/http';
-import { apiError, defineRoute, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { apiError, defineRoute, json, NODE_READ, NODE_WRITE, type AnyHttpRoute, type Reply } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { redactEnvironment } from '../../host/environment-redaction.js';
 import { NODE_METADATA, NODE_METADATA_REQUEST } from '../schemas/node-usage.js';

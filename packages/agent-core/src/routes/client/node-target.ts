@@ -1,5 +1,4 @@
-import type { ApiRequest, Query } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest, type Query } from '@steppe/http';
 import { decodeJsonObject } from '@steppe/http/internal';
 import { TEXT } from '@steppe/http/schema';
 

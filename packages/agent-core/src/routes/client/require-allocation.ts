@@ -1,7 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { Allocation } from '@steppe/domain';
-import type { ApiRequest } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type ApiRequest } from '@steppe/http';
 import type { Permission } from '@steppe/http/internal';
 
 /**

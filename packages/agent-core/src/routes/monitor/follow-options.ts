@@ -1,7 +1,6 @@
 import type { Query } from '@steppe/http';
 import { FLAG, listOf, TEXT } from '@steppe/http/schema';
-import type { FollowParameters } from '@steppe/log-stream/internal';
-import { parseFollowParameters } from '@steppe/log-stream/internal';
+import { parseFollowParameters, type FollowParameters } from '@steppe/log-stream/internal';
 import { agentError } from '../errors.js';
 import { parseOption } from './log-options.js';
 

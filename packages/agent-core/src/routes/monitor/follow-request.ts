@@ -1,9 +1,12 @@
-import type { ApiRequest, Reply } from '@steppe/http';
-import { stream } from '@steppe/http';
-import type { FeedDeps } from '@steppe/log-stream';
-import { FollowStream } from '@steppe/log-stream';
-import type { FollowParameters } from '@steppe/log-stream/internal';
-import { acceptedEncoding, CONTENT_TYPES, resumedAt, selectedRecords } from '@steppe/log-stream/internal';
+import { stream, type ApiRequest, type Reply } from '@steppe/http';
+import { FollowStream, type FeedDeps } from '@steppe/log-stream';
+import {
+  acceptedEncoding,
+  CONTENT_TYPES,
+  resumedAt,
+  selectedRecords,
+  type FollowParameters,
+} from '@steppe/log-stream/internal';
 import type { LogLevel } from '@steppe/runtime';
 import { agentError } from '../errors.js';
 import { invalidOption } from './follow-options.js';

@@ -1,9 +1,7 @@
-import type { AgentName, Query } from '@steppe/http';
-import { apiError } from '@steppe/http';
+import { apiError, type AgentName, type Query } from '@steppe/http';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import { validateServiceName } from '@steppe/log-stream';
-import type { LogLevel } from '@steppe/runtime';
-import { parseLogLevel } from '@steppe/runtime';
+import { parseLogLevel, type LogLevel } from '@steppe/runtime';
 import { errorMessage, goQuote, parseGoBool, parseGoDuration } from '@steppe/values';
 import { agentError } from '../errors.js';
 import { LOG_LEVEL } from '../schemas/agent.js';

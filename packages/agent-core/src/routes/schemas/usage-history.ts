@@ -1,5 +1,12 @@
-import type { Usage, UsageHistory } from '@steppe/domain/internal';
-import { computed, described, encoderOf, field, USAGE_INTERVAL_MS } from '@steppe/domain/internal';
+import {
+  computed,
+  described,
+  encoderOf,
+  field,
+  USAGE_INTERVAL_MS,
+  type Usage,
+  type UsageHistory,
+} from '@steppe/domain/internal';
 import { INTEGER, listOf, orNull } from '@steppe/http/schema';
 
 const VALUES = listOf(orNull(INTEGER));

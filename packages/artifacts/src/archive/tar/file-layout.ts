@@ -1,9 +1,6 @@
-import type { PaxRecords } from './pax-records.js';
-import { decimalSize } from './pax-records.js';
-import type { TarHeader } from './tar-header.js';
-import { sizeAt } from './tar-header.js';
-import type { TarInput } from './tar-input.js';
-import { BLOCK, corrupt } from './tar-input.js';
+import { decimalSize, type PaxRecords } from './pax-records.js';
+import { sizeAt, type TarHeader } from './tar-header.js';
+import { BLOCK, corrupt, type TarInput } from './tar-input.js';
 
 export interface Region {
   readonly offset: number;

@@ -1,11 +1,8 @@
 import { displayPath } from '../../files/byte-path.js';
 import type { ArchiveEntry, Piece } from '../archive-entry.js';
-import type { Region } from './file-layout.js';
-import { readLayout } from './file-layout.js';
-import type { PaxRecords } from './pax-records.js';
-import { parsePaxRecords, withGlobalRecords, withRecords } from './pax-records.js';
-import type { TarHeader } from './tar-header.js';
-import { isHeader, parseHeader, textAt } from './tar-header.js';
+import { readLayout, type Region } from './file-layout.js';
+import { parsePaxRecords, withGlobalRecords, withRecords, type PaxRecords } from './pax-records.js';
+import { isHeader, parseHeader, textAt, type TarHeader } from './tar-header.js';
 import { BLOCK, corrupt, paddingOf, TarInput } from './tar-input.js';
 
 /** Bounds the memory for a long name or a pax header. */

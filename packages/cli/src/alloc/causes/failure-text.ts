@@ -8,8 +8,7 @@ import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';
 import { section } from '../../format/section.js';
 import { inNamespace } from '../../shared/in-namespace.js';
-import type { Inquiry } from './evidence.js';
-import { checkLines, logLines } from './evidence.js';
+import { checkLines, logLines, type Inquiry } from './evidence.js';
 import type { Failure } from './failure.js';
 import { remedies, variableRemedy } from './remedies.js';
 

@@ -1,7 +1,6 @@
 import type { AllocationListStub, TaskState } from '@steppe/api';
 import type { TaskState as StoredTaskState } from '@steppe/domain';
-import type { AllocationCause, CauseSource } from '@steppe/domain/internal';
-import { allocationCause } from '@steppe/domain/internal';
+import { allocationCause, type AllocationCause, type CauseSource } from '@steppe/domain/internal';
 import { timeMs } from '../../format/time.js';
 
 /** The fields that allocations share with their list entries. */

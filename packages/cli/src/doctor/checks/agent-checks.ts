@@ -4,8 +4,17 @@ import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { nodeSubject } from '../facts/region-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
-import type { Check, Facts, Finding, Outcome } from './check.js';
-import { diagnosticsOf, eachAgent, given, isServer, settingsOf } from './check.js';
+import {
+  diagnosticsOf,
+  eachAgent,
+  given,
+  isServer,
+  settingsOf,
+  type Check,
+  type Facts,
+  type Finding,
+  type Outcome,
+} from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { healthFinding, isDiagnosed, repeatsOutage } from './health-findings.js';

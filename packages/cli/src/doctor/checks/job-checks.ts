@@ -1,7 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
-import type { Check, Severity } from './check.js';
-import { given } from './check.js';
+import { given, type Check, type Severity } from './check.js';
 
 const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
 

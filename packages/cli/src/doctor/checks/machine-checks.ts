@@ -1,8 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { valueOf } from '../facts/fact.js';
 import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';
-import type { Check, Facts, Finding, Outcome } from './check.js';
-import { given } from './check.js';
+import { given, type Check, type Facts, type Finding, type Outcome } from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';

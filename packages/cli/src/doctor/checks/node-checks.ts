@@ -2,8 +2,7 @@ import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
 import { nodeSubject } from '../facts/region-facts.js';
-import type { Check, Finding } from './check.js';
-import { given } from './check.js';
+import { given, type Check, type Finding } from './check.js';
 
 type Problem = Pick<Finding, 'severity' | 'cause' | 'remedy'>;
 

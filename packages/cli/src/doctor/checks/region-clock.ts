@@ -1,9 +1,7 @@
-import type { ClockOffset } from '@steppe/runtime/internal';
-import { describeOffset, isSkewed, majorityClock } from '@steppe/runtime/internal';
+import { describeOffset, isSkewed, majorityClock, type ClockOffset } from '@steppe/runtime/internal';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
-import type { Finding } from './check.js';
-import { isServer } from './check.js';
+import { isServer, type Finding } from './check.js';
 
 export const SYNCHRONIZE =
   'Synchronize the clock with NTP: run `timedatectl set-ntp true` on that machine, or install chrony.';

@@ -1,7 +1,6 @@
 import type { AgentSettings } from '../facts/agent-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
-import type { Check, Finding, Outcome } from './check.js';
-import { eachAgent, eachServer, settingsOf } from './check.js';
+import { eachAgent, eachServer, settingsOf, type Check, type Finding, type Outcome } from './check.js';
 
 type Lack = Pick<Finding, 'cause' | 'remedy'>;
 

@@ -5,8 +5,17 @@ import { formatSpan } from '../../format/time.js';
 import type { AgentSettings, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
-import type { Check, Facts, Finding, Outcome } from './check.js';
-import { diagnosticsOf, eachServer, given, isServer, settingsOf } from './check.js';
+import {
+  diagnosticsOf,
+  eachServer,
+  given,
+  isServer,
+  settingsOf,
+  type Check,
+  type Facts,
+  type Finding,
+  type Outcome,
+} from './check.js';
 import { healthFinding } from './health-findings.js';
 
 const REGION = 'the region';

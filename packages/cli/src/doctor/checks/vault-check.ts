@@ -1,8 +1,7 @@
 import type { AgentFacts } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
-import type { Check, Outcome } from './check.js';
-import { given, isServer } from './check.js';
+import { given, isServer, type Check, type Outcome } from './check.js';
 
 const hasVault = ({ settings }: AgentFacts): boolean => valueOf(settings)?.hasVault === true;
 

@@ -1,9 +1,7 @@
-import type { ApiClient, RequestOptions } from '@steppe/api';
-import { reportIn } from '@steppe/api';
+import { reportIn, type ApiClient, type RequestOptions } from '@steppe/api';
 import type { DiskSpace } from '@steppe/config/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import type { ClockOffset } from '@steppe/runtime/internal';
-import { offsetOfReply } from '@steppe/runtime/internal';
+import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 import type { Fact } from './fact.js';
 import type { Expiring } from './tls-files.js';

@@ -1,5 +1,4 @@
-import type { AgentConfig, LoadedConfig } from '@steppe/config';
-import { diskFiles, loadAgentConfig, machineInterfaces } from '@steppe/config';
+import { diskFiles, loadAgentConfig, machineInterfaces, type AgentConfig, type LoadedConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

@@ -1,10 +1,8 @@
 import { ConnectionFailed } from '@steppe/api';
-import type { ConnectionOptions } from '@steppe/api/node';
-import { createClient } from '@steppe/api/node';
+import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { AgentConfig } from '@steppe/config';
 import { joinHostPort } from '@steppe/values/internal';
-import type { CheckResult } from './agent-facts.js';
-import { readHealth } from './agent-facts.js';
+import { readHealth, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
 import { isForbidden, roleOf } from './installations.js';

@@ -1,7 +1,5 @@
-import type { AgentConfig } from '@steppe/config';
-import { diskFiles, readSources } from '@steppe/config';
-import type { DiskSpace } from '@steppe/config/internal';
-import { readDataDiskSpace } from '@steppe/config/internal';
+import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
+import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
 import { findEtcd } from '@steppe/etcd-members/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
@@ -10,12 +8,9 @@ import type { CliIo } from '../../shared/cli-io.js';
 import { jsonField } from '../../shared/json-field.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
-import type { Installation } from './installations.js';
-import { isForbidden, roleOf } from './installations.js';
-import type { LocalAgent } from './local-agent.js';
-import { askLocalAgent } from './local-agent.js';
-import type { TlsFiles } from './tls-files.js';
-import { readTlsFiles } from './tls-files.js';
+import { isForbidden, roleOf, type Installation } from './installations.js';
+import { askLocalAgent, type LocalAgent } from './local-agent.js';
+import { readTlsFiles, type TlsFiles } from './tls-files.js';
 
 export interface MachineFacts {
   /** Such as `22.1.0`. */

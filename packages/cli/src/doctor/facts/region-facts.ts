@@ -1,16 +1,12 @@
 import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api';
-import type { ConnectionOptions } from '@steppe/api/node';
-import { createClient } from '@steppe/api/node';
+import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
-import type { AgentFacts, AgentTarget, CheckResult } from './agent-facts.js';
-import { readHealth } from './agent-facts.js';
+import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
-import type { Fact, Missing } from './fact.js';
-import { valueOf } from './fact.js';
-import type { LeaderAnswer, UnhealthyJob } from './region-reader.js';
-import { RegionReader } from './region-reader.js';
+import { valueOf, type Fact, type Missing } from './fact.js';
+import { RegionReader, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
 
 export interface RegionFacts {
   /** Of the agent that was asked first, without credentials. */

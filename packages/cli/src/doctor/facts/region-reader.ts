@@ -1,13 +1,19 @@
-import type { AgentMember, ApiClient, NodeListStub, OperatorHealthReply, Page, RequestOptions } from '@steppe/api';
-import { reportIn, UnexpectedResponse } from '@steppe/api';
+import {
+  reportIn,
+  UnexpectedResponse,
+  type AgentMember,
+  type ApiClient,
+  type NodeListStub,
+  type OperatorHealthReply,
+  type Page,
+  type RequestOptions,
+} from '@steppe/api';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import type { ClockOffset } from '@steppe/runtime/internal';
-import { offsetOfReply } from '@steppe/runtime/internal';
+import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
 import { jsonField } from '../../shared/json-field.js';
-import type { AgentFacts, AgentTarget } from './agent-facts.js';
-import { readDiagnostics, readSettings } from './agent-facts.js';
+import { readDiagnostics, readSettings, type AgentFacts, type AgentTarget } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
 import { untrusted } from './untrusted-json.js';

@@ -1,7 +1,6 @@
 import { validateTls } from '@steppe/agent-core/internal';
 import { certificatesIn } from '@steppe/certificates/internal';
-import type { AgentConfig } from '@steppe/config';
-import { diskFiles } from '@steppe/config';
+import { diskFiles, type AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
 import type { X509Certificate } from 'node:crypto';
 import type { Fact } from './fact.js';

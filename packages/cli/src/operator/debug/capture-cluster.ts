@@ -1,8 +1,7 @@
 import type { RequestParameters } from '@steppe/api';
 import { jsonField } from '../../shared/json-field.js';
 import type { DebugSession } from './debug-session.js';
-import type { DebugTarget, DebugTargets } from './debug-targets.js';
-import { directoryName } from './debug-targets.js';
+import { directoryName, type DebugTarget, type DebugTargets } from './debug-targets.js';
 
 const CSI: RequestParameters = { type: 'csi' };
 

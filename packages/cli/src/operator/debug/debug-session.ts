@@ -1,5 +1,4 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
-import { reportIn } from '@steppe/api';
+import { reportIn, type ApiClient, type RequestParameters } from '@steppe/api';
 import { errorMessage } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readBody } from '../../shared/read-body.js';

@@ -3,8 +3,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { jsonField } from '../../shared/json-field.js';
 import type { KeySource } from './key-source.js';
 import type { VaultConnection } from './vault-connection.js';
-import type { VaultObject } from './vault-objects.js';
-import { methodOf, MOUNT, MOUNT_PATH, mountAccessor, NAME, POLICY_PATH, policyOf, ROLE } from './vault-objects.js';
+import {
+  methodOf,
+  MOUNT,
+  MOUNT_PATH,
+  mountAccessor,
+  NAME,
+  POLICY_PATH,
+  policyOf,
+  ROLE,
+  type VaultObject,
+} from './vault-objects.js';
 
 interface VaultSetupDeps {
   readonly vault: VaultConnection;

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { DiskAllocDirs } from '../alloc-dirs.js';
 import { allocId } from '../../testing/example-alloc.js';
-import type { ArchiveEntry } from './archive-format.js';
-import { encodeEntry, encodeNumber, encodeRecord, MAX_DEPTH, RecordType } from './archive-format.js';
+import { encodeEntry, encodeNumber, encodeRecord, MAX_DEPTH, RecordType, type ArchiveEntry } from './archive-format.js';
 import { EphemeralDisks } from './ephemeral-disks.js';
 import { SpaceGuard } from './space-guard.js';
 

@@ -7,8 +7,7 @@ import { removeTree } from '../remove-tree.js';
 import { encodeRecord, invalidArchive, RecordReader, RecordType } from './archive-format.js';
 import { pack } from './pack.js';
 import { SpaceGuard } from './space-guard.js';
-import type { TransferSummary } from './unpack.js';
-import { unpack } from './unpack.js';
+import { unpack, type TransferSummary } from './unpack.js';
 
 /** Followed by the id of the allocation on this node whose directories are being moved in. */
 const FROM = 'from-';

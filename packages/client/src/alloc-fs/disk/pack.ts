@@ -1,11 +1,16 @@
-import type { Stats } from 'node:fs';
-import { closeSync, constants, openSync, read, readlinkSync, readSync, statSync } from 'node:fs';
+import { closeSync, constants, openSync, read, readlinkSync, readSync, statSync, type Stats } from 'node:fs';
 import { promisify } from 'node:util';
 import type { Directory, Entry } from '../directory.js';
 import { Slices } from '../listing.js';
 import { isPrivateLink } from '../regular-file.js';
-import type { ArchiveEntry } from './archive-format.js';
-import { encodeEntry, encodeNumber, encodeRecord, MAX_PAYLOAD_BYTES, RecordType } from './archive-format.js';
+import {
+  encodeEntry,
+  encodeNumber,
+  encodeRecord,
+  MAX_PAYLOAD_BYTES,
+  RecordType,
+  type ArchiveEntry,
+} from './archive-format.js';
 import { walkTree } from './walk-tree.js';
 
 const readAt = promisify(read);

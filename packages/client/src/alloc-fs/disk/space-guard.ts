@@ -1,5 +1,4 @@
-import type { StatsFs } from 'node:fs';
-import { statfsSync } from 'node:fs';
+import { statfsSync, type StatsFs } from 'node:fs';
 import { clientError } from '../../errors.js';
 import type { Directory } from '../directory.js';
 

@@ -17,11 +17,19 @@ import {
 import { promisify } from 'node:util';
 import { errorMessage } from '@steppe/values';
 import { clientError } from '../../errors.js';
-import type { Directory } from '../directory.js';
-import { hasCode } from '../directory.js';
+import { hasCode, type Directory } from '../directory.js';
 import { Slices } from '../listing.js';
-import type { ArchiveEntry, ArchiveRecord, RecordReader } from './archive-format.js';
-import { decodeEntry, decodeNumber, invalidArchive, MAX_DEPTH, payloadOf, RecordType } from './archive-format.js';
+import {
+  decodeEntry,
+  decodeNumber,
+  invalidArchive,
+  MAX_DEPTH,
+  payloadOf,
+  RecordType,
+  type ArchiveEntry,
+  type ArchiveRecord,
+  type RecordReader,
+} from './archive-format.js';
 import type { SpaceGuard } from './space-guard.js';
 
 const writeAt = promisify(writev);

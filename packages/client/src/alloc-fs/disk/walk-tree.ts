@@ -1,5 +1,4 @@
-import type { Directory, Entry } from '../directory.js';
-import { ifPresent } from '../directory.js';
+import { ifPresent, type Directory, type Entry } from '../directory.js';
 import { MAX_DEPTH } from './archive-format.js';
 
 export type WalkStep =

@@ -11,8 +11,7 @@ import { DRIVER_CONFORMANCE } from '../../testing/driver-conformance.js';
 import type { RunningTask, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { ExecDriver } from './exec-driver.js';
-import type { ExecOptions } from './exec-options.js';
-import { execOptions } from './exec-options.js';
+import { execOptions, type ExecOptions } from './exec-options.js';
 
 const driverWith = (config = {}, options: Partial<ExecOptions> = {}) =>
   new ExecDriver(

@@ -23,10 +23,8 @@ import { TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
-import type { ExecOptions } from './exec-options.js';
-import { taskNamespaceMode } from './exec-options.js';
+import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
 import { findInRoot } from './find-in-root.js';
-import type { Confinement } from './isolated-command.js';
 import {
   createNamespaces,
   dropPrivileges,
@@ -34,9 +32,9 @@ import {
   enterNamespaces,
   enterRoot,
   ISOLATION_TOOLS,
+  type Confinement,
 } from './isolated-command.js';
-import type { TaskBind } from './root-dir.js';
-import { ownBinds, rootDirScript, unsafeTarget, volumeBinds } from './root-dir.js';
+import { ownBinds, rootDirScript, unsafeTarget, volumeBinds, type TaskBind } from './root-dir.js';
 import { SystemView } from './system-view.js';
 import { firstIsolatedPid, waitForIsolatedShell } from './waiting-shell.js';
 

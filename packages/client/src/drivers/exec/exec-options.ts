@@ -1,5 +1,4 @@
-import type { DeniedIds } from '../denied-ids.js';
-import { DENIED_ID_SETTINGS, deniedIds } from '../denied-ids.js';
+import { DENIED_ID_SETTINGS, deniedIds, type DeniedIds } from '../denied-ids.js';
 import { DriverConfig } from '../driver-config.js';
 import { DEFAULT_CAPABILITIES, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 

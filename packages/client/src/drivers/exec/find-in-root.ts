@@ -2,8 +2,7 @@ import { isAbsolute, posix } from 'node:path';
 import { Directory, hasCode, using } from '../../alloc-fs/directory.js';
 import { resolvePath } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
-import type { Bind, SystemView } from './system-view.js';
-import { isAtOrBelow, isLeaf } from './system-view.js';
+import { isAtOrBelow, isLeaf, type Bind, type SystemView } from './system-view.js';
 
 const PROGRAM_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
 /** The command is looked for in every volume. */

@@ -2,8 +2,7 @@ import { shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
-import type { Bind } from './system-view.js';
-import { isLeaf, SystemView } from './system-view.js';
+import { isLeaf, SystemView, type Bind } from './system-view.js';
 
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
 /** Files that container engines mount into `/etc` one by one, so that a mount of `/etc` alone would not have them. */

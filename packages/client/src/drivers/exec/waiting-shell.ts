@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { PROCESSES, sleep } from '@steppe/runtime';
+import { PROCESSES, sleep, type Clock } from '@steppe/runtime';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChild } from '../supervisor/process-group.js';

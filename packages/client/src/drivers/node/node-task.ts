@@ -1,8 +1,7 @@
 // Process of a `node` driver task: runs a module and sends heartbeats on file descriptor 3.
 import { write } from 'node:fs';
 import { inspect } from 'node:util';
-import type { ModuleTask } from './module-task.js';
-import { beatMs, runModule } from './module-task.js';
+import { beatMs, runModule, type ModuleTask } from './module-task.js';
 
 const LIFE = 3;
 const task = JSON.parse(process.argv[2] ?? '{}') as ModuleTask;

@@ -1,7 +1,6 @@
 // Thread of a `node` driver task.
 import { parentPort, workerData } from 'node:worker_threads';
-import type { ModuleTask } from './module-task.js';
-import { beatMs, runModule } from './module-task.js';
+import { beatMs, runModule, type ModuleTask } from './module-task.js';
 
 const task = workerData as ModuleTask;
 const ending = new AbortController();

@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
 import { isFile } from '../../host/file-checks.js';
 import type { ProcessUser } from '../process-user.js';
-import type { ProcessNetwork } from '../resolver-file.js';
-import { networkLauncher } from '../resolver-file.js';
+import { networkLauncher, type ProcessNetwork } from '../resolver-file.js';
 import { toolPath, userSwitch } from '../../host/system-tools.js';
 
 interface EnteringCommand {

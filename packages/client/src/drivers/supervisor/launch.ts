@@ -1,6 +1,5 @@
 import { shellQuote } from '@steppe/runtime/internal';
-import type { SystemTools } from '../../host/system-tools.js';
-import { TOOL_PATH } from '../../host/system-tools.js';
+import { TOOL_PATH, type SystemTools } from '../../host/system-tools.js';
 
 type Variables = Readonly<Record<string, string>>;
 

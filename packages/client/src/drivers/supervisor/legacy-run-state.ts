@@ -1,6 +1,5 @@
 import { decodeValue, lenient, tryDecodeValue } from '@steppe/domain/decoding/internal';
-import type { ProcessId } from '@steppe/runtime';
-import { isSameProcess, processId } from '@steppe/runtime';
+import { isSameProcess, processId, type ProcessId } from '@steppe/runtime';
 import { basename, dirname, join, normalize } from 'node:path';
 import * as v from 'valibot';
 import { Directory, ifPresent, using } from '../../alloc-fs/directory.js';
@@ -10,8 +9,7 @@ import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import type { TaskExit } from '../task-driver.js';
 import { SHIM_EXIT } from './shim.js';
 import { holdsFile, findSupervisorDir } from './own-processes.js';
-import type { RunStateFile } from './run-state-file.js';
-import { EXIT, SHIM_EXIT_FILE, RECORD } from './run-state-file.js';
+import { EXIT, RECORD, SHIM_EXIT_FILE, type RunStateFile } from './run-state-file.js';
 
 interface LegacyTask {
   readonly taskFolder: string;

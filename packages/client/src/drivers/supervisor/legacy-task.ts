@@ -1,5 +1,4 @@
-import type { Clock, ProcessId } from '@steppe/runtime';
-import { isSameProcess, PROCESSES, processId, sleep, statOf } from '@steppe/runtime';
+import { isSameProcess, PROCESSES, processId, sleep, statOf, type Clock, type ProcessId } from '@steppe/runtime';
 import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { TaskExit, TaskStart } from '../task-driver.js';

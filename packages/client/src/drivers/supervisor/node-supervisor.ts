@@ -1,5 +1,4 @@
-import type { Clock } from '@steppe/runtime';
-import { isSameProcess, processId, sleep } from '@steppe/runtime';
+import { isSameProcess, processId, sleep, type Clock } from '@steppe/runtime';
 import { withoutOomProtection } from '@steppe/runtime/internal';
 import { closeSync, existsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -8,14 +7,12 @@ import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import { createCgroup, endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
 import { assertStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
-import type { Pipe, PipeStore } from './pipe-store.js';
-import { openPipe } from './pipe-store.js';
+import { openPipe, type Pipe, type PipeStore } from './pipe-store.js';
 import { killGroup } from './process-group.js';
 import { exitOfSignal, RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import type { SystemTools } from '../../host/system-tools.js';
-import type { RunOutput } from './watch-run.js';
-import { endLimits, watchRun } from './watch-run.js';
+import { endLimits, watchRun, type RunOutput } from './watch-run.js';
 
 export interface NodeSupervisorDeps {
   readonly clock: Clock;

@@ -1,6 +1,5 @@
 import { PROCESSES } from '@steppe/runtime';
-import type { Stats } from 'node:fs';
-import { readFileSync, readlinkSync, statSync } from 'node:fs';
+import { readFileSync, readlinkSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 
 const PROGRAM = /task-supervisor\.m?js$/;

@@ -1,7 +1,15 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
-import { closeSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
-import { linkSync } from 'node:fs';
+import {
+  closeSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { RotatingFile } from './rotating-file.js';
 

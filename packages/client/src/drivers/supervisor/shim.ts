@@ -1,6 +1,5 @@
 import { shellQuote, titledShell } from '@steppe/runtime/internal';
-import type { ChildProcess } from 'node:child_process';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { constants as system } from 'node:os';
 import { resolve } from 'node:path';
@@ -11,8 +10,7 @@ import type { TaskExit } from '../task-driver.js';
 import { launchOf } from './launch.js';
 import { exitOfShell, exitOfSignal } from './run-state-file.js';
 import type { SupervisedCommand } from './supervised-command.js';
-import type { SystemTools } from '../../host/system-tools.js';
-import { TOOL_PATH, userSwitch } from '../../host/system-tools.js';
+import { TOOL_PATH, userSwitch, type SystemTools } from '../../host/system-tools.js';
 
 /** File descriptors passed to a shim. */
 export interface ShimFiles {

@@ -1,5 +1,4 @@
-import type { Clock, ProcessId } from '@steppe/runtime';
-import { isSameProcess } from '@steppe/runtime';
+import { isSameProcess, type Clock, type ProcessId } from '@steppe/runtime';
 import { raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
@@ -10,15 +9,13 @@ import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
 import type { ProcessNetwork } from '../resolver-file.js';
-import type { LegacyRun } from './legacy-task.js';
-import { exitOfLegacyRun, findLegacyRuns, isLegacyRun } from './legacy-task.js';
+import { exitOfLegacyRun, findLegacyRuns, isLegacyRun, type LegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
 import { importLegacyRunState, legacyExit } from './legacy-run-state.js';
 import { findChild, killGroup, signalProcess } from './process-group.js';
 import { RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
-import type { SupervisorClient, SupervisorDeps } from './supervisor-client.js';
-import { Supervisors } from './supervisor-client.js';
+import { Supervisors, type SupervisorClient, type SupervisorDeps } from './supervisor-client.js';
 
 /** The command of a task. */
 export interface TaskCommand {

@@ -1,8 +1,6 @@
-import type { Clock } from '@steppe/runtime';
-import { jsonLine, jsonLines, makePrivateFolder, sleep, SocketFolder } from '@steppe/runtime';
+import { jsonLine, jsonLines, makePrivateFolder, sleep, SocketFolder, type Clock } from '@steppe/runtime';
 import { spawn } from 'node:child_process';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import type { TaskExit } from '../task-driver.js';
 import type {
   RunRecord,

@@ -2,8 +2,7 @@
 // of its socket.
 import { jsonLine, jsonLines, SystemClock } from '@steppe/runtime';
 import { rmSync } from 'node:fs';
-import type { Socket } from 'node:net';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { NodeSupervisor } from './node-supervisor.js';
 import { PipeStore } from './pipe-store.js';
 import type { SupervisorResponse, SupervisorRequest } from './supervised-command.js';

@@ -3,8 +3,7 @@ import { RecordingLogger } from '@steppe/runtime/simulation';
 import { skipUnless } from '@steppe/testing';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import type { RunProgram } from '../../host/run-program.js';
-import { runProgram } from '../../host/run-program.js';
+import { runProgram, type RunProgram } from '../../host/run-program.js';
 import { DnsGateway } from '../dns-gateway.js';
 
 const isPossible =

@@ -4,10 +4,8 @@ import type { RunProgram } from '../../host/run-program.js';
 import type { Link } from '../links.js';
 import type { Problem, RepairLog } from '../repair-log.js';
 import { planIptables } from './iptables-rules.js';
-import type { BaseChain } from './nft-rules.js';
-import { baseChains, nftRuleSet } from './nft-rules.js';
-import type { Traffic } from './rule-set.js';
-import { blockedPaths, namesInterface, trafficOf } from './rule-set.js';
+import { baseChains, nftRuleSet, type BaseChain } from './nft-rules.js';
+import { blockedPaths, namesInterface, trafficOf, type Traffic } from './rule-set.js';
 
 /** Listing the legacy table would create it, so its existence is checked first. */
 const FACTS = `

@@ -1,5 +1,15 @@
-import type { Condition, Packet, Rule, RuleSet, Step, Traffic } from './rule-set.js';
-import { blockedPaths, isDeliberate, namesInterface, OTHER } from './rule-set.js';
+import {
+  blockedPaths,
+  isDeliberate,
+  namesInterface,
+  OTHER,
+  type Condition,
+  type Packet,
+  type Rule,
+  type RuleSet,
+  type Step,
+  type Traffic,
+} from './rule-set.js';
 
 const FIELDS = new Map<string, keyof Packet>([
   ['-i', 'in'],

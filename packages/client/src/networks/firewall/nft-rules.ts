@@ -1,8 +1,7 @@
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { decodeListing, NFT_LIST } from '../nft-listing.js';
-import type { Condition, Packet, Rule, RuleSet } from './rule-set.js';
-import { OTHER } from './rule-set.js';
+import { OTHER, type Condition, type Packet, type Rule, type RuleSet } from './rule-set.js';
 
 /** A base chain for IPv4. */
 export interface BaseChain {

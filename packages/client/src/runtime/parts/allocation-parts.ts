@@ -1,9 +1,7 @@
 import type { NodeRegistration } from '@steppe/domain';
-import { collectByKey } from '@steppe/runtime';
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { collectByKey, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import type { NodeNetworks } from '../../alloc/alloc-network.js';
-import type { AllocationsDeps } from '../../alloc/allocations.js';
-import { Allocations } from '../../alloc/allocations.js';
+import { Allocations, type AllocationsDeps } from '../../alloc/allocations.js';
 import { currentBoot } from '../../alloc/boot.js';
 import { FileAllocStore, noAllocStore } from '../../alloc/file-alloc-store.js';
 import { parentCgroup } from '../../cgroups/task-cgroups.js';

@@ -1,5 +1,4 @@
-import type { TaskIdentity } from '../identity.js';
-import { IDENTITY_WIRE } from '../identity.js';
+import { IDENTITY_WIRE, type TaskIdentity } from '../identity.js';
 import type { Job } from '../job.js';
 import type { Task } from '../task.js';
 import type { TaskGroup } from '../task-group.js';

@@ -2,11 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
 import { NAMESPACE_WIRE } from '../../namespace/namespace.js';
 import { canonicalJob } from '../canonical-job.js';
-import type { Job } from '../job.js';
-import { JOB_WIRE } from '../job.js';
+import { JOB_WIRE, type Job } from '../job.js';
 import { changeProblem } from './changes.js';
-import type { JobLimits } from './job-problems.js';
-import { jobProblems } from './job-problems.js';
+import { jobProblems, type JobLimits } from './job-problems.js';
 import type { JobContext } from './job-context.js';
 
 const SECOND = 1e9;

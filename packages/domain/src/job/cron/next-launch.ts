@@ -1,7 +1,6 @@
 import { encodeTimestamp } from '../../wire/timestamp.js';
 import type { PeriodicLaunches } from '../launches.js';
-import type { CronExpression } from './cron-expression.js';
-import { parseCron } from './cron-expression.js';
+import { parseCron, type CronExpression } from './cron-expression.js';
 import { nextTime } from './next-time.js';
 import { timeZone } from './time-zone.js';
 

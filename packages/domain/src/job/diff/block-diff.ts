@@ -16,8 +16,7 @@ import {
 } from './diff-forms.js';
 import type { DiffType, FieldDiff, ObjectDiff } from './diff-shapes.js';
 import { fieldDiffs, isChange, displayValue, textsByPath, textSetDiff } from './field-diffs.js';
-import type { Block, BlockPair } from './pair-blocks.js';
-import { pairBlocks } from './pair-blocks.js';
+import { pairBlocks, type Block, type BlockPair } from './pair-blocks.js';
 
 /** Differences between two blocks of one kind. */
 export interface Differences {

@@ -1,7 +1,6 @@
 import { encodeJson } from '@steppe/values';
 import type { AnyWireSchema } from '../../wire/wire-schema.js';
-import type { Job } from '../job.js';
-import { JOB_WIRE } from '../job.js';
+import { JOB_WIRE, type Job } from '../job.js';
 import { TASK_GROUP_WIRE } from '../task-group.js';
 import { TASK_WIRE } from '../task.js';
 import { differences, orNull, typeOf } from './block-diff.js';

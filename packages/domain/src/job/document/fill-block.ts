@@ -1,6 +1,5 @@
 import type { WireField, WireSchema, WireType } from '../../wire/wire-schema.js';
-import type { DocumentBlock, DocumentValue } from './job-document.js';
-import { isAbsent } from './job-document.js';
+import { isAbsent, type DocumentBlock, type DocumentValue } from './job-document.js';
 import { zeroOf } from './zero-value.js';
 
 /** Fills in the defaults of a block and of the blocks in it from their schemas. Given values are kept. */

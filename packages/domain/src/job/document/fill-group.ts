@@ -1,7 +1,6 @@
 import { fillService } from './fill-service.js';
 import { fillTask } from './fill-task.js';
-import type { DocumentBlock } from './job-document.js';
-import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
+import { blockIn, isAbsent, merged, textIn, withBlock, withEach, type DocumentBlock } from './job-document.js';
 
 const SECOND = 1_000_000_000;
 const HOUR = 3_600 * SECOND;

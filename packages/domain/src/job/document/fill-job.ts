@@ -1,8 +1,16 @@
 import { JOB_WIRE } from '../job.js';
 import { fillBlock } from './fill-block.js';
 import { fillGroup, hasUpdates } from './fill-group.js';
-import type { DocumentBlock, JobDocument } from './job-document.js';
-import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
+import {
+  blockIn,
+  isAbsent,
+  merged,
+  textIn,
+  withBlock,
+  withEach,
+  type DocumentBlock,
+  type JobDocument,
+} from './job-document.js';
 
 /**
  * Fills in all defaults of a job. Most of them are in the schemas. The files in this directory add those that depend on

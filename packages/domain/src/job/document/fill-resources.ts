@@ -1,5 +1,4 @@
-import type { DocumentBlock } from './job-document.js';
-import { merged, numberIn } from './job-document.js';
+import { merged, numberIn, type DocumentBlock } from './job-document.js';
 
 /** Defaults for a task's resources. A task that reserves whole cores gets no default `cpu`. */
 export const fillResources = (given: DocumentBlock = {}): DocumentBlock =>

@@ -1,6 +1,5 @@
 import { fillResources } from './fill-resources.js';
-import type { DocumentBlock } from './job-document.js';
-import { blockIn, merged, numberIn, textIn, withBlock, withEach } from './job-document.js';
+import { blockIn, merged, numberIn, textIn, withBlock, withEach, type DocumentBlock } from './job-document.js';
 
 /** Thresholds of a check that are never negative. */
 const THRESHOLDS = ['SuccessBeforePassing', 'FailuresBeforeCritical', 'FailuresBeforeWarning'];

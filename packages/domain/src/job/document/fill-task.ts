@@ -1,7 +1,6 @@
 import { fillResources } from './fill-resources.js';
 import { fillService } from './fill-service.js';
-import type { DocumentBlock } from './job-document.js';
-import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
+import { blockIn, isAbsent, merged, textIn, withBlock, withEach, type DocumentBlock } from './job-document.js';
 
 /** Defaults that a task inherits from its group and its job. */
 export interface InheritedDefaults {

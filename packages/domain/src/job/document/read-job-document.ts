@@ -1,8 +1,7 @@
 import { SteppeError } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { isBase64 } from '../../wire/base64.js';
-import type { WireField, WireSchema, WireType } from '../../wire/wire-schema.js';
-import { fieldInvalid } from '../../wire/wire-schema.js';
+import { fieldInvalid, type WireField, type WireSchema, type WireType } from '../../wire/wire-schema.js';
 import { JOB_WIRE } from '../job.js';
 import type { DocumentBlock, DocumentValue, JobDocument } from './job-document.js';
 import { zeroOf } from './zero-value.js';

@@ -1,5 +1,13 @@
-import type { Budget, Diagnostic, HclFunction, SourceRange, SourceText, Span } from '@steppe/hcl';
-import { errorAt, Evaluator } from '@steppe/hcl';
+import {
+  errorAt,
+  Evaluator,
+  type Budget,
+  type Diagnostic,
+  type HclFunction,
+  type SourceRange,
+  type SourceText,
+  type Span,
+} from '@steppe/hcl';
 
 /** Shared by everything that reads one job: functions, limits, and the problems found. */
 export class FileContext {

@@ -1,5 +1,4 @@
-import type { Diagnostic, KeptReference, SourceText } from '@steppe/hcl';
-import { warningAt } from '@steppe/hcl';
+import { warningAt, type Diagnostic, type KeptReference, type SourceText } from '@steppe/hcl';
 
 /** First names of references that clients resolve, besides those that start with `NOMAD_`. */
 const KNOWN = new Set(['attr', 'node', 'meta', 'env', 'device']);

@@ -1,10 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { fileFunctions } from '@steppe/hcl';
-import type { JobVector } from '../testing/job-vectors.js';
-import { vectorsWith } from '../testing/job-vectors.js';
+import { vectorsWith, type JobVector } from '../testing/job-vectors.js';
 import { VECTOR_DIR, withoutNulls } from '../testing/recorded-jobs.js';
-import type { JobFile } from './parse-job-file.js';
-import { parseJobFile } from './parse-job-file.js';
+import { parseJobFile, type JobFile } from './parse-job-file.js';
 
 const functions = fileFunctions({ workingFolder: VECTOR_DIR, homeFolder: '/home/operator' });
 

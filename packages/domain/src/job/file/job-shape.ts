@@ -1,5 +1,4 @@
-import type { AttributeShape, BlockShape } from '@steppe/hcl';
-import { BOOL, ofType, TEXT } from '@steppe/hcl';
+import { BOOL, ofType, TEXT, type AttributeShape, type BlockShape } from '@steppe/hcl';
 import type { AnyWireSchema } from '../../wire/wire-schema.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from '../constraint.js';
 import { JOB_WIRE } from '../job.js';
@@ -7,8 +6,7 @@ import { SCALING_WIRE } from '../scaling.js';
 import { SECRET_WIRE, VAULT_WIRE } from '../secrets.js';
 import { TASK_GROUP_WIRE } from '../task-group.js';
 import { TASK_WIRE } from '../task.js';
-import type { ShapeChange } from './schema-shapes.js';
-import { SchemaShapes, withoutArgument } from './schema-shapes.js';
+import { SchemaShapes, withoutArgument, type ShapeChange } from './schema-shapes.js';
 
 /** `KEY = X` instead of `operator = KEY` and `value = X`. */
 export const SHORT_FORMS = [

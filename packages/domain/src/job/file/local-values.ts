@@ -1,7 +1,15 @@
-import type { Body, Expression, Scope, SourceText, Value } from '@steppe/hcl';
-import { ANY, object, referencesIn, unknown } from '@steppe/hcl';
-import type { FileContext } from './file-context.js';
-import { rangeOf } from './file-context.js';
+import {
+  ANY,
+  object,
+  referencesIn,
+  unknown,
+  type Body,
+  type Expression,
+  type Scope,
+  type SourceText,
+  type Value,
+} from '@steppe/hcl';
+import { rangeOf, type FileContext } from './file-context.js';
 
 interface Definition {
   readonly expression: Expression;

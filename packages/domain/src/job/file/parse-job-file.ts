@@ -1,4 +1,3 @@
-import type { Block, Body, BlockShape, Diagnostic, HclFunction, ParsedBody } from '@steppe/hcl';
 import {
   bcryptFunction,
   BlockReader,
@@ -15,6 +14,12 @@ import {
   Scope,
   SourceText,
   STANDARD_FUNCTIONS,
+  type Block,
+  type BlockShape,
+  type Body,
+  type Diagnostic,
+  type HclFunction,
+  type ParsedBody,
 } from '@steppe/hcl';
 import type { BlockDocument } from './block-documents.js';
 import { FileContext, rangeOf } from './file-context.js';
@@ -23,11 +28,9 @@ import { JOB_SHAPE } from './job-shape.js';
 import { isJsonSource } from './job-source.js';
 import { evaluateLocals } from './local-values.js';
 import { warningsOfLineEnds, warningsOfReferences } from './file-warnings.js';
-import type { VariableDeclaration } from './variable-declarations.js';
-import { readDeclaredVariables, VARIABLE_BLOCKS } from './variable-declarations.js';
+import { readDeclaredVariables, VARIABLE_BLOCKS, type VariableDeclaration } from './variable-declarations.js';
 import { UnreadableVariableFile } from './variable-files.js';
-import type { VariableSources } from './variable-values.js';
-import { variableValues } from './variable-values.js';
+import { variableValues, type VariableSources } from './variable-values.js';
 
 export interface JobFileOptions {
   /** Name of the source in errors; default `input.hcl`. */

@@ -1,7 +1,6 @@
 import type { SourcePosition } from '@steppe/hcl';
 import { SteppeError } from '@steppe/values';
-import type { Job } from '../job.js';
-import { JOB_WIRE } from '../job.js';
+import { JOB_WIRE, type Job } from '../job.js';
 import { parseJobFile } from './parse-job-file.js';
 
 const BEGINNING: SourcePosition = { line: 1, column: 1 };

@@ -1,5 +1,17 @@
-import type { AttributeShape, BlockShape, ContentShape, NestedShape } from '@steppe/hcl';
-import { BOOL, DURATION, integerOfBits, listOf, mapOf, NUMBER, ofType, TEXT } from '@steppe/hcl';
+import {
+  BOOL,
+  DURATION,
+  integerOfBits,
+  listOf,
+  mapOf,
+  NUMBER,
+  ofType,
+  TEXT,
+  type AttributeShape,
+  type BlockShape,
+  type ContentShape,
+  type NestedShape,
+} from '@steppe/hcl';
 import type { AnyWireField, AnyWireSchema, WireType } from '../../wire/wire-schema.js';
 
 /** Name of a field in job files: its JSON name in snake case, unless the schema specifies another. */

@@ -1,4 +1,3 @@
-import type { Body, BlockContent, BlockShape, Expression, GivenBlock, SourceRange, Type, Value } from '@steppe/hcl';
 import {
   BlockReader,
   ConversionError,
@@ -13,9 +12,16 @@ import {
   TypeExpressionError,
   typeOf,
   typeOfExpression,
+  type BlockContent,
+  type BlockShape,
+  type Body,
+  type Expression,
+  type GivenBlock,
+  type SourceRange,
+  type Type,
+  type Value,
 } from '@steppe/hcl';
-import type { FileContext } from './file-context.js';
-import { rangeOf } from './file-context.js';
+import { rangeOf, type FileContext } from './file-context.js';
 import { isJsonSource } from './job-source.js';
 
 /** A variable declared in a job file. */

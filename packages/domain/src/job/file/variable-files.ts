@@ -1,8 +1,16 @@
-import type { Block, Diagnostic, SourceRange, Value } from '@steppe/hcl';
-import { parseBody, parseJsonBody, Scope, SourceText, typeSpanOf } from '@steppe/hcl';
+import {
+  parseBody,
+  parseJsonBody,
+  Scope,
+  SourceText,
+  typeSpanOf,
+  type Block,
+  type Diagnostic,
+  type SourceRange,
+  type Value,
+} from '@steppe/hcl';
 import { shorten } from '@steppe/values';
-import type { FileContext } from './file-context.js';
-import { rangeOf } from './file-context.js';
+import { rangeOf, type FileContext } from './file-context.js';
 import { isJsonSource } from './job-source.js';
 
 /** A file with values of variables. */

@@ -1,4 +1,3 @@
-import type { SourcePosition, SourceRange, Type, Value } from '@steppe/hcl';
 import {
   ConversionError,
   convert,
@@ -10,13 +9,15 @@ import {
   Scope,
   SourceText,
   text,
+  type SourcePosition,
+  type SourceRange,
+  type Type,
+  type Value,
 } from '@steppe/hcl';
 import { shorten } from '@steppe/values';
-import type { FileContext } from './file-context.js';
-import { rangeOf } from './file-context.js';
+import { rangeOf, type FileContext } from './file-context.js';
 import type { VariableDeclaration } from './variable-declarations.js';
-import type { FileValue, VariableFile } from './variable-files.js';
-import { readFileValues } from './variable-files.js';
+import { readFileValues, type FileValue, type VariableFile } from './variable-files.js';
 
 /** Sources of variable values besides their defaults. Later ones take precedence. */
 export interface VariableSources {

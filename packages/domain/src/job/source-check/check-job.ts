@@ -8,14 +8,11 @@ import { fillJob } from '../document/fill-job.js';
 import { jobSizeProblem } from '../document/job-size.js';
 import { readJobDocument } from '../document/read-job-document.js';
 import type { JobFileOptions } from '../file/parse-job-file.js';
-import type { Job } from '../job.js';
-import { JOB_WIRE } from '../job.js';
+import { JOB_WIRE, type Job } from '../job.js';
 import { supportWarnings } from '../support-warnings.js';
-import type { JobFinding } from './job-finding.js';
-import { findingAt } from './job-finding.js';
+import { findingAt, type JobFinding } from './job-finding.js';
 import { JsonPositions, partNamedIn } from './job-positions.js';
-import type { ReadSource } from './read-job-source.js';
-import { readJobSource } from './read-job-source.js';
+import { readJobSource, type ReadSource } from './read-job-source.js';
 import { singleProblems } from './single-problems.js';
 
 /** How to read the job, and the settings of the server that it is for. The defaults are those of a server. */

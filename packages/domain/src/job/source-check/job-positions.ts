@@ -1,5 +1,4 @@
-import type { Block, Body, Hcl1Value, Position } from '@steppe/hcl';
-import { parseBody, SourceText } from '@steppe/hcl';
+import { parseBody, SourceText, type Block, type Body, type Hcl1Value, type Position } from '@steppe/hcl';
 import { parseJsonDocument } from '@steppe/hcl/internal';
 import { goQuote } from '@steppe/values';
 import type { Job } from '../job.js';

@@ -2,14 +2,10 @@ import type { Diagnostic, Position } from '@steppe/hcl';
 import { decodeText, errorMessage, goQuote, isSteppeError, similarWord } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { jsonSyntaxProblem } from '../../specification/json-syntax.js';
-import type { UnknownField } from '../document/unknown-fields.js';
-import { isEmpty, unknownFields } from '../document/unknown-fields.js';
-import type { JobFileOptions } from '../file/parse-job-file.js';
-import { parseJobFile } from '../file/parse-job-file.js';
-import type { JobFinding } from './job-finding.js';
-import { findingAt } from './job-finding.js';
-import type { JobPositions } from './job-positions.js';
-import { hclPositions, JsonPositions } from './job-positions.js';
+import { isEmpty, unknownFields, type UnknownField } from '../document/unknown-fields.js';
+import { parseJobFile, type JobFileOptions } from '../file/parse-job-file.js';
+import { findingAt, type JobFinding } from './job-finding.js';
+import { hclPositions, JsonPositions, type JobPositions } from './job-positions.js';
 
 /** A source in any format, as the JSON of the API. */
 export interface ReadSource {

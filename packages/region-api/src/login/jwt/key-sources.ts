@@ -1,9 +1,7 @@
 import { decodeValue } from '@steppe/domain/decoding/internal';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
-import { createPublicKey } from 'node:crypto';
+import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto';
 import * as v from 'valibot';
-import type { ProviderLink } from '../provider/provider-request.js';
-import { fetchDocument } from '../provider/provider-request.js';
+import { fetchDocument, type ProviderLink } from '../provider/provider-request.js';
 
 export interface PublicKey {
   readonly key: KeyObject;

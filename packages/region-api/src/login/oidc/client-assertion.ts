@@ -2,8 +2,14 @@ import type { AuthMethodConfig, ClientAssertion } from '@steppe/domain/internal'
 import type { SigningKey } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { SignJWT } from 'jose';
-import type { KeyObject } from 'node:crypto';
-import { createHash, createPrivateKey, createSecretKey, randomUUID, X509Certificate } from 'node:crypto';
+import {
+  createHash,
+  createPrivateKey,
+  createSecretKey,
+  randomUUID,
+  X509Certificate,
+  type KeyObject,
+} from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 
 const LIFETIME_S = 300;

@@ -1,8 +1,7 @@
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { quoted } from '../errors.js';
-import type { ProviderLink } from './provider-request.js';
-import { configuredUrl, fetchDocument, linkedUrl } from './provider-request.js';
+import { configuredUrl, fetchDocument, linkedUrl, type ProviderLink } from './provider-request.js';
 
 /** What Steppe uses of a provider's discovery document. Issuers of workload tokens have only keys. */
 export interface Discovery {

@@ -1,16 +1,12 @@
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, type Secret } from '@steppe/values';
 import { checkAudience, checkIssuer, checkTimes } from '../jwt/check-claims.js';
-import type { KeySource } from '../jwt/key-sources.js';
-import { configuredKeys, fetchKeys } from '../jwt/key-sources.js';
+import { configuredKeys, fetchKeys, type KeySource } from '../jwt/key-sources.js';
 import { verifySignature } from '../jwt/verify-signature.js';
-import type { Discovery } from './discovery.js';
-import { discover } from './discovery.js';
-import type { ProviderLink } from './provider-request.js';
-import { configuredUrl } from './provider-request.js';
+import { discover, type Discovery } from './discovery.js';
+import { configuredUrl, type ProviderLink } from './provider-request.js';
 import { RemoteDocument } from './remote-document.js';
 
 interface IdentityProviderDeps {

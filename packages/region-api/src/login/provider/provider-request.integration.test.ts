@@ -2,8 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
-import type { AddressInfo, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { fetchDocument } from './provider-request.js';
 
 const original = { ...process.env };

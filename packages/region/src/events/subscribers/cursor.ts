@@ -2,8 +2,7 @@ import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity } from '../../backups/region-identity.js';
-import type { Position } from './event-cursors.js';
-import { EVENT_CURSORS } from './event-cursors.js';
+import { EVENT_CURSORS, type Position } from './event-cursors.js';
 
 export interface CursorDeps {
   readonly state: StateStore;

@@ -1,7 +1,5 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields } from '@steppe/domain/schema/internal';
-import type { RowIndexes } from '@steppe/state';
-import { defineTable } from '@steppe/state';
+import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { defineTable, type RowIndexes } from '@steppe/state';
 import { checkedJsonCodec } from '@steppe/state/internal';
 import * as v from 'valibot';
 

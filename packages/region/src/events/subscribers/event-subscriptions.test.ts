@@ -2,8 +2,15 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import type { EventSubscriber } from '@steppe/extension';
 import { MetricsRegistry } from '@steppe/runtime';
-import type { Commit } from '@steppe/state';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NAMESPACES, NODE_POOLS, saveState } from '@steppe/state';
+import {
+  BUILT_IN_TABLES,
+  EngineStateStore,
+  MemoryEngine,
+  NAMESPACES,
+  NODE_POOLS,
+  saveState,
+  type Commit,
+} from '@steppe/state';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { restoreRegion } from '../../backups/restore-region.js';

@@ -3,10 +3,8 @@ import type { Phase, Startable } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { SharedSlicer } from '@steppe/runtime/internal';
 import { collectNamed } from '../../contributions/collect-named.js';
-import type { SubscriptionDeps } from './subscription.js';
-import { Subscription } from './subscription.js';
-import type { TopicIndexes } from './topic-tables.js';
-import { TOPIC_TABLES, topicIndexes } from './topic-tables.js';
+import { Subscription, type SubscriptionDeps } from './subscription.js';
+import { TOPIC_TABLES, topicIndexes, type TopicIndexes } from './topic-tables.js';
 
 export interface EventSubscriptionsDeps extends Omit<SubscriptionDeps, 'whenLoaded' | 'slicer'> {
   /** Default: one for these subscribers. */

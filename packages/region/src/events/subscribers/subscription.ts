@@ -1,19 +1,15 @@
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
 import type { Metrics } from '@steppe/runtime';
-import type { SharedSlicer } from '@steppe/runtime/internal';
-import { raceDeadline, retry, WakeableSleep } from '@steppe/runtime/internal';
+import { raceDeadline, retry, WakeableSleep, type SharedSlicer } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { encodeJson } from '@steppe/values';
 import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
-import type { StateEvents } from '../state-events.js';
-import { eventsOf } from '../state-events.js';
-import type { CursorDeps } from './cursor.js';
-import { Cursor, epochOf } from './cursor.js';
+import { eventsOf, type StateEvents } from '../state-events.js';
+import { Cursor, epochOf, type CursorDeps } from './cursor.js';
 import { EVENT_CURSORS } from './event-cursors.js';
 import { SUBSCRIBER_METRICS } from './metrics.js';
-import type { TopicIndexes } from './topic-tables.js';
-import { TOPIC_TABLES, topicIndexes } from './topic-tables.js';
+import { TOPIC_TABLES, topicIndexes, type TopicIndexes } from './topic-tables.js';
 
 export interface SubscriptionDeps extends CursorDeps {
   readonly events: Pick<StateEvents<string>, 'of' | 'isComplete'>;

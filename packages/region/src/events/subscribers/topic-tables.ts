@@ -1,5 +1,4 @@
 import type { RegionTopic } from '@steppe/extension';
-import type { StateSnapshot, Table } from '@steppe/state';
 import {
   ACL_POLICIES,
   ACL_ROLES,
@@ -12,6 +11,8 @@ import {
   NODES,
   SERVICE_INSTANCES,
   VARIABLES,
+  type StateSnapshot,
+  type Table,
 } from '@steppe/state';
 
 /** The table whose changes cause the events of each topic. */

@@ -1,11 +1,9 @@
 import type { Job } from '@steppe/domain';
 import type { StateStore } from '@steppe/state';
-import type { ExaminedJob } from '../admit-job.js';
-import { examineJob } from '../admit-job.js';
+import { examineJob, type ExaminedJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import type { JobAuthor } from '../store-job.js';
-import type { WithAdmissions } from './job-admissions.js';
-import { withReview } from './job-admissions.js';
+import { withReview, type WithAdmissions } from './job-admissions.js';
 import { reviewSubmission } from './review-submission.js';
 import { objectionsOf } from './verdict.js';
 

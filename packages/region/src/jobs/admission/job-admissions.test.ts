@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Job } from '@steppe/domain';
-import { canonicalJob, JOB_WIRE } from '@steppe/domain';
+import { canonicalJob, JOB_WIRE, type Job } from '@steppe/domain';
 import type { AdmissionRequest, AdmissionResult, JobAdmission } from '@steppe/extension';
 import { Deferred } from '@steppe/runtime';
 import { failedDeployment } from '@steppe/scheduler';

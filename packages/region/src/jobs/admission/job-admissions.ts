@@ -1,5 +1,4 @@
-import type { Job } from '@steppe/domain';
-import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
+import { JOB_WIRE, NAMESPACE_WIRE, type Job } from '@steppe/domain';
 import type { AdmissionOperation, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { rateLimitedLogger, withSignals } from '@steppe/runtime/internal';
@@ -8,13 +7,11 @@ import { collectNamed } from '../../contributions/collect-named.js';
 import { regionError } from '../../errors.js';
 import { readJob } from '../../scheduling/job-rows.js';
 import type { JobSettings } from '../job-settings.js';
-import type { JobAuthor } from '../store-job.js';
-import { readNamespace } from '../store-job.js';
+import { readNamespace, type JobAuthor } from '../store-job.js';
 import { NAMESPACE_RULE } from './namespace-rule.js';
 import { RuleChain } from './rule-chain.js';
 import { withSpecification } from './rule-result.js';
-import type { Review, Verdict } from './verdict.js';
-import { admitAll, objectionsOf } from './verdict.js';
+import { admitAll, objectionsOf, type Review, type Verdict } from './verdict.js';
 
 export interface JobAdmissionsDeps {
   readonly rules: readonly JobAdmission[];

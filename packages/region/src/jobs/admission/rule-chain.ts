@@ -1,5 +1,4 @@
-import type { Job } from '@steppe/domain';
-import { sameSpecification } from '@steppe/domain';
+import { sameSpecification, type Job } from '@steppe/domain';
 import { scalingProblem } from '@steppe/domain/internal';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock } from '@steppe/runtime';

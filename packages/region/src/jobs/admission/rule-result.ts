@@ -1,5 +1,4 @@
-import type { Job } from '@steppe/domain';
-import { changeProblem, JOB_WIRE } from '@steppe/domain';
+import { changeProblem, JOB_WIRE, type Job } from '@steppe/domain';
 import { jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
 import { encodeJson, errorMessage } from '@steppe/values';

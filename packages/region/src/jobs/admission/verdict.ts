@@ -1,5 +1,4 @@
-import type { Job } from '@steppe/domain';
-import { problemText } from '@steppe/domain';
+import { problemText, type Job } from '@steppe/domain';
 import type { AdmissionOperation } from '@steppe/extension';
 import type { StateReader } from '@steppe/state';
 import { regionError } from '../../errors.js';

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation, TaskEvent, TaskState } from '@steppe/domain';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, type Allocation, type TaskEvent, type TaskState } from '@steppe/domain';
 import { RECOVERY_MS } from '@steppe/domain/internal';
 import { allocationProblem } from './allocation-problem.js';
 

@@ -1,9 +1,6 @@
-import type { Allocation } from '@steppe/domain';
-import { isTerminalAllocation } from '@steppe/domain';
-import type { AllocationCause } from '@steppe/domain/internal';
-import { allocationCause } from '@steppe/domain/internal';
-import type { Condition } from './allocation-condition.js';
-import { conditionOf } from './allocation-condition.js';
+import { isTerminalAllocation, type Allocation } from '@steppe/domain';
+import { allocationCause, type AllocationCause } from '@steppe/domain/internal';
+import { conditionOf, type Condition } from './allocation-condition.js';
 
 /** What is wrong with one allocation, or was at its end. */
 export interface AllocationProblem extends Pick<AllocationCause, 'task' | 'reason' | 'logsHelp'> {

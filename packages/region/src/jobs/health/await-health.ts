@@ -1,8 +1,6 @@
 import type { JobKey } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { SharedSlicer } from '@steppe/runtime/internal';
-import { AbortScope } from '@steppe/runtime/internal';
+import { sleep, type Clock } from '@steppe/runtime';
+import { AbortScope, type SharedSlicer } from '@steppe/runtime/internal';
 import type { BlockingReadOptions } from '../../reads/read-options.js';
 import { MAX_WAIT_MS } from '../../reads/state-reads.js';
 import type { JobHealthCache } from './job-health-cache.js';

@@ -1,11 +1,8 @@
 import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
-import type { PlacementCause } from '@steppe/domain/internal';
-import { allocationCause, causeMessage } from '@steppe/domain/internal';
+import { allocationCause, causeMessage, type PlacementCause } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from '@steppe/scheduler/internal';
-import type { Example, GroupTally } from './group-tally.js';
-import { isInterrupted, isOnEveryNode, newer } from './group-tally.js';
-import type { JobHealth } from './health.js';
-import { quoted } from './health.js';
+import { isInterrupted, isOnEveryNode, newer, type Example, type GroupTally } from './group-tally.js';
+import { quoted, type JobHealth } from './health.js';
 
 export interface GroupFacts {
   readonly job: Job;

@@ -1,9 +1,7 @@
-import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { isActiveDeployment, isServerTerminal } from '@steppe/domain';
+import { isActiveDeployment, isServerTerminal, type Allocation, type Deployment, type Job } from '@steppe/domain';
 import { allocationCause, hasTimedOut } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from '@steppe/scheduler/internal';
-import type { Condition } from './allocation-condition.js';
-import { conditionOf } from './allocation-condition.js';
+import { conditionOf, type Condition } from './allocation-condition.js';
 
 /** An allocation that shows what is wrong with its group. */
 export interface Example {

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
-import type { Steps } from '@steppe/runtime/internal';
-import { runSync } from '@steppe/runtime/internal';
+import { runSync, type Steps } from '@steppe/runtime/internal';
 import { ALLOCATIONS, imageOf, imagePieces, NAMESPACES } from '@steppe/state';
 import { deleteJob } from '../../scheduling/job-rows.js';
 import { RegionFixture } from '../../testing/region-fixture.js';

@@ -1,9 +1,18 @@
 import type { JobKey } from '@steppe/domain';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps, SharedSteps } from '@steppe/runtime/internal';
-import type { Commit, StateSnapshot, StateStore } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, JOBS, NAMESPACES, NODES } from '@steppe/state';
+import { eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  jobKey,
+  JOBS,
+  NAMESPACES,
+  NODES,
+  type Commit,
+  type StateSnapshot,
+  type StateStore,
+} from '@steppe/state';
 import { isDeepStrictEqual } from 'node:util';
 import { parentKeyOf } from '../../launches/parent-key.js';
 import { jobOfRow } from '../../scheduling/job-rows.js';

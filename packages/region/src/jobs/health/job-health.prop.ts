@@ -1,12 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Allocation, Deployment, Evaluation, Job, TaskEvent } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE, DEPLOYMENT_WIRE, JOB_WIRE, TASK_EVENT_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import {
+  ALLOC_METRIC_WIRE,
+  DEPLOYMENT_WIRE,
+  JOB_WIRE,
+  TASK_EVENT_WIRE,
+  TASK_STATE_WIRE,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type TaskEvent,
+} from '@steppe/domain';
 import { checkDetails } from '@steppe/domain/internal';
 import { runSync } from '@steppe/runtime/internal';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../../testing/job-rows-of.js';
-import type { JobFacts } from './job-health.js';
-import { jobHealth, parentHealth } from './job-health.js';
+import { jobHealth, parentHealth, type JobFacts } from './job-health.js';
 
 const MINUTE = 60_000;
 const NOW = 1_000 * MINUTE;

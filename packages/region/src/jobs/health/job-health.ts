@@ -1,12 +1,15 @@
-import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
-import { isActiveDeployment, isCanarying } from '@steppe/domain';
-import type { Steps } from '@steppe/runtime/internal';
-import { eachInSteps } from '@steppe/runtime/internal';
-import type { GroupFacts } from './group-health.js';
-import { described, desiredOf, groupProblem, releaseFailure } from './group-health.js';
+import {
+  isActiveDeployment,
+  isCanarying,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+} from '@steppe/domain';
+import { eachInSteps, type Steps } from '@steppe/runtime/internal';
+import { described, desiredOf, groupProblem, releaseFailure, type GroupFacts } from './group-health.js';
 import { GroupTally, isOnEveryNode, newer } from './group-tally.js';
-import type { HealthStatus, JobHealth } from './health.js';
-import { oneLine, quoted } from './health.js';
+import { oneLine, quoted, type HealthStatus, type JobHealth } from './health.js';
 
 /** Everything that the health of a job follows from. Rows may be in any order. */
 export interface JobFacts {

@@ -1,15 +1,12 @@
-import type { Job } from '@steppe/domain';
-import { isLaunchedOnly } from '@steppe/domain';
+import { isLaunchedOnly, type Job } from '@steppe/domain';
 import type { Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
-import type { JobRow, StateReader } from '@steppe/state';
-import { NODES } from '@steppe/state';
+import { NODES, type JobRow, type StateReader } from '@steppe/state';
 import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
 import { childrenOf } from '../../launches/job-children.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
-import type { Assessment, ChildHealth } from './job-health.js';
-import { jobHealth, parentHealth } from './job-health.js';
+import { jobHealth, parentHealth, type Assessment, type ChildHealth } from './job-health.js';
 
 interface HealthReading {
   readonly reader: StateReader;

@@ -1,5 +1,4 @@
-import type { JobDocument } from '@steppe/domain';
-import { fillJob, parseJobFile } from '@steppe/domain';
+import { fillJob, parseJobFile, type JobDocument } from '@steppe/domain';
 import { jobSizeProblem } from '@steppe/domain/internal';
 import { encodeJson } from '@steppe/values';
 import type { ParseAnswer, ParseRequest } from './parser-messages.js';

@@ -1,8 +1,6 @@
-import type { NodeRegistration } from '@steppe/domain';
-import { isSameDigest } from '@steppe/domain';
+import { isSameDigest, type NodeRegistration } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
-import type { StateReader } from '@steppe/state';
-import { NODE_SECRETS, NODES } from '@steppe/state';
+import { NODE_SECRETS, NODES, type StateReader } from '@steppe/state';
 import { FORMER_NODES, JOIN_TOKENS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { FORMER_NODE_RETENTION_MS, lastPurgeMs } from './former-nodes.js';

@@ -1,6 +1,5 @@
 import type { Node } from '@steppe/domain';
-import type { StateReader, StateTransaction } from '@steppe/state';
-import { NODE_SECRETS, NODES } from '@steppe/state';
+import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
 import { FORMER_NODES } from '@steppe/state/internal';
 
 /** How long a collected node may return. No token or identity counts for longer, so purges can then be forgotten too. */

@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { NodeRegistration } from '@steppe/domain';
-import { NODE_POOL_WIRE } from '@steppe/domain';
+import { NODE_POOL_WIRE, type NodeRegistration } from '@steppe/domain';
 import type { NodeIntroduction } from '@steppe/domain/internal';
 import { noMetrics } from '@steppe/runtime';
 import { imageOf, imagePieces, NODE_POOLS, NODES } from '@steppe/state';
@@ -11,8 +10,7 @@ import { JoinTokens } from '../../join/join-tokens.js';
 import { NodeOperations } from '../../jobs/node-operations.js';
 import { NODE_SECRET, RegionFixture } from '../../testing/region-fixture.js';
 import { IntroductionTokens } from './introduction-tokens.js';
-import type { NodeAdmissionOptions } from './node-admission.js';
-import { NodeAdmission } from './node-admission.js';
+import { NodeAdmission, type NodeAdmissionOptions } from './node-admission.js';
 import { NodeIdentities } from './node-identities.js';
 import { NodeJwts } from './node-jwts.js';
 

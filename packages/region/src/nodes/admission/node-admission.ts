@@ -1,5 +1,4 @@
-import type { HeartbeatReply, Node, NodeRegistration } from '@steppe/domain';
-import { secretDigest } from '@steppe/domain';
+import { secretDigest, type HeartbeatReply, type Node, type NodeRegistration } from '@steppe/domain';
 import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
@@ -9,8 +8,7 @@ import { regionError } from '../../errors.js';
 import { ADMISSION_METRICS } from '../../metrics.js';
 import { activeKey } from '../../workload/active-key.js';
 import type { NodeRegistry } from '../node-registry.js';
-import type { Applicant, Violation } from './admission-rules.js';
-import { admittedPool, violationOf } from './admission-rules.js';
+import { admittedPool, violationOf, type Applicant, type Violation } from './admission-rules.js';
 import type { NodeIdentities } from './node-identities.js';
 import type { NodeJwts } from './node-jwts.js';
 

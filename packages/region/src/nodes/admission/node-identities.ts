@@ -1,9 +1,7 @@
-import type { Node } from '@steppe/domain';
-import { NODE_POOL_WIRE } from '@steppe/domain';
+import { NODE_POOL_WIRE, type Node } from '@steppe/domain';
 import type { HeldIdentity } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { StateReader, StateStore } from '@steppe/state';
-import { NODE_POOLS, NODE_SECRETS, NODES, SIGNING_KEYS } from '@steppe/state';
+import { NODE_POOLS, NODE_SECRETS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { activeKey } from '../../workload/active-key.js';
 import { FORMER_NODE_RETENTION_MS } from './former-nodes.js';

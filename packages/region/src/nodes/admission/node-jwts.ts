@@ -1,11 +1,8 @@
-import type { Node } from '@steppe/domain';
-import { API_AUDIENCE } from '@steppe/domain';
+import { API_AUDIENCE, type Node } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { SIGNING_KEYS } from '@steppe/state';
-import type { JWTPayload } from 'jose';
-import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose';
+import { SIGNING_KEYS, type StateStore } from '@steppe/state';
+import { decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from '../../workload/active-key.js';
 import { privateKeyOf, publicKeyOf } from '../../workload/imported-keys.js';
 import { FORMER_NODE_RETENTION_MS } from './former-nodes.js';

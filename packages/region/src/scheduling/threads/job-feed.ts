@@ -1,8 +1,6 @@
 import type { Allocation, JobKey } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { StateReader } from '@steppe/state';
-import { EVALUATIONS, JOB_VERSIONS, jobKey } from '@steppe/state';
+import { sleep, type Clock } from '@steppe/runtime';
+import { EVALUATIONS, JOB_VERSIONS, jobKey, type StateReader } from '@steppe/state';
 import { LRUCache } from '@steppe/values/internal';
 import { allocationsOfJob, jobVersion } from '../job-rows.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';

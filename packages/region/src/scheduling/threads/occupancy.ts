@@ -1,8 +1,6 @@
 import type { AllocatedResources, Job } from '@steppe/domain';
-import type { Interned } from './interned-json.js';
-import { InternedJson } from './interned-json.js';
-import type { OccupancyChange, Occupant, SentOccupant } from './occupants.js';
-import { versionKey } from './occupants.js';
+import { InternedJson, type Interned } from './interned-json.js';
+import { versionKey, type OccupancyChange, type Occupant, type SentOccupant } from './occupants.js';
 
 /** A version of a job that has occupants. They share its strings. */
 interface Version extends Pick<Occupant, 'namespace' | 'jobId'> {

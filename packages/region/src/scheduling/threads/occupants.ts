@@ -1,7 +1,11 @@
-import type { AllocatedPort, AllocatedResources, Allocation, Job } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import {
+  isClientTerminal,
+  type AllocatedPort,
+  type AllocatedResources,
+  type Allocation,
+  type Job,
+} from '@steppe/domain';
+import { ALLOCATIONS, type StateReader } from '@steppe/state';
 import { jobVersion, readJob } from '../job-rows.js';
 
 type VersionOf = Pick<Allocation, 'namespace' | 'jobId' | 'jobModifyIndex'>;

@@ -1,6 +1,5 @@
 // What is left out on the way to a scheduler thread, and how it is put back.
-import type { Allocation, Evaluation, PlanResult } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
 import type { DraftPlan } from '@steppe/scheduler';
 
 type Lookup = (id: string) => Allocation | undefined;

@@ -1,9 +1,21 @@
 import { expect, test } from '@jest/globals';
-import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION, EVALUATION_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import {
+  DEFAULT_SCHEDULER_CONFIGURATION,
+  EVALUATION_WIRE,
+  TASK_STATE_WIRE,
+  type Allocation,
+  type Evaluation,
+  type Job,
+  type Node,
+} from '@steppe/domain';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
-import type { BuiltInScheduler, DraftPlan, Planner, SchedulerContribution } from '@steppe/scheduler';
-import { builtInScheduler } from '@steppe/scheduler';
+import {
+  builtInScheduler,
+  type BuiltInScheduler,
+  type DraftPlan,
+  type Planner,
+  type SchedulerContribution,
+} from '@steppe/scheduler';
 import { ALLOCATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { NODE_SECRET, RegionFixture } from '../../testing/region-fixture.js';

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE, ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
 import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { RegionFixture } from '../../testing/region-fixture.js';

@@ -1,10 +1,16 @@
 import type { Evaluation } from '@steppe/domain';
-import type { Clock, LogFields, Logger, Phase, Startable, Timer } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
+import {
+  sleep,
+  type Clock,
+  type LogFields,
+  type Logger,
+  type Phase,
+  type Startable,
+  type Timer,
+} from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import type { EvalSource, Planner, SchedulerContribution } from '@steppe/scheduler';
-import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES, type StateStore } from '@steppe/state';
 import { ThreadLink } from './thread-link.js';
 import type { SchedulerThreadPort, ThreadRules } from './thread-messages.js';
 

@@ -1,5 +1,4 @@
-import type { Commit, Table } from '@steppe/state';
-import { HOST_VOLUMES, NODES, SCHEDULER_CONFIGURATION, VOLUME_CLAIMS } from '@steppe/state';
+import { HOST_VOLUMES, NODES, SCHEDULER_CONFIGURATION, VOLUME_CLAIMS, type Commit, type Table } from '@steppe/state';
 
 /** The tables that a scheduler thread copies whole. None of them contains credentials. */
 export const SCHEDULING_TABLES: readonly Table[] = [NODES, HOST_VOLUMES, VOLUME_CLAIMS, SCHEDULER_CONFIGURATION];

@@ -1,6 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { ALLOCATIONS, BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
 import { SimClock } from '@steppe/testing';

@@ -1,8 +1,6 @@
 import type { Allocation } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import type { Commit, StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, imagePieces } from '@steppe/state';
+import { sleep, type Clock } from '@steppe/runtime';
+import { ALLOCATIONS, imagePieces, type Commit, type StateSnapshot } from '@steppe/state';
 import { addedOccupants, occupancyChange } from './occupants.js';
 import { SCHEDULING_TABLES, schedulingCommit } from './scheduling-tables.js';
 import type { ToThread } from './thread-messages.js';

@@ -1,12 +1,10 @@
 import type { Allocation, Evaluation } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { Planner } from '@steppe/scheduler';
-import type { Commit, StateStore } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, type Commit, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
-import type { JobCopy } from './job-feed.js';
-import { JobFeed } from './job-feed.js';
+import { JobFeed, type JobCopy } from './job-feed.js';
 import { briefResult, withHistory, withPreempted } from './omitted-fields.js';
 import { StateFeed } from './state-feed.js';
 import type { FromThread, PlanAnswer, PlannerCall, ThreadRules, ToThread } from './thread-messages.js';

@@ -1,7 +1,6 @@
 import type { Allocation, Job } from '@steppe/domain';
 import type { SchedulingState } from '@steppe/scheduler';
-import type { ImagePiece } from '@steppe/state';
-import { imageOf, Projection } from '@steppe/state';
+import { imageOf, Projection, type ImagePiece } from '@steppe/state';
 import { SchedulingStateView } from '../scheduling-state-view.js';
 import { Occupancy } from './occupancy.js';
 import { SCHEDULING_TABLES } from './scheduling-tables.js';

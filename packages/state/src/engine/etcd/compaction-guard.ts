@@ -1,8 +1,7 @@
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from './etcd-client.js';
-import type { EtcdKeys } from './etcd-keys.js';
-import { rangeEnd } from './etcd-keys.js';
+import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
 
 export interface CompactionGuardDeps {
   readonly client: EtcdClient;

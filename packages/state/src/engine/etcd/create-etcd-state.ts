@@ -1,8 +1,6 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import type { EtcdLeadershipOptions } from '../../leadership/etcd-leadership.js';
-import { EtcdLeadership } from '../../leadership/etcd-leadership.js';
-import type { EtcdClientOptions } from './etcd-client.js';
-import { EtcdClient } from './etcd-client.js';
+import { EtcdLeadership, type EtcdLeadershipOptions } from '../../leadership/etcd-leadership.js';
+import { EtcdClient, type EtcdClientOptions } from './etcd-client.js';
 import { EtcdEngine } from './etcd-engine.js';
 import type { EtcdSpaceOptions } from './etcd-housekeeping.js';
 import { etcdKeys } from './etcd-keys.js';

@@ -1,18 +1,15 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { Logger } from '@steppe/runtime';
-import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, SystemRandom, type Logger } from '@steppe/runtime';
 import { createTempDirectory, eventually, MockServer, RecordingLogger, skipUnless, TcpProxy } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EngineStateStore } from '../../store/state-store.js';
 import { createEtcdState } from './create-etcd-state.js';
-import type { EtcdClientOptions } from './etcd-client.js';
-import { EtcdClient } from './etcd-client.js';
+import { EtcdClient, type EtcdClientOptions } from './etcd-client.js';
 
 const runtime = { clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
 const hasOpenssl = spawnSync('openssl', ['version']).status === 0;

@@ -1,13 +1,9 @@
-import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { sleep } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
-import type { Secret } from '@steppe/values';
+import { sleep, type Clock, type Logger, type Metrics } from '@steppe/runtime';
+import { errorMessage, type Secret } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
-import type { EtcdCall } from './etcd-calls.js';
-import { AUTHENTICATE, GRANT, KEEP_ALIVE, RANGE, REVOKE, TXN } from './etcd-calls.js';
-import type { WatchHandlers } from './etcd-watch.js';
-import { EtcdWatch } from './etcd-watch.js';
+import { AUTHENTICATE, GRANT, KEEP_ALIVE, RANGE, REVOKE, TXN, type EtcdCall } from './etcd-calls.js';
+import { EtcdWatch, type WatchHandlers } from './etcd-watch.js';
 import { GrpcConnection } from './grpc/grpc-connection.js';
 import { GrpcError, GrpcStatus, unavailable } from './grpc/grpc-error.js';
 import type { ClientTls } from './grpc/open-socket.js';

@@ -1,8 +1,6 @@
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import type { Commit, Mutation, StateImage } from '../../change/commit.js';
-import { FIRST_INDEX } from '../../change/commit.js';
+import { FIRST_INDEX, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
 import { packRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
@@ -11,17 +9,13 @@ import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { RevisionWaiter } from './revision-waiter.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
 import { EtcdFollower } from './etcd-follower.js';
-import type { EtcdSpaceOptions } from './etcd-housekeeping.js';
-import { EtcdHousekeeping } from './etcd-housekeeping.js';
+import { EtcdHousekeeping, type EtcdSpaceOptions } from './etcd-housekeeping.js';
 import type { EtcdHead, EtcdKeys } from './etcd-keys.js';
 import { isOtherHistory, readState } from './etcd-reader.js';
-import type { Position } from './etcd-rows.js';
-import { batches, EMPTY_POSITION, ETCD_LIMITS, settledTables, toPosition } from './etcd-rows.js';
-import type { EtcdWriterDeps } from './etcd-writer.js';
-import { EtcdWriter } from './etcd-writer.js';
+import { batches, EMPTY_POSITION, ETCD_LIMITS, settledTables, toPosition, type Position } from './etcd-rows.js';
+import { EtcdWriter, type EtcdWriterDeps } from './etcd-writer.js';
 import { CompactionGuard } from './compaction-guard.js';
-import type { RequestOp, ResponseHeader } from './wire/etcd-messages.js';
-import { COMPARE_CREATE_REVISION } from './wire/etcd-messages.js';
+import { COMPARE_CREATE_REVISION, type RequestOp, type ResponseHeader } from './wire/etcd-messages.js';
 
 export interface EtcdEngineDeps extends EtcdWriterDeps {
   readonly client: EtcdClient;

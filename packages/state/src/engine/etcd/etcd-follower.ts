@@ -1,15 +1,11 @@
-import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { Backoff } from '@steppe/runtime';
+import { Backoff, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { Commit } from '../../change/commit.js';
 import type { EtcdClient } from './etcd-client.js';
 import { EventGroups } from './etcd-events.js';
-import type { EtcdKeys } from './etcd-keys.js';
-import { rangeEnd } from './etcd-keys.js';
-import type { Position } from './etcd-rows.js';
-import { toMutation, toPosition } from './etcd-rows.js';
-import type { WatchResponse } from './wire/etcd-messages.js';
-import { EVENT_PUT } from './wire/etcd-messages.js';
+import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
+import { toMutation, toPosition, type Position } from './etcd-rows.js';
+import { EVENT_PUT, type WatchResponse } from './wire/etcd-messages.js';
 
 export interface EtcdFollowerDeps {
   readonly client: EtcdClient;

@@ -3,13 +3,17 @@ import { errorMessage, isSteppeError } from '@steppe/values';
 import { STATE_METRICS } from '../../metrics.js';
 import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
-import type { EtcdClient } from './etcd-client.js';
-import { grpcCodeOf, isPermissionDenied } from './etcd-client.js';
+import { grpcCodeOf, isPermissionDenied, type EtcdClient } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
 import { fetchHeldRevision } from './compaction-guard.js';
-import type { AlarmMember, StatusResponse } from './wire/etcd-messages.js';
-import { ALARM_DEACTIVATE, ALARM_GET, ALARM_NO_SPACE } from './wire/etcd-messages.js';
+import {
+  ALARM_DEACTIVATE,
+  ALARM_GET,
+  ALARM_NO_SPACE,
+  type AlarmMember,
+  type StatusResponse,
+} from './wire/etcd-messages.js';
 
 export interface EtcdSpaceOptions {
   /**

@@ -1,5 +1,4 @@
-import type { Infer } from '@steppe/domain/schema/internal';
-import { fields, record } from '@steppe/domain/schema/internal';
+import { fields, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 
 /** A region's keys in etcd, all below one prefix. */

@@ -8,8 +8,7 @@ import {
   MOVE_LEADER,
   STATUS,
 } from './etcd-calls.js';
-import type { EtcdClientOptions } from './etcd-client.js';
-import { EtcdClient, grpcCodeOf } from './etcd-client.js';
+import { EtcdClient, grpcCodeOf, type EtcdClientOptions } from './etcd-client.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
 import type { MemberInfo } from './wire/cluster-messages.js';
 

@@ -1,13 +1,9 @@
-import type { StateImage, StoredRow } from '../../change/commit.js';
-import { FIRST_INDEX } from '../../change/commit.js';
-import type { CallOptions, EtcdClient } from './etcd-client.js';
-import { grpcCodeOf } from './etcd-client.js';
-import type { EtcdKeys } from './etcd-keys.js';
-import { rangeEnd } from './etcd-keys.js';
+import { FIRST_INDEX, type StateImage, type StoredRow } from '../../change/commit.js';
+import { grpcCodeOf, type CallOptions, type EtcdClient } from './etcd-client.js';
+import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
 import type { CompactionGuard } from './compaction-guard.js';
-import type { Position } from './etcd-rows.js';
-import { readPut, settledTables, toPosition } from './etcd-rows.js';
+import { readPut, settledTables, toPosition, type Position } from './etcd-rows.js';
 import type { RangeRequest, RangeResponse, ResponseHeader } from './wire/etcd-messages.js';
 
 /** The stored state at one revision. */

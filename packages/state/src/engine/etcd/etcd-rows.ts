@@ -1,13 +1,10 @@
 import { decodeStored } from '@steppe/domain/schema/internal';
-import type { Mutation, StateImage } from '../../change/commit.js';
-import { mutationBytes } from '../../change/commit.js';
+import { mutationBytes, type Mutation, type StateImage } from '../../change/commit.js';
 import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import type { EngineLimits } from '../state-engine.js';
-import type { EtcdHead } from './etcd-keys.js';
-import { ETCD_HEAD } from './etcd-keys.js';
-import type { KeyValue, RequestOp, WatchEvent } from './wire/etcd-messages.js';
-import { EVENT_PUT } from './wire/etcd-messages.js';
+import { ETCD_HEAD, type EtcdHead } from './etcd-keys.js';
+import { EVENT_PUT, type KeyValue, type RequestOp, type WatchEvent } from './wire/etcd-messages.js';
 
 /** Limits of one commit. etcd accepts requests of 1.5 MiB, with keys and comparisons. */
 export const ETCD_LIMITS: EngineLimits = { mutations: 512, bytes: 1_048_576 };

@@ -1,12 +1,14 @@
 import { isSteppeError } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import type { EtcdClient } from './etcd-client.js';
-import type { EtcdHead, EtcdKeys } from './etcd-keys.js';
-import { rangeEnd } from './etcd-keys.js';
-import type { Position } from './etcd-rows.js';
-import { parseHead, withinOperationLimit } from './etcd-rows.js';
-import type { RequestOp, TxnRequest } from './wire/etcd-messages.js';
-import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION } from './wire/etcd-messages.js';
+import { rangeEnd, type EtcdHead, type EtcdKeys } from './etcd-keys.js';
+import { parseHead, withinOperationLimit, type Position } from './etcd-rows.js';
+import {
+  COMPARE_CREATE_REVISION,
+  COMPARE_MOD_REVISION,
+  type RequestOp,
+  type TxnRequest,
+} from './wire/etcd-messages.js';
 
 /** Fencing token: etcd accepts a write only while this exact leader key exists. */
 export interface Fence {

@@ -1,27 +1,24 @@
-import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { SystemClock } from '@steppe/runtime';
+import { SystemClock, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Commit, Mutation, StateImage, StoredRow } from '../../change/commit.js';
-import { FIRST_INDEX } from '../../change/commit.js';
+import { FIRST_INDEX, type Commit, type Mutation, type StateImage, type StoredRow } from '../../change/commit.js';
 import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
-import type { Steps } from '../../steps.js';
-import { runYielding, partsOf } from '../../steps.js';
+import { partsOf, runYielding, type Steps } from '../../steps.js';
 import { isKey, isTableName } from '../../table/table.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
-import type { LmdbStorage } from './lmdb-storage.js';
 import {
   commitFailure,
   compactLmdb,
   diskFull,
   isFull,
   isInPlace,
-  readLmdbFileBytes,
   openLmdb,
+  readLmdbFileBytes,
+  type LmdbStorage,
 } from './lmdb-storage.js';
 
 export interface LmdbEngineOptions {

@@ -1,7 +1,6 @@
 import type { Logger } from '@steppe/runtime';
 import type { Commit, Mutation } from '../../change/commit.js';
-import type { Steps } from '../../steps.js';
-import { partsOf } from '../../steps.js';
+import { partsOf, type Steps } from '../../steps.js';
 import type { LmdbStorage } from './lmdb-storage.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { Mutation, StateImage } from '../../change/commit.js';
-import { EMPTY_IMAGE } from '../../change/commit.js';
+import { EMPTY_IMAGE, type Mutation, type StateImage } from '../../change/commit.js';
 import { stateError } from '../../errors.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, StateEngine } from '../state-engine.js';

@@ -1,5 +1,4 @@
-import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { programFile } from '@steppe/runtime';
+import { programFile, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { Renderer, RenderReply, RenderRequest } from './render-messages.js';
 import { RenderProcess } from './render-process.js';

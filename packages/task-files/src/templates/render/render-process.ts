@@ -1,8 +1,6 @@
-import type { Clock } from '@steppe/runtime';
-import { Deferred } from '@steppe/runtime';
+import { Deferred, type Clock } from '@steppe/runtime';
 import { withoutOomProtection } from '@steppe/runtime/internal';
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import type { RenderReply, RenderRequest } from './render-messages.js';
 
 const MAX_HEAP_MB = 512;

@@ -1,5 +1,4 @@
-import type { RenderOptions } from '@steppe/template';
-import { Template } from '@steppe/template';
+import { Template, type RenderOptions } from '@steppe/template';
 import type { Rendered, RenderRequest } from './render-messages.js';
 import { renderParsed } from './render-template.js';
 

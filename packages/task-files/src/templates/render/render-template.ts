@@ -1,9 +1,29 @@
-import type { CatalogRequest, DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe/template';
-import { bytesFromText, isTaskFunction, taskFunctions, Template, textFromBytes } from '@steppe/template';
+import {
+  bytesFromText,
+  isTaskFunction,
+  taskFunctions,
+  Template,
+  textFromBytes,
+  type CatalogRequest,
+  type DataAnswer,
+  type DataReplies,
+  type DataRequest,
+  type TemplateData,
+} from '@steppe/template';
 import { decodeText, errorMessage } from '@steppe/values';
 import { stringsIn } from '../../calls/task-caller.js';
-import type { CallRequest, Dependency, EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
-import { isWrite, MAX_CALLS, MAX_DEPENDENCIES, requestKey } from './render-messages.js';
+import {
+  isWrite,
+  MAX_CALLS,
+  MAX_DEPENDENCIES,
+  requestKey,
+  type CallRequest,
+  type Dependency,
+  type EncodedData,
+  type Rendered,
+  type RenderReply,
+  type RenderRequest,
+} from './render-messages.js';
 
 /** Maximum length of a request for data, which is little more than a path or a name. */
 const MAX_REQUEST_LENGTH = 4_200;

@@ -3,8 +3,7 @@ import { sleep } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { exampleRenderRequest } from '../../testing/example-render-request.js';
 import type { RenderReply, RenderRequest } from '../render/render-messages.js';
-import type { AllocationShare } from './template-shares.js';
-import { TemplateShares } from './template-shares.js';
+import { TemplateShares, type AllocationShare } from './template-shares.js';
 
 const MIB = 1_024 * 1_024;
 const { signal } = new AbortController();

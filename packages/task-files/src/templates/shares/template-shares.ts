@@ -1,11 +1,9 @@
 import type { Job } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import type { Rate } from '@steppe/runtime/internal';
-import { FairSemaphore, TokenBucket } from '@steppe/runtime/internal';
+import { FairSemaphore, TokenBucket, type Rate } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Renderer, RenderReply, RenderRequest } from '../render/render-messages.js';
-import type { TemplateQuotas } from './template-quotas.js';
-import { templateQuotas } from './template-quotas.js';
+import { templateQuotas, type TemplateQuotas } from './template-quotas.js';
 
 /** Milliseconds of rendering. */
 const ALLOCATION_TIME: Rate = { burst: 30_000, perSecond: 100 };

@@ -1,9 +1,7 @@
 import { compareBytes, goQuote } from '@steppe/values';
 import type { CatalogRequest } from '../../data/catalog-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoMap, GoObject, integerOf } from '../../values/go-value.js';
+import { goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoList, GoMap, GoObject, integerOf, type GoValue } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
 import type { TemplateContext } from '../template-context.js';
 import { member, stringOrEmpty, textsByName, textsOf } from './json-members.js';

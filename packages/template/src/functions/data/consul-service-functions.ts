@@ -1,9 +1,7 @@
 import { compareBytes, goQuote } from '@steppe/values';
 import type { DataRequest, TemplateData } from '../../data/data-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoObject, integerOf } from '../../values/go-value.js';
+import { goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoList, GoObject, integerOf, type GoValue } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
 import { member, stringOrEmpty, textsByName, textsOf } from './json-members.js';
 import { knownValue } from './known-value.js';

@@ -1,5 +1,4 @@
-import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoMap, textMap } from '../../values/go-value.js';
+import { GoList, GoMap, textMap, type GoValue } from '../../values/go-value.js';
 
 /** Reads a member of a JSON value. */
 export const member = (value: GoValue, ...names: readonly string[]): GoValue =>

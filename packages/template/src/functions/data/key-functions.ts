@@ -1,10 +1,7 @@
 import { goQuote } from '@steppe/values';
 import type { TemplateData } from '../../data/data-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import type { GoFunction } from '../../values/go-value.js';
-import { goFunction } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoMap, GoObject } from '../../values/go-value.js';
+import { goFunction, type GoFunctions } from '../../values/go-function.js';
+import { GoList, GoMap, GoObject, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { nestEntries } from '../list-functions.js';
 import { knownValue } from './known-value.js';
 

@@ -1,9 +1,7 @@
 import { compareBytes, goQuote } from '@steppe/values';
 import type { DataRequest, NomadServiceData, TemplateData } from '../../data/data-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoList, GoObject, textList } from '../../values/go-value.js';
+import { goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoList, GoObject, textList, type GoValue } from '../../values/go-value.js';
 import { knownValue } from './known-value.js';
 
 type ServiceRequest = Extract<DataRequest, { readonly kind: 'nomad service' }>;

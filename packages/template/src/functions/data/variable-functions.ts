@@ -1,9 +1,7 @@
 import { goQuote } from '@steppe/values';
 import type { TemplateData, VariableData, VariablePlace } from '../../data/data-request.js';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoInteger, GoList, GoMap, GoObject, textList, textMap } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { GoInteger, GoList, GoMap, GoObject, textList, textMap, type GoValue } from '../../values/go-value.js';
 import { knownValue } from './known-value.js';
 
 interface Target {

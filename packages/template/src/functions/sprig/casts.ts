@@ -1,8 +1,7 @@
 import { printValue } from '../../values/format-value.js';
 import { basedInteger, isInt64 } from '../../values/based-integer.js';
 import { parseGoFloat } from '../../values/parse-float.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoInteger, GoList, integerOf } from '../../values/go-value.js';
+import { GoInteger, GoList, integerOf, type GoValue } from '../../values/go-value.js';
 import { asNumber } from '../../values/json-number.js';
 
 export const int64 = (value: bigint): GoInteger => new GoInteger('int64', BigInt.asIntN(64, value));

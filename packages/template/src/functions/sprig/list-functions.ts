@@ -1,9 +1,6 @@
 import { compareBytes } from '@steppe/values';
-import type { GoFunctions } from '../../values/go-function.js';
-import type { GoFunction } from '../../values/go-value.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { anyList, GoList, textList } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { anyList, GoList, textList, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { checkCount } from '../../values/string-builder.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';

@@ -1,7 +1,5 @@
-import type { GoFunctions } from '../../values/go-function.js';
-import { goFunction, goVariadic } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { anyList, anyMap, GoList, GoMap, textList } from '../../values/go-value.js';
+import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
+import { anyList, anyMap, GoList, GoMap, textList, type GoValue } from '../../values/go-value.js';
 import { deleteEntry, mergeInto, setEntry } from '../../values/map-changes.js';
 import { sortedEntries } from '../../values/map-order.js';
 import { textFrom } from './casts.js';

@@ -1,9 +1,6 @@
 import { posix } from 'node:path';
-import type { GoFunctions } from '../../values/go-function.js';
-import type { GoFunction } from '../../values/go-value.js';
-import { goFunction } from '../../values/go-function.js';
-import { anyMap } from '../../values/go-value.js';
-import type { GoMap } from '../../values/go-value.js';
+import { goFunction, type GoFunctions } from '../../values/go-function.js';
+import { anyMap, type GoFunction, type GoMap } from '../../values/go-value.js';
 
 const convert = (work: (path: string) => string | boolean): GoFunction => goFunction(['string'], work);
 

@@ -1,6 +1,5 @@
 import { compilePattern } from '@steppe/values';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goFunction } from '../../values/go-function.js';
+import { goFunction, type GoFunctions } from '../../values/go-function.js';
 import { textList } from '../../values/go-value.js';
 import { compiled } from '../texts.js';
 

@@ -1,8 +1,6 @@
 import { compareBytes, parseGoInt } from '@steppe/values';
-import type { GoFunctions } from '../../values/go-function.js';
-import { goFunction } from '../../values/go-function.js';
-import type { GoValue } from '../../values/go-value.js';
-import { GoInteger, GoObject } from '../../values/go-value.js';
+import { goFunction, type GoFunctions } from '../../values/go-function.js';
+import { GoInteger, GoObject, type GoValue } from '../../values/go-value.js';
 
 type Numbers = readonly [major: bigint, minor: bigint, patch: bigint];
 

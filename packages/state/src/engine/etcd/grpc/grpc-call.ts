@@ -1,6 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
-import type { ClientHttp2Stream, IncomingHttpHeaders, IncomingHttpStatusHeader } from 'node:http2';
-import { constants } from 'node:http2';
+import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
 import { frame, FrameReader } from './message-frames.js';
 

@@ -1,13 +1,9 @@
 import type { Clock } from '@steppe/runtime';
-import type { ClientHttp2Session } from 'node:http2';
-import { connect } from 'node:http2';
+import { connect, type ClientHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
-import type { GrpcCallHandlers, GrpcCallOptions } from './grpc-call.js';
-import { GrpcCall } from './grpc-call.js';
-import type { GrpcError } from './grpc-error.js';
-import { GrpcStatus, unavailable } from './grpc-error.js';
-import type { SocketOptions } from './open-socket.js';
-import { openSocket } from './open-socket.js';
+import { GrpcCall, type GrpcCallHandlers, type GrpcCallOptions } from './grpc-call.js';
+import { GrpcStatus, unavailable, type GrpcError } from './grpc-error.js';
+import { openSocket, type SocketOptions } from './open-socket.js';
 
 export interface GrpcConnectionOptions extends SocketOptions {
   /** HTTP/2 stream ids run out at 2^31: the connection accepts no calls beyond this id. */

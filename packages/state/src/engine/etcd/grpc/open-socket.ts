@@ -1,14 +1,11 @@
 import type { Clock } from '@steppe/runtime';
 import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
 import { raceDeadline, withDeadline } from '@steppe/runtime/internal';
-import type { Secret } from '@steppe/values';
-import { errorMessage } from '@steppe/values';
-import type { Socket } from 'node:net';
-import { connect as connectTcp, isIP } from 'node:net';
+import { errorMessage, type Secret } from '@steppe/values';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
-import type { ProxyEnvironment } from './proxy-settings.js';
-import { proxyFor } from './proxy-settings.js';
+import { proxyFor, type ProxyEnvironment } from './proxy-settings.js';
 
 /** PEM strings. */
 export interface ClientTls {

@@ -1,11 +1,9 @@
-import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import type { Random } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, type Random } from '@steppe/runtime';
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { EngineStateStore } from '../../../store/state-store.js';
 import { LmdbEngine } from '../lmdb-engine.js';
-import type { Half } from './pairs.js';
-import { HALVES, PAIRS_KEPT } from './pairs.js';
+import { HALVES, PAIRS_KEPT, type Half } from './pairs.js';
 
 export interface CrashRoundsOptions {
   /** Path of the bundled `crash-writer`. */
