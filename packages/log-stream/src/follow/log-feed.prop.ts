@@ -78,6 +78,7 @@ class Reader {
     this.#leave.abort();
     // Items in transit are lost.
     await this.#pending;
+    await this.#batches.return?.();
     this.#pending = undefined;
   }
 
