@@ -63,13 +63,13 @@ function invalidatedBy(path: string): readonly string[] {
 
 test('unit tests need no build', () => {
   const tasks = new Set(dryRun(['test:unit']).map(({ task }) => task));
-  expect(tasks).toEqual(new Set(['test:unit', 'prebundle', 'jest:inversify']));
+  expect(tasks).toEqual(new Set(['test:unit', 'jest:bundle', 'jest:inversify']));
 });
 
 test('the integration tier waits for every build, so that none rewrites a file under a running test', () => {
   const awaited = new Set(dryRun(['jest:integration']).map(({ taskId }) => taskId));
   expect(
-    dryRun(['build', 'bundle', 'prebundle'])
+    dryRun(['build', 'bundle', 'jest:bundle'])
       .map(({ taskId }) => taskId)
       .filter((id) => !awaited.has(id)),
   ).toEqual([]);
