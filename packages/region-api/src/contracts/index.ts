@@ -1,5 +1,5 @@
 /**
- * What an agent needs to authorize and forward requests. Imports neither the region nor its state.
+ * What an agent needs to authorize and forward requests. Loads neither the region nor its state.
  * @packageDocumentation
  */
 export { defineResource } from '../resource.js';

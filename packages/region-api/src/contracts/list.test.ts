@@ -30,16 +30,17 @@ test('list.ts has the contract of every resource', () => {
   expect(read(file)).toBe(generated);
 });
 
-/** The packages that a file imports, also through other files and for types only. */
+/** The packages that a file loads, also through other files. Encoders may name the types of what they encode. */
 function packagesOf(file: URL, seen = new Set<string>()): readonly string[] {
   if (seen.has(file.href)) return [];
   seen.add(file.href);
-  return Array.from(read(file).matchAll(/ from '([^']+)';/g), ([, from = '']) =>
+  const code = read(file).replaceAll(/^import type [^;]*;/gm, '');
+  return Array.from(code.matchAll(/ from '([^']+)';/g), ([, from = '']) =>
     from.startsWith('.') ? packagesOf(new URL(from.replace(/\.js$/, '.ts'), file), seen) : [from],
   ).flat();
 }
 
-test('contracts import no package of the server role', () => {
+test('contracts load no package of the server role', () => {
   const packages = packagesOf(new URL('contracts/index.ts', source));
   expect(packages).toContain('@steppe/http');
   expect(packages.filter((name) => /^@steppe\/(region|state|scheduler|gossip|etcd-members)(\/|$)/.test(name))).toEqual(

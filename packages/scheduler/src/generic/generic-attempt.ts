@@ -115,7 +115,7 @@ export class GenericAttempt {
       ...newAllocation(fresh, job),
       ...(version === undefined ? this.books.deployed(group, wanted) : { deploymentId: version.deploymentId }),
       previousAllocation: previous?.id ?? '',
-      rescheduleTracker: trackerOf(wanted, nowMs),
+      rescheduleTracker: trackerOf(wanted, this.books.job, nowMs),
     });
   }
 
@@ -158,9 +158,12 @@ function penaltyNodes({ previous, isReschedule }: Wanted): ReadonlySet<string> {
 /** A replacement for an allocation that did not fail keeps its reschedule history, unless it is a new version. */
 function trackerOf(
   { group, previous, isReschedule, previousStop }: Wanted,
+  current: Job | undefined,
   nowMs: number,
 ): Allocation['rescheduleTracker'] {
   if (previous === undefined) return undefined;
-  if (isReschedule) return trackerOfReplacement(previous, group.reschedulePolicy, nowMs);
-  return previousStop === undefined ? previous.rescheduleTracker : undefined;
+  if (!isReschedule) return previousStop === undefined ? previous.rescheduleTracker : undefined;
+  // The current policy decides on rescheduling, also where an earlier version is placed.
+  const policy = current?.taskGroups.find(({ name }) => name === group.name)?.reschedulePolicy;
+  return trackerOfReplacement(previous, policy, nowMs);
 }

@@ -58,7 +58,7 @@ export interface Placements {
   readonly names: NameIndex;
   /** The group's part of the deployment after the plan; `undefined` if it has none. */
   readonly progress: GroupDeployment | undefined;
-  /** Whether nothing is left to place or update. */
+  /** Whether nothing is left to place, update or wait for. */
   readonly isDone: boolean;
 }
 
@@ -111,8 +111,25 @@ export function placements(input: GroupInput, present: Present): Placements {
     ...replacedCanaries(input, canaries),
     ...newCanaries(input, triedOut, { canaries, outdated: oldNames, others: names }),
   ];
-  return { wanted, names, progress, isDone: wanted.length + updates + lacking + missing === 0 };
+  const starting = kept.filter((each) => awaitsHealth(each, current)).length;
+  const isDone = wanted.length + updates + lacking + missing + starting === 0;
+  const isComplete =
+    isDone && !isHeld && current?.status === 'running' && others.reserved.length === 0 && kept.every(works);
+  return { wanted, names, progress: isComplete && progress ? withoutShortfall(progress) : progress, isDone };
 }
+
+const works = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
+  clientStatus === 'running' && deploymentStatus?.healthy !== false;
+
+/** A reconnected allocation of the same version can take a slot that the deployment has counted on. */
+const withoutShortfall = (progress: GroupDeployment): GroupDeployment =>
+  progress.healthyAllocs < progress.desiredTotal ? { ...progress, desiredTotal: progress.healthyAllocs } : progress;
+
+/** The deployment's count of healthy allocations does not tell, because it includes those that have since stopped. */
+const awaitsHealth = ({ deploymentId, deploymentStatus, clientStatus }: Allocation, deployment?: Deployment): boolean =>
+  deploymentId === deployment?.id &&
+  deploymentStatus?.healthy === undefined &&
+  (clientStatus === 'pending' || clientStatus === 'running');
 
 /** Whether an allocation of an earlier version still had its slot when the deployment began. */
 const predates = (allocation: Allocation, deployment: Deployment | undefined): boolean =>

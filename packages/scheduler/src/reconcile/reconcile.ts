@@ -21,6 +21,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
   const deployed = changes.flatMap(({ name, progress }) =>
     progress === undefined || progress === current?.taskGroups[name] ? [] : [[name, progress] as const],
   );
+  const planned = current && { ...current, taskGroups: { ...current.taskGroups, ...Object.fromEntries(deployed) } };
   return {
     stops: [...lostAllocations(input), ...ofRemovedGroups(input), ...changes.flatMap(({ stops }) => stops)],
     inPlace: changes.flatMap(({ inPlace }) => inPlace),
@@ -29,7 +30,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
     deployed: Object.fromEntries(deployed),
     deploymentUpdates: cancellations(job, deployments),
     // No evaluation follows the placements of a group outside the deployment, so it cannot wait for those.
-    success: changes.every(({ isDone, progress }) => isDone || progress === undefined) ? success(current) : [],
+    success: changes.every(({ isDone, progress }) => isDone || progress === undefined) ? success(planned) : [],
   };
 }
 

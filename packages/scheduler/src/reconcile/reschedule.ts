@@ -76,7 +76,8 @@ function isEligible(allocation: Allocation, { unlimited, attempts, intervalMs }:
 function rescheduleDelayMs(allocation: Allocation, policy: ReschedulePolicy): number {
   const [last, beforeLast] = eventsOf(allocation).toReversed();
   if (last === undefined) return policy.delayMs;
-  const delayMs = grownDelayMs(policy, last.delayMs, beforeLast?.delayMs);
+  // The last delay may be that of another policy, even 0.
+  const delayMs = Math.max(policy.delayMs, grownDelayMs(policy, last.delayMs, beforeLast?.delayMs));
   if (policy.maxDelayMs === 0 || delayMs <= policy.maxDelayMs) return delayMs;
   // The allocation ran for longer than the maximum delay, so the backoff is reset.
   const ranMs = endedAtMs(allocation) - last.rescheduleTimeMs;

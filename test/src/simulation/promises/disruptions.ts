@@ -2,7 +2,7 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
-import { hasJustChanged, PLAN_AGE_MS, versionKey, Violation, type View } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, type View } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
 
 export function checkDisruption(view: View, before: Allocation, after: Allocation): void {
@@ -110,9 +110,10 @@ export function checkRestarts({ region, state }: View): void {
     return restart === 'restarting' && stored !== undefined && isLive(stored);
   });
   for (const { group, allocation } of restarting) {
-    const together = restarting.filter((other) => other.group === group);
+    // A reconnected allocation and its replacement count as one.
+    const together = new Set(restarting.flatMap((other) => (other.group === group ? slotKey(other.allocation) : [])));
     const limit = group.update?.maxParallel || Infinity;
-    if (together.length > limit && jobIn(state, allocation.jobId)?.jobModifyIndex === allocation.jobModifyIndex) {
+    if (together.size > limit && jobIn(state, allocation.jobId)?.jobModifyIndex === allocation.jobModifyIndex) {
       throw new Violation('restarts respect max_parallel', label(allocation));
     }
   }

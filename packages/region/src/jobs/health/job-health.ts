@@ -55,7 +55,8 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
   const scheduling = yield* schedulingOf(facts);
   const groups = job.taskGroups.map((group) => {
     const tally = tallies.get(group.name) as GroupTally;
-    const { blocked, complete } = scheduling;
+    const { blocked } = scheduling;
+    const complete = job.type === 'system' && isSuperseded(scheduling, tally) ? undefined : scheduling.complete;
     // A system job has a blocked evaluation for each full node, and none if no node is feasible.
     const unplaced = (isOnEveryNode(job) ? [complete, blocked] : [blocked]).find(
       (each) => each !== undefined && group.count !== 0 && Object.hasOwn(each.failedTgAllocs, group.name),
@@ -70,6 +71,10 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
     untilMs: groups.reduce((min, { tally }) => Math.min(min, tally.untilMs), stuckMs > nowMs ? stuckMs : Infinity),
   };
 }
+
+/** Whether the failures of a system job's last complete evaluation are over. A later one may have been collected. */
+const isSuperseded = ({ complete, blocked }: Scheduling, { live, outdated }: GroupTally): boolean =>
+  blocked === undefined && (complete?.blockedEval !== '' || live > outdated);
 
 export interface ChildHealth {
   readonly id: string;
