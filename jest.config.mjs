@@ -73,6 +73,8 @@ const wholeTier = {
 
 export default {
   ...(isTurboTask ? wholeTier : sourceProject),
+  // In a package, the report leaves out the packages that it imports.
+  collectCoverageFrom: current === undefined ? [] : [`${current}/src/**/*.ts`],
   testSequencer: '<rootDir>/tooling/jest/sequencer.mjs',
   // Well above what any test takes, so that a busy machine fails none.
   testTimeout: tier === 'unit' || tier === 'integration' ? 300_000 : 900_000,

@@ -31,14 +31,14 @@ const TASK_MEMORY = cost(
   'growth for each of 50 tasks',
 );
 const FIRST_REGISTRATIONS = rate(
-  'Job registrations on three servers, 32 writers: the first 1,000',
+  'Registrations of jobs that place nothing, three servers, 32 writers: the first 1,000',
   'registrations',
   'three servers: jobs registered by 32 writers, up to job 1,000',
 );
 const NAMESPACE_WRITES = rate(
   'Writes of namespaces on three servers, 32 writers',
   'leader',
-  'acknowledged writes per second of 32 writers',
+  'namespaces written per second by 32 writers',
   PER_SECOND,
 );
 const REGISTRATION_RESPONSE = cost(
@@ -121,7 +121,7 @@ export const TABLES = {
       REGISTRATION_RESPONSE,
       FIRST_REGISTRATIONS,
       rate(
-        'Job registrations on three servers, 32 writers: up to 10,000',
+        'Registrations of jobs that place nothing, three servers, 32 writers: up to 10,000',
         'registrations',
         'three servers: jobs registered by 32 writers, up to job 10,000',
       ),

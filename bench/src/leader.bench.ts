@@ -72,7 +72,7 @@ export async function run(): Promise<string> {
   ];
   const medianMs = median(steppe.takeoversMs);
   const rows = [
-    row(`acknowledged writes per second of ${WRITERS} writers`, ({ writesPerSecond }) => writesPerSecond.toFixed(0)),
+    row(`namespaces written per second by ${WRITERS} writers`, ({ writesPerSecond }) => writesPerSecond.toFixed(0)),
     row(
       `time until the next leader has written, median of ${KILLS}`,
       ({ takeoversMs }) => seconds(median(takeoversMs)),

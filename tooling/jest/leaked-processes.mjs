@@ -19,6 +19,8 @@ export function markDescendants() {
 
 /** Kills the processes that have a mark, and names each on standard error. */
 export async function reapDescendants(mark, testPath) {
+  // A supervisor waits for the process that embeds its client, which is Jest. Its tasks would still count as leaked.
+  for (const { pid, command } of findMarked(mark)) if (command.startsWith('steppe-task-supervisor ')) kill(pid);
   const deadline = performance.now() + GRACE_MS;
   let leaked = findMarked(mark);
   while (leaked.length > 0 && performance.now() < deadline) {

@@ -29,7 +29,7 @@ function recordLeader(nomadWrites: string, note = ''): void {
   const result = [
     '| three servers | Steppe | Nomad |',
     '| --- | --- | --- |',
-    `| acknowledged writes per second of 32 writers | 1000 | ${nomadWrites} |`,
+    `| namespaces written per second by 32 writers | 1000 | ${nomadWrites} |`,
     '| time until the next leader has written, median of 6 | 2.0 s | 5.0 s |',
     '',
     note,

@@ -1,4 +1,5 @@
 import { deferCleanup, killProcessTrees, Program, type ProgramOptions } from '@steppe/testing';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -26,6 +27,8 @@ export const workerPath = bundlePath('worker');
 
 /** Runs a program in a clean environment. If it outlasts the test file, it is killed with its descendants. */
 export function runProgram(file: string, args: readonly string[], options: ProgramOptions = {}): Program {
+  if ([steppePath, workerPath].includes(file) && !existsSync(file))
+    throw new Error(`${file} is missing; run "npm run build"`);
   const program = new Program(file, args, {
     runner: [process.execPath, ...LATE_OPTIMIZATION],
     ...options,

@@ -89,7 +89,8 @@ export class SchedulingService implements Startable {
       }
       case NODES.name: {
         const node = snapshot.get(NODES, key);
-        if (node !== undefined && isReady(node)) leader.feed.roomOn(node, snapshot.index);
+        if (node === undefined) leader.feed.nodeDeleted(key);
+        else if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
         return;
       }
       case HOST_VOLUMES.name: {

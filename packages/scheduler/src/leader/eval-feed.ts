@@ -50,6 +50,11 @@ export class EvalFeed {
     if (isClientTerminal(allocation)) this.roomOn(node, index);
   }
 
+  /** Handles a deleted node, for which a sysbatch job would otherwise wait for ever. */
+  nodeDeleted(id: string): void {
+    this.#blocked.unblockNode(id);
+  }
+
   /** Handles a stopped or purged job, which needs no more capacity. */
   jobEnded(namespace: string, jobId: string): void {
     this.#blocked.untrack(namespace, jobId);

@@ -10,7 +10,7 @@ import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specO
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
   'no room': /(cannot|could not) be placed|No (client )?node/,
-  'late node': /could not be placed/,
+  'late node': /could not be placed|No node has run it/,
   'failed task': /Task "main"|has failed|keep failing|not healthy|nhealthy/,
   'disconnected node': /disconnected|node is down/,
   'interrupted work': /drain|lost|node is down|interrupted/,

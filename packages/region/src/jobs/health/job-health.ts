@@ -205,6 +205,7 @@ function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFact
     const reason = missingNodes();
     if (reason !== undefined) return { status: 'blocked', reason };
     if (job.type === 'system') return { status: 'blocked', reason: 'No node runs it; "job plan" shows why' };
+    if (job.status === 'dead') return { status: 'blocked', reason: 'No node has run it; "job eval" tries again' };
   }
   if (isBatch(job) && job.status === 'dead') return { status: 'complete', reason: 'All work has finished' };
   // Finished work of an earlier version is not always repeated, so batch jobs may have fewer allocations.
