@@ -3,7 +3,7 @@ import Sequencer from '@jest/test-sequencer';
 /** The order of files, which keeps Jest's own order within each group. Files that match nothing take the place of `undefined`. */
 const GROUPS = [
   // They profile the worker that runs them, which takes longer the more code it has loaded.
-  /\/src\/(api\/(pprof|permission-matrix|canary|forwarding)|fuzz\/requests)\./,
+  /\/packages\/profiling\/|\/src\/(api\/(pprof|permission-matrix|canary|forwarding)|fuzz\/requests)\./,
   // They change the networks of the machine, which makes Chromium abort its requests.
   /\/src\/(e2e\/(container|group-networks)|networks\/)/,
   // The longest files, so that none of them runs alone at the end.
