@@ -22,7 +22,9 @@ export function withoutReturned(
     const best = connected.length === 0 ? live : connected;
     const newest = Math.max(...best.map(({ jobModifyIndex }) => jobModifyIndex));
     const candidates = live.length === 0 ? same : best.filter(({ jobModifyIndex }) => jobModifyIndex === newest);
-    const chosen = survivorOf(candidates, group.disconnect?.reconcile ?? '', nowMs);
+    // Updating an older version would repeat batch work that the current one has finished.
+    const finished = same.find((each) => each.clientStatus === 'complete' && each.jobModifyIndex > newest);
+    const chosen = finished ?? survivorOf(candidates, group.disconnect?.reconcile ?? '', nowMs);
     // A failed replacement is stopped as well, or its deployment would wait for another one.
     const isOver = (each: Allocation): boolean => !isClientTerminal(each) || each.clientStatus === 'failed';
     for (const allocation of live.length === 0 ? [] : same.filter(isOver)) {

@@ -30,7 +30,8 @@ export class TemplatedTask {
   isQueued = false;
   /** Runs after a rendering has taken its data, and delays its result. */
   duringRendering: (() => Promise<void>) | undefined;
-  readonly #root = createTempDirectory();
+  /** The agent keeps its records beside the directory of the allocation. */
+  readonly #root = join(createTempDirectory(), 'allocation');
   readonly #job: Job;
   readonly #settings: ReturnType<typeof templateSettings>;
   #end = new AbortController();
@@ -63,7 +64,7 @@ export class TemplatedTask {
       'Job',
     );
     this.#settings = templateSettings(settings);
-    mkdirSync(join(this.#root, 'web'));
+    mkdirSync(join(this.#root, 'web'), { recursive: true });
     this.#hook = this.#create();
   }
 
