@@ -63,7 +63,7 @@ interface StartedTask extends ContainerRecord {
   readonly hasEnded?: boolean;
 }
 
-/** What the agent stores about a running task. */
+/** The stored handle of a running task. */
 const HANDLE = v.object({
   containerId: lenient.text,
   imageId: lenient.text,

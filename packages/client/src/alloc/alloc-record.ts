@@ -11,7 +11,7 @@ const NETWORK = fieldsFor<GroupNetwork>({
   hostname: v.string(),
 });
 
-/** What the node adds to an allocation and its job. */
+/** The state that the node adds to an allocation and its job. */
 export const ALLOC_RECORD = fields({
   tasks: record<TaskRecord>(TASK_RECORD),
   /** When task tokens are due for renewal; missing in records that predate expiring tokens. */

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 type Schema<T> = v.GenericSchema<unknown, T>;
 
 export interface DecodeOptions {
-  /** What errors call the data; default `it`. */
+  /** The name of the data in errors; default `it`. */
   readonly subject?: string;
   /** Replaces the message for a mismatch. @param keys - the path of the field, without the indexes of lists */
   readonly describe?: (keys: readonly string[]) => string;

@@ -48,7 +48,7 @@ export interface ClientRuntimeDeps {
   readonly metrics: Metrics;
 }
 
-/** What `clientModule` passes in addition, because modules can replace or contribute it. */
+/** The parts that `clientModule` injects, because modules can replace or contribute them. */
 interface InjectedParts extends Pick<NodeNetworks, 'nameServer'> {
   readonly identity?: NodeIdentity;
   readonly storage?: NodeStorage;
