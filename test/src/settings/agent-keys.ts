@@ -20,7 +20,7 @@ const ignored = (prefix: string, names: string, note: string): SettingRow => ({
 const own = (part: string) => testedIn(`test/src/settings/agent-keys-${part}.test.ts`);
 const api = (suite: string) => testedIn(`test/src/api/${suite}.test.ts`);
 const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
-const introduction = api('node-introduction.integration');
+const introduction = api('node-introduction.system');
 const output = own('output.system');
 const network = own('network.system');
 const server = own('server.system');
@@ -60,7 +60,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'bind_addr client.enabled client.server_join.retry_join',
     'a worker finds its servers through server_join',
   ),
-  e2e('data-dir.integration')(
+  e2e('data-dir.system')(
     '',
     'data_dir',
     'only one agent at a time uses a data directory, and the next one may start after a crash',
@@ -92,7 +92,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'max_per_token max_total',
     'limits the streams per token and agent, and frees a place when a reader disconnects',
   ),
-  api('log-history.integration')(
+  api('log-history.system')(
     '',
     'enable_syslog syslog_facility',
     'an agent with a system log sends its lines there with their severities',

@@ -101,7 +101,7 @@ const POLICIES: readonly SettingRow[] = [
   ),
   policies('periodic launches follow the expression in its time zone', at('job.periodic', 'cron crons time_zone')),
   policies('prohibit_overlap skips launches while one has not ended', at(JOB, 'periodic.prohibit_overlap')),
-  testedIn('api/launches.integration')('%s is not launched: %i %s', at(JOB, 'periodic.enabled')),
+  testedIn('api/launches.system')('%s is not launched: %i %s', at(JOB, 'periodic.enabled')),
   policies(
     'parameterized decides what a dispatch must and may contain',
     at('job.parameterized', 'payload meta_required meta_optional'),
@@ -184,7 +184,7 @@ const TASKS: readonly SettingRow[] = [
     'a task owns its templates and artifacts, and its secrets are in memory until it ends',
     at(TASK, 'resources.secrets'),
   ),
-  testedIn('api/launches.integration')(
+  testedIn('api/launches.system')(
     'the task of a dispatched job gets the payload as a file, and the metadata as variables',
     at(TASK, 'dispatch_payload.file'),
   ),
