@@ -1,10 +1,13 @@
-import { beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { stop as stopEsbuild } from 'esbuild';
 import { createTempDirectory, ownLoopbackHost, Program } from '@steppe/testing';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleProgram } from './bundle-your-program.js';
 
 let directory = '';
+afterAll(() => stopEsbuild());
+
 beforeAll(async () => {
   directory = createTempDirectory();
   await bundleProgram(fileURLToPath(new URL('./your-own-program.ts', import.meta.url)), directory);

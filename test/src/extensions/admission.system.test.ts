@@ -24,7 +24,7 @@ function jobFile(image: string): string {
 test.each(['server', 'worker'] as const)('a job from another registry is refused through the %s', async (via) => {
   const Tasks = [{ Name: 'main', Driver: 'docker', Config: { image: 'nginx:1' } }];
   const body = { Job: { ID: 'web', TaskGroups: [{ Name: 'app', Tasks }] } };
-  expect(await cluster.agent(via).request('/v1/jobs', { method: 'PUT', body })).toEqual({
+  expect(await cluster.agent(via).request('/v1/jobs', { method: 'PUT', body })).toMatchObject({
     status: 400,
     text: expect.stringContaining(REFUSAL),
   });

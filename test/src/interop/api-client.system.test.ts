@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { bytes, defineRoute, type HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { createTempDirectory } from '@steppe/testing';
-import { build } from 'esbuild';
+import { build, stop as stopEsbuild } from 'esbuild';
 import { ContainerModule } from 'inversify';
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -59,6 +59,7 @@ beforeAll(async () => {
   const pages = new ContainerModule(({ bind }) => void bind(HttpRouteContribution).toConstantValue(new ExamplePage()));
   agent = await startDevAgent({ settings: { name: 'alder' }, modules: [pages] });
 });
+afterAll(() => stopEsbuild());
 afterAll(() => agent.stop());
 
 test('the example in the README of @steppe/api runs in Node', async () => {

@@ -1,6 +1,6 @@
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import { defineTable, EngineStateStore, type ServerState } from '@steppe/state';
-import { createTempDirectory, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
+import { createTempDirectory, eventually, killProcessesIn, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
@@ -52,6 +52,8 @@ export class Region {
   /** Stops all agents. Their supervisors exit once their directories are gone. */
   async remove(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop()));
+    // A member outlives a server that a test has stopped or replaced.
+    killProcessesIn(this.directory);
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 
