@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { createTempDirectory, Program } from '@steppe/testing';
-import { build } from 'esbuild';
+import { build, stop as stopEsbuild } from 'esbuild';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -24,6 +24,7 @@ beforeAll(async () => {
       js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
     },
   });
+  await stopEsbuild();
 });
 
 test('modules that import installed packages work in an agent that is bundled with its own copies', async () => {
