@@ -90,7 +90,9 @@ skipUnless(
       await banner.waitFor({ state: 'detached' });
       await page.getByRole('row', { name: 'cedar.one' }).getByRole('button', { name: 'Force leave' }).waitFor();
     };
-    await browser.visit(`${url}/ui/servers`, visit, { viewport, expected: /status of (429|500)/ });
+    // The leader may be killed in the middle of a forwarded reply.
+    const expected = /status of (429|500)|ERR_INCOMPLETE_CHUNKED_ENCODING/;
+    await browser.visit(`${url}/ui/servers`, visit, { viewport, expected });
   });
 
   test('lets an operator sign in without a quorum', async () => {
