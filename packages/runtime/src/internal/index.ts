@@ -38,3 +38,4 @@ export { renameDurably, renameDurablySync, syncDirectory, syncDirectorySync } fr
 export { shellQuote } from '../program/shell-quote.js';
 export { FairQuota } from '../waiting/fair-quota.js';
 export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
+export { closeInheritableDescriptors, exclusiveStdio } from '../program/inheritable-descriptors.js';
