@@ -21,8 +21,6 @@ const SERVER_PROGRAMS = {
 const PROGRAMS = {
   ...(isServer ? SERVER_PROGRAMS : {}),
   'task-supervisor': '@steppe/client/programs/task-supervisor',
-  'node-task': '@steppe/client/programs/node-task',
-  'thread-task': '@steppe/client/programs/thread-task',
   'artifact-download': '@steppe/artifacts/programs/artifact-download',
   'template-renderer': '@steppe/task-files/programs/template-renderer',
 };
@@ -65,11 +63,12 @@ const tablesOnFirstUse = {
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
 const compact = { minifyWhitespace: true, lineLimit: 120 };
 const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary] };
+// The apps do not import all packages with programs themselves.
+const nodePaths = ['../../packages/server-role/node_modules'];
 const provided = await providedModules({ isServer });
 const { metafile } = await build({
   entryPoints: { main: 'src/main.ts', index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints },
-  // The apps do not import all packages with programs themselves.
-  nodePaths: ['../../packages/server-role/node_modules'],
+  nodePaths,
   outdir: OUT,
   outExtension: { '.js': '.mjs' },
   bundle: true,
@@ -95,6 +94,22 @@ for (const file of Object.keys(metafile.outputs).filter((name) => name.endsWith(
     throw new Error(`${file} has characters outside Latin-1. V8 would keep its whole source with two bytes for each.`);
   }
 }
+// The preloads of the `node` driver share no chunks, because a sandbox gets only one file.
+await build({
+  entryPoints: {
+    'node-task': '@steppe/client/programs/node-task',
+    'thread-task': '@steppe/client/programs/thread-task',
+  },
+  nodePaths,
+  outdir: OUT,
+  outExtension: { '.js': '.mjs' },
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node20.19',
+  conditions: inputs.conditions,
+  logLevel: 'warning',
+});
 // For programs that cannot load ES modules. The other programs and libraries are those of the ES module beside it.
 const commonJs = await build({
   ...COMMONJS,

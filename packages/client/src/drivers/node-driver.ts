@@ -3,11 +3,12 @@ import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { taskProcessTitle } from '@steppe/runtime/internal';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
-import { isAbsolute, join } from 'node:path';
+import { createRequire } from 'node:module';
+import { isAbsolute, join, resolve } from 'node:path';
 import { limitsOf, type TaskCgroups } from '../cgroups/task-cgroups.js';
 import { DriverConfig } from './driver-config.js';
 import { isFile } from '../host/file-checks.js';
-import type { ModuleTask } from './node/module-task.js';
+import { preloadOf, type ModuleTask } from './node/module-task.js';
 import { startThread } from './node/thread-runner.js';
 import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
@@ -21,9 +22,9 @@ import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 /** Paths of the helper programs; default: the installed ones. */
 export interface NodePrograms {
   readonly supervisor: string;
-  /** Runs a module in a process. */
+  /** The preload of a process: one file that imports only modules of Node.js. */
   readonly task: string;
-  /** Runs a module in a thread. */
+  /** The preload of a thread. */
   readonly thread: string;
 }
 
@@ -72,7 +73,6 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const task: ModuleTask = {
       module: moduleOf(config.text('module'), start),
       args: config.texts('args'),
-      from: process.cwd(),
       heartbeatMs: heartbeatOf(config),
       title: taskProcessTitle('node', start),
     };
@@ -86,15 +86,17 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const { memoryMb, memoryMaxMb } = start.resources;
     const cgroup = limitsOf(this.#cgroups, start, { memoryMb: Math.max(memoryMb, LEAST_MEMORY_MB) });
     const memory = memoryMaxMb > 0 ? memoryMaxMb : memoryMb;
+    const { execArgv, env } = preloadOf(task, this.#programs().task, start.env);
     const command = {
       command: process.execPath,
       args: [
         `--max-old-space-size=${cgroup === undefined ? memory : heapWithin(memory)}`,
         '--enable-source-maps',
-        this.#programs().task,
-        JSON.stringify(task),
+        ...execArgv,
+        task.module,
+        ...task.args,
       ],
-      env: start.env,
+      env,
       network: await prepareProcessNetwork(start),
       cgroup,
       heartbeatMs: task.heartbeatMs,
@@ -122,8 +124,16 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
 
 /** A file of the task takes precedence over a package, and over a path from the agent's working directory. */
 function moduleOf(name: string, { taskFolder }: TaskStart): string {
+  if (isAbsolute(name)) return name;
   const own = join(taskFolder, name);
-  return !isAbsolute(name) && isFile(own) ? own : name;
+  if (isFile(own)) return own;
+  if (name.startsWith('.')) return isFile(resolve(name)) ? resolve(name) : own;
+  try {
+    return resolve(taskFolder, createRequire(resolve('package.json')).resolve(name));
+  } catch {
+    // Node.js also tries this path as a directory and with extensions, and reports it if it is missing.
+    return own;
+  }
 }
 
 /** Memory of a Node.js process outside its heap. */

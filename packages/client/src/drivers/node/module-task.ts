@@ -1,25 +1,21 @@
-import { createRequire } from 'node:module';
-import { isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** Parameters of a `node` driver task, as passed to its process or thread. */
+/** Parameters of a `node` driver task. */
 export interface ModuleTask {
+  /** Absolute path of the main module, as the task sees it. */
   readonly module: string;
   readonly args: readonly string[];
-  /** Base directory for relative modules and packages. */
-  readonly from: string;
   readonly heartbeatMs: number;
   /** The title of its process in process lists. */
   readonly title?: string;
+  readonly isThread?: boolean;
 }
 
-const SHORTEST_BEAT_MS = 10;
-/** Node.js timers longer than 24.8 days fire at once. */
-const LONGEST_BEAT_MS = 60_000;
-
-/** Heartbeat interval of a task, short enough that one late heartbeat does no harm. */
-export const beatMs = ({ heartbeatMs }: ModuleTask): number =>
-  Math.min(LONGEST_BEAT_MS, Math.max(SHORTEST_BEAT_MS, heartbeatMs / 4));
+/** What the driver tells the preload, in the variable `STEPPE_NODE_TASK`. */
+export interface PreloadSettings extends Omit<ModuleTask, 'args' | 'heartbeatMs'> {
+  /** Heartbeat interval, short enough that one late heartbeat does no harm. */
+  readonly beatMs: number;
+}
 
 /** Argument of a module's default export. */
 export interface TaskContext {
@@ -38,33 +34,23 @@ export interface TaskContext {
   };
 }
 
-/** Resolves an absolute path, a path relative to `from` if it starts with a dot, or a package name. */
-function moduleUrl(name: string, from: string): string {
-  if (isAbsolute(name)) return pathToFileURL(name).href;
-  if (name.startsWith('.')) return pathToFileURL(resolve(from, name)).href;
-  return pathToFileURL(createRequire(join(from, 'package.json')).resolve(name)).href;
-}
+const SHORTEST_BEAT_MS = 10;
+/** Node.js timers longer than 24.8 days fire at once. */
+const LONGEST_BEAT_MS = 60_000;
 
-/** Imports the module and calls its default export if it is a function. Resolves when the function has returned. */
-export async function runModule(
-  { module, args, from }: ModuleTask,
-  { env, signal }: Pick<TaskContext, 'env' | 'signal'>,
-): Promise<void> {
-  const { default: main } = (await import(moduleUrl(module, from))) as { readonly default?: unknown };
-  if (typeof main !== 'function') return;
-  const context: TaskContext = {
-    signal,
-    args,
-    env,
-    allocation: {
-      id: env['NOMAD_ALLOC_ID'] ?? '',
-      name: env['NOMAD_ALLOC_NAME'] ?? '',
-      index: Number(env['NOMAD_ALLOC_INDEX'] ?? 0),
-      job: env['NOMAD_JOB_ID'] ?? '',
-      group: env['NOMAD_GROUP_NAME'] ?? '',
-      task: env['NOMAD_TASK_NAME'] ?? '',
-      namespace: env['NOMAD_NAMESPACE'] ?? '',
-    },
+/** The last options of Node.js, and the environment, with which `preload` runs before the task's main module. */
+export function preloadOf(
+  { args: _args, heartbeatMs, ...task }: ModuleTask,
+  preload: string,
+  env: Readonly<Record<string, string>>,
+): { readonly execArgv: string[]; readonly env: Record<string, string> } {
+  const beatMs = Math.min(LONGEST_BEAT_MS, Math.max(SHORTEST_BEAT_MS, heartbeatMs / 4));
+  const settings: PreloadSettings = { ...task, beatMs };
+  // `--import` changes the order of callbacks in a CommonJS program, but only it runs after the job's own imports.
+  const isRequired =
+    process.features.require_module && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
+  return {
+    execArgv: isRequired ? ['--require', preload] : ['--import', pathToFileURL(preload).href],
+    env: { ...env, STEPPE_NODE_TASK: JSON.stringify(settings) },
   };
-  await (main as (context: TaskContext) => unknown)(context);
 }

@@ -23,7 +23,7 @@ test('a task that is killed before its thread runs has started and ended', async
       logFolder: directory,
       logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: true },
     },
-    { module, args: [], from: directory, heartbeatMs: 300 },
+    { module, args: [], heartbeatMs: 300 },
     { clock, program: fileURLToPath(new URL('../../../dist/drivers/node/thread-task.js', import.meta.url)) },
   );
   await clock.advance(1_000);

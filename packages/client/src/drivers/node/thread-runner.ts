@@ -4,11 +4,11 @@ import { clientError } from '../../errors.js';
 import { Watchdog } from '../supervisor/watchdog.js';
 import { RotatingFile } from '../supervisor/rotating-file.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
-import type { ModuleTask } from './module-task.js';
+import { preloadOf, type ModuleTask } from './module-task.js';
 
 export interface ThreadDeps {
   readonly clock: Clock;
-  /** Path of the program that runs in the thread. */
+  /** Path of the thread's preload. */
   readonly program: string;
 }
 
@@ -19,10 +19,10 @@ const ENDING = ['INT', 'TERM', 'QUIT'];
 /** Runs a module in a thread of this process. It starts quickly and ends with the agent. */
 export function startThread(start: TaskStart, task: ModuleTask, deps: ThreadDeps): Promise<RunningTask> {
   const { memoryMb, memoryMaxMb } = start.resources;
-  const worker = new Worker(deps.program, {
+  const worker = new Worker(task.module, {
     name: start.taskName,
-    workerData: task,
-    env: { ...start.env },
+    argv: [...task.args],
+    ...preloadOf({ ...task, isThread: true }, deps.program, start.env),
     stdout: true,
     stderr: true,
     resourceLimits: { maxOldGenerationSizeMb: memoryMaxMb || memoryMb },
@@ -82,7 +82,7 @@ class ThreadTask implements RunningTask {
   async signal(signal: string): Promise<void> {
     const name = signal.replace(/^SIG/, '');
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
-    if (ENDING.includes(name)) this.#worker.postMessage('end');
+    if (ENDING.includes(name)) this.#worker.postMessage(`SIG${name}`);
     else if (name === 'KILL') await this.#worker.terminate();
     else {
       const taken = [...ENDING, 'KILL'].map((each) => `SIG${each}`).join(', ');
@@ -93,10 +93,9 @@ class ThreadTask implements RunningTask {
     }
   }
 
-  async stop({ timeoutMs }: { readonly timeoutMs: number }): Promise<void> {
+  async stop({ signal, timeoutMs }: { readonly signal: string; readonly timeoutMs: number }): Promise<void> {
     if (this.#isOver) return;
-    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
-    this.#worker.postMessage('end');
+    await this.signal(ENDING.includes(signal.replace(/^SIG/, '')) ? signal : 'SIGINT');
     const late = this.#clock.setTimer(timeoutMs, () => void this.#worker.terminate());
     await this.exit;
     late.cancel();
