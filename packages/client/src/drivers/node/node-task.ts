@@ -86,7 +86,11 @@ async function runDefaultExport(module: string, heartbeat: NodeJS.Timeout): Prom
   const statements = splitStatements(process.getBuiltinModule('node:fs').readFileSync(file, 'utf8'));
   const running = runningStatements(statements);
   const names = [exported.name, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])];
-  const uses = running.flatMap(usesOf).filter(({ name }) => names.includes(name));
+  const uses = running
+    // The statement that creates the export may wrap a function of the same name.
+    .filter(({ outline }) => !names.includes(ASSIGNMENT.exec(outline)?.[1] ?? '='))
+    .flatMap(usesOf)
+    .filter(({ name }) => names.includes(name));
   if (isApp(exported)) {
     if (!running.some(listensLater)) serveApp(exported, { mayListen: uses.length > 0 });
     return;
@@ -94,15 +98,11 @@ async function runDefaultExport(module: string, heartbeat: NodeJS.Timeout): Prom
   const takesContext = readsContext(String(exported));
   const isUsed = uses.some(({ isCall }) => isCall || !takesContext);
   if (isUsed || running.some(startsProgram) || (exported.length > 1 && !takesContext)) return;
-  const main = exported as TaskFunction;
-  if (!takesContext && (hasListened || running.some(listensLater))) {
-    // The program is a server of its own, which the end of this function must not stop.
-    await main(contextOf(new AbortController().signal));
-    return;
-  }
+  const hasOwnWork = hasListened || running.some(listensLater) || running.some(startsWork);
   // The function may wait for nothing but its signal.
   heartbeat.ref();
-  await callFunction(main);
+  await callFunction(exported as TaskFunction, { endsTask: takesContext || !hasOwnWork });
+  heartbeat.unref();
 }
 
 /** Waits until the main module has been evaluated, without evaluating it again, and returns its default export. */
@@ -121,17 +121,18 @@ const propertyOf = (value: unknown, name: string): unknown => Reflect.get(new Ob
 const isApp = (value: unknown): value is App =>
   ['listen', 'handle'].every((name) => typeof propertyOf(value, name) === 'function');
 
-async function callFunction(main: TaskFunction): Promise<void> {
+async function callFunction(main: TaskFunction, { endsTask }: { readonly endsTask: boolean }): Promise<void> {
   const ending = new AbortController();
   const { signal } = ending;
-  for (const name of STOP_SIGNALS)
-    process.on(name, () => ending.abort(new Error(`the task was asked to stop: ${name}`)));
+  const abort = (name: NodeJS.Signals): void => ending.abort(new Error(`the task was asked to stop: ${name}`));
+  for (const name of STOP_SIGNALS) process.on(name, abort);
   try {
     await main(contextOf(signal));
   } catch (error) {
     if (!signal.aborted || ![error, propertyOf(error, 'cause')].includes(signal.reason)) throw error;
   }
-  exitAfterOutput();
+  if (endsTask || signal.aborted) exitAfterOutput();
+  else for (const name of STOP_SIGNALS) process.off(name, abort);
 }
 
 function contextOf(signal: AbortSignal): TaskContext {
@@ -192,7 +193,7 @@ function taskPort(): number | string {
 }
 
 function fail(error: unknown): void {
-  console.error(error);
+  console.error('The default export of the module failed:', error);
   exitAfterOutput(1);
 }
 
@@ -282,7 +283,10 @@ function usesOf({ code, outline }: Statement): { readonly name: string; readonly
   return [calls, passes].flatMap((pattern) => {
     const namesIn = (text: string): string[] => Array.from(text.matchAll(pattern), ([, name = '']) => name);
     // Minifiers reuse short names in inner scopes.
-    const names = new Set([...namesIn(outline), ...namesIn(code).filter((name) => name.length > 2)]);
+    const names = new Set([
+      ...namesIn(outline.split(/[\w$]\)? ?=>|\bfunction\b/, 1).join('')),
+      ...namesIn(code).filter((name) => name.length > 2),
+    ]);
     return Array.from(names, (name) => ({ name, isCall: pattern === calls }));
   });
 }
@@ -293,6 +297,11 @@ const startsProgram = ({ code, outline }: Statement): boolean =>
   [/argv\[1\]/, /import\.meta|__filename/, /==/].every((part) => part.test(outline)) ||
   /(?:module\.exports|exports\.default\)?)\(/.test(code);
 
+/** Whether a statement begins work that may go on after the module has loaded, and that has an end. */
+const startsWork = ({ outline }: Statement): boolean =>
+  /^(?:void )?(?:\(async\b|(?!(?:setInterval|require|if|for|__\w+)\()[\w$]+\()/.test(outline) ||
+  (/^[\w$.]+\(/.test(outline) && outline.includes('.then('));
+
 /** Whether a statement listens in a function, which may not have run yet, or leaves that to workers. */
 const listensLater = ({ code }: Statement): boolean =>
   /=>|\b(?:function|class)\b/.test(code.slice(0, code.lastIndexOf('.listen(') + 1)) ||
@@ -302,11 +311,10 @@ const listensLater = ({ code }: Statement): boolean =>
 function readsContext(source: string): boolean {
   const [, bare, first = bare] = /^(?:async )?([\w$]+) ?=>|^[^(]*\(\s*([\w$]+|\{[^}]*)/.exec(source) ?? [];
   if (first === undefined) return false;
-  const isDestructured = source.includes(`} = ${first}`);
+  if (/^(?:ctx|context)$/.test(first)) return true;
+  const pattern = first.startsWith('{') ? first : source.slice(0, source.indexOf(`} = ${first}`) + 1);
   return ['signal', 'args', 'env', 'allocation'].some(
-    (key) =>
-      source.includes(`${first}.${key}`) ||
-      ((isDestructured || first.startsWith('{')) && (isDestructured ? source : first).includes(key)),
+    (key) => pattern.includes(key) || source.includes(`${first}.${key}`),
   );
 }
 
