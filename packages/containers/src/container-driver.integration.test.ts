@@ -151,6 +151,8 @@ describe('while the engine is away', () => {
         'driver.docker.version': '4.3.1',
         'driver.docker.os_type': 'linux',
         'driver.docker.runtimes': 'crun,runc',
+        'driver.docker.foreign_namespaces.enabled': '1',
+        'driver.docker.unconfined.enabled': '1',
         ...(process.getuid?.() === 0 ? {} : { 'driver.docker.cpuset_management.disabled': '1' }),
       },
       detected: true,

@@ -16,6 +16,7 @@ import {
   type HealthTexts,
 } from './fingerprint/engine-health.js';
 import { createHelperRunner } from './images/helper-program.js';
+import { isolationAttributes } from './settings/isolation-settings.js';
 import { readPluginSettings, type PluginSettings } from './settings/plugin-settings.js';
 import { readTaskSettings } from './settings/task-settings.js';
 import { agentCores } from './tasks/agent-cores.js';
@@ -125,7 +126,7 @@ function attributesOf(
     runtimes: runtimes(info),
     'privileged.enabled': plugin.allowPrivileged ? '1' : '',
     'volumes.enabled': plugin.volumes.enabled ? '1' : '',
-    'pids.limit': plugin.pidsLimit > 0 ? `${plugin.pidsLimit}` : '',
+    ...isolationAttributes(plugin),
     'cpuset_management.disabled': hasCpusets ? '' : '1',
   };
   const known = Object.entries(found).filter(([, value]) => value !== '');

@@ -245,6 +245,8 @@ function comparable(body: unknown, { Name, Resources }: RecordedTask, isAlone: b
     .replaceAll(`.steppe/tasks/${ALLOC}`, ALLOC)
     // The engine keeps more output by default.
     .replace('"max-size":"2m"', '"max-size":"25m"')
+    // Processes are limited by default.
+    .replace('"PidsLimit":-1', '"PidsLimit":4096')
     // Beside other tasks, the log directory is mounted only if the agent can pin it.
     .replace(/,"[^"]*:\/alloc\/logs:ro[^"]*"/, (bind) => (isAlone ? bind : ''));
   const { Env, Labels, HostConfig, ...rest } = JSON.parse(text) as RecordedBody;

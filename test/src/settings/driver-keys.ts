@@ -13,6 +13,10 @@ const engine = (name: string): TestReference => ({
   file: 'packages/containers/src/settings/engine-effects.integration.test.ts',
   name,
 });
+const isolation = (name: string): TestReference => ({
+  file: 'packages/containers/src/request/isolation.integration.test.ts',
+  name,
+});
 
 const TASKS = 'docker.task podman.task';
 const PLUGINS = 'docker.plugin podman.plugin';
@@ -75,11 +79,17 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
   {
     keys: [
       ...below(PLUGINS, 'allow_privileged allow_caps allow_devices volumes.enabled volumes.selinuxlabel extra_labels'),
-      ...below('docker.plugin', 'allow_runtimes logging.type logging.config pids_limit oom_score_adj'),
+      ...below('docker.plugin', 'allow_runtimes logging.type logging.config oom_score_adj'),
       ...below('docker.plugin.allowed_modes', 'pid ipc userns uts'),
       ...below('podman.plugin', 'logging.driver logging.options dns_servers'),
     ],
     effect: request('%s: the node setting %s changes what reaches the engine'),
+  },
+  { keys: below(PLUGINS, 'allow_foreign_namespaces'), effect: isolation('%s: %j needs allow_foreign_namespaces') },
+  { keys: below(PLUGINS, 'allow_unconfined'), effect: isolation('%s: %j needs allow_unconfined') },
+  {
+    keys: below(PLUGINS, 'pids_limit'),
+    effect: isolation('%s: a node with %j and a task with %j limit processes to %i'),
   },
   {
     keys: ['docker.plugin.endpoint', 'podman.plugin.socket_path'],

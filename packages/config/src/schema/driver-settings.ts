@@ -9,6 +9,12 @@ const atLeastMinute = (fallback: string) => duration(fallback, { min: MINUTE_MS 
 const texts = () => strings('replace');
 const credentials = block({ config: string(), helper: string() });
 const volumes = block({ enabled: flag(), selinuxlabel: string() });
+const containerIsolation = {
+  // Zero or less means no limit.
+  pids_limit: int(0, { min: -1 }),
+  allow_foreign_namespaces: flag(),
+  allow_unconfined: flag(),
+};
 /** Ids that tasks must not run as, such as `0,1000-2000`. */
 const idRanges = () =>
   string('', {
@@ -61,8 +67,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     infra_image_pull_timeout: duration('5m'),
     extra_labels: texts(),
     logging: block({ type: string(), config: stringMap() }),
-    // Zero or less means no limit.
-    pids_limit: int(0, { min: -1 }),
+    ...containerIsolation,
     container_exists_attempts: int(5),
     oom_score_adj: int(0, { min: -1_000, max: 1_000 }),
     disable_log_collection: flag(),
@@ -80,6 +85,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     allow_privileged: flag(),
     allow_caps: texts(),
     allow_devices: texts(),
+    ...containerIsolation,
     volumes,
     auth: credentials,
     extra_labels: texts(),

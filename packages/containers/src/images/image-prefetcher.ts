@@ -2,7 +2,7 @@ import type { TaskPrefetch } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { containerName } from '../request/container-request.js';
+import { containerName } from '../request/names.js';
 import type { Fields } from '../settings/settings-reader.js';
 import type { ImageCollector } from './image-collector.js';
 import type { Images, ImageUser } from './images.js';

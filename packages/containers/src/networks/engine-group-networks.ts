@@ -5,6 +5,7 @@ import type { Container, Engine } from '../engine/engine.js';
 import type { ImageCollector } from '../images/image-collector.js';
 import type { Images } from '../images/images.js';
 import { ALLOC_LABEL, NODE_LABEL } from '../request/labels.js';
+import { pauseContainerName } from '../request/names.js';
 import { publish } from '../request/ports.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { ContainerStarter } from '../tasks/container-starter.js';
@@ -42,7 +43,7 @@ export class EngineGroupNetworks implements GroupNetworks {
 
   async create(request: GroupNetworkRequest, before?: GroupNetwork): Promise<GroupNetwork> {
     const { engine, known, starter } = this.#deps;
-    const name = nameOf(request.allocId);
+    const name = pauseContainerName(request.allocId);
     this.#deps.leftovers.delete(name);
     const existing = await this.#revive(name, await engine.inspect(before?.containerId ?? name));
     if (existing?.isRunning === true) {
@@ -68,7 +69,7 @@ export class EngineGroupNetworks implements GroupNetworks {
   }
 
   async remove(allocId: string): Promise<void> {
-    const name = nameOf(allocId);
+    const name = pauseContainerName(allocId);
     this.#failing.delete(name);
     try {
       await this.#remove(name);
@@ -130,8 +131,6 @@ export class EngineGroupNetworks implements GroupNetworks {
     }
   }
 }
-
-const nameOf = (allocId: string): string => `nomad_init_${allocId}`;
 
 function bodyOf({ allocId, nodeId, mode, hostname, ports, bridge }: GroupNetworkRequest, image: string): object {
   const { exposed, bindings } = publish(mode === 'bridge' ? ports : []);

@@ -5,7 +5,8 @@ import { podmanSocket } from '../engine/default-socket.js';
 import type { Container } from '../engine/engine.js';
 import { isRootless } from '../fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from '../fingerprint/engine-health.js';
-import { blockOf, pluginInvalid, readPluginSettings } from '../settings/plugin-settings.js';
+import { isolationAttributes, readIsolationSettings } from '../settings/isolation-settings.js';
+import { blockOf, pluginInvalid, readPluginSettings, type PluginSettings } from '../settings/plugin-settings.js';
 import { SettingsReader } from '../settings/settings-reader.js';
 import { durationMs } from '../settings/task-settings.js';
 import { logsOf, readPodmanTaskSettings } from './podman-task-settings.js';
@@ -37,7 +38,7 @@ export function podmanDriver(
       engineVariables: { DOCKER_HOST: environment['CONTAINER_HOST'] },
       defaultSocket: podmanSocket,
       texts: TEXTS,
-      attributesOf,
+      attributesOf: (facts) => attributesOf(facts, plugin),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     },
     deps,
@@ -63,6 +64,7 @@ export function readPodmanPlugin(config: unknown) {
       gc: { image: false },
       infra_image: reader.text('infra_image'),
     }),
+    ...readIsolationSettings(reader),
     endpoint: socket.startsWith('/') ? `unix://${socket}` : socket,
     volumes: reader.block('volumes', (block) => ({
       enabled: block.flag('enabled'),
@@ -96,13 +98,14 @@ const podmanExit = ({ exitCode, oomKilled }: Container): TaskExit => ({
   reason: oomKilled ? 'Podman container killed by OOM killer' : '',
 });
 
-function attributesOf({ version, info }: EngineFacts): Readonly<Record<string, string>> {
+function attributesOf({ version, info }: EngineFacts, plugin: PluginSettings): Readonly<Record<string, string>> {
   const found = {
     version: version?.Version ?? '',
     rootless: `${isRootless(info)}`,
     cgroupVersion: (info?.CgroupVersion ?? '').replace(/^(?=\d)/, 'v'),
     health: 'healthy',
     ociRuntime: info?.DefaultRuntime ?? '',
+    ...isolationAttributes(plugin),
   };
   const known = Object.entries(found).filter(([, value]) => value !== '');
   return Object.fromEntries(known.map(([name, value]) => [`driver.podman.${name}`, value]));

@@ -20,6 +20,7 @@ import {
 } from './files.js';
 import { requireHostAccess } from './host-access.js';
 import { ignoredSettings } from './ignored-settings.js';
+import { requireIsolation } from './isolation.js';
 import { taskLabels } from './labels.js';
 import { cpuLimits, memoryLimits, pidsLimit, ulimits, type Machine } from './limits.js';
 import { logConfig } from './log-config.js';
@@ -47,9 +48,6 @@ export interface ContainerRequest {
   readonly warnings: readonly string[];
 }
 
-export const containerName = ({ taskName, allocId }: Pick<TaskStart, 'taskName' | 'allocId'>): string =>
-  `${taskName.replaceAll('/', '_')}-${allocId}`;
-
 /** Translates a task into a request to the engine. @throws DRIVER_START_REFUSED if the task may not run like this */
 export function containerRequest(input: ContainerRequestInput): ContainerRequest {
   const { task, surroundings, settings, plugin, sources } = input;
@@ -57,6 +55,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
   assertAllowed(settings, plugin);
   requireHostAccess(settings, plugin);
+  requireIsolation(settings, plugin, task.allocId);
   requireFewMounts(settings.volumes.length + settings.mounts.length + surroundings.mounts.length);
   const network = containerNetwork(settings, surroundings);
   const names = nameSettings(input, network);
@@ -123,17 +122,25 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
 
 function limitsOf({ task: { resources }, surroundings: { cores }, settings, plugin, machine }: ContainerRequestInput) {
   const cpu = cpuLimits({ resources, cores }, settings, machine);
+  const pids = pidsLimit(settings.pidsLimit, plugin.pidsLimit);
   const asked = {
     ...cpu.limits,
     ...memoryLimits(resources, settings, machine),
     ...(settings.memoryReservation > 0 ? { MemoryReservation: settings.memoryReservation } : {}),
     ...(settings.memorySwap > 0 ? { MemorySwap: settings.memorySwap } : {}),
     ...(settings.memorySwappiness === undefined ? {} : { MemorySwappiness: settings.memorySwappiness }),
-    PidsLimit: pidsLimit(settings.pidsLimit, plugin.pidsLimit),
+    PidsLimit: pids.limit,
     OomScoreAdj: settings.oomScoreAdj ?? plugin.oomScoreAdj,
   };
   const { limits, warnings } = enforceableLimits(asked, machine);
-  return { limits, warnings: [...(machine.lacks.includes('quota') ? [] : cpu.warnings), ...warnings] };
+  return {
+    limits,
+    warnings: [
+      ...(machine.lacks.includes('quota') ? [] : cpu.warnings),
+      ...(machine.lacks.includes('pids') ? [] : pids.warnings),
+      ...warnings,
+    ],
+  };
 }
 
 function assertAllowed(settings: TaskSettings, plugin: PluginSettings): void {

@@ -4,7 +4,7 @@ import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 
 /** Podman's options that expose the kernel's settings in `/proc` and `/sys`, with which root can run any program. */
-const UNMASKING = /^(?:unmask|systempaths|proc-opts)[=:]/;
+export const UNMASKING = /^(?:unmask|systempaths|proc-opts)[=:]/;
 
 /**
  * Checks the settings besides mounts through which a container or its engine would reach the node's files.

@@ -18,6 +18,7 @@ export interface LimitedTask {
   readonly cores: readonly number[];
 }
 
+const DEFAULT_PIDS_LIMIT = 4_096;
 const MIB = 1_048_576;
 /** Highest value that the kernel accepts. */
 const MAX_SHARES = 262_144;
@@ -91,10 +92,15 @@ export const ulimits = (limits: Readonly<Record<string, string>>): readonly obje
     return { Name: name, Soft: Number(soft), Hard: Number(hard) };
   });
 
-/** @throws DRIVER_START_REFUSED */
-export function pidsLimit(ofTask: number, ofPlugin: number): number {
+/** The limit on processes, where 0 means unset and -1 means none. @throws DRIVER_START_REFUSED */
+export function pidsLimit(
+  ofTask: number,
+  ofPlugin: number,
+): { readonly limit: number; readonly warnings: readonly string[] } {
   if (ofPlugin > 0 && ofTask > ofPlugin) {
     throw startRefused(`pids_limit cannot be greater than nomad plugin config pids_limit: ${ofPlugin}`);
   }
-  return ofTask || ofPlugin || -1;
+  const limit = ofTask > 0 ? ofTask : ofPlugin || DEFAULT_PIDS_LIMIT;
+  const warning = `pids_limit = ${ofTask} has no effect; this node limits the container to ${limit} processes`;
+  return { limit, warnings: ofTask < 0 && limit > 0 ? [warning] : [] };
 }

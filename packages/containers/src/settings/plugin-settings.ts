@@ -1,6 +1,7 @@
 import { isObject } from '@steppe/values/internal';
 import { containersError } from '../errors.js';
 import { DEFAULT_CAPABILITIES } from '@steppe/client';
+import { readIsolationSettings } from './isolation-settings.js';
 import { SettingsReader, type Fields } from './settings-reader.js';
 import { durationMs } from './task-settings.js';
 
@@ -88,7 +89,7 @@ function settingsFrom(reader: SettingsReader, problem: (text: string) => void) {
     logging: reader.has('logging')
       ? reader.block('logging', (block) => ({ type: block.text('type', 'json-file'), config: block.map('config') }))
       : DEFAULT_LOGGING,
-    pidsLimit: reader.number('pids_limit'),
+    ...readIsolationSettings(reader),
     containerExistsAttempts: reader.number('container_exists_attempts', 5),
     oomScoreAdj: reader.number('oom_score_adj'),
     disableLogCollection: reader.flag('disable_log_collection'),

@@ -158,7 +158,6 @@ const OF_DOCKER_PLUGIN: readonly Case[] = [
     { logging: { type: 'a', config: { b: 'c' } } },
     host({ LogConfig: { Type: 'a', Config: { b: 'c' } } }),
   ],
-  ['pids_limit', { pids_limit: 7 }, host({ PidsLimit: 7 })],
   ['oom_score_adj', { oom_score_adj: 7 }, host({ OomScoreAdj: 7 })],
   [
     'allowed_modes.pid',

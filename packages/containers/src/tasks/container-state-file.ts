@@ -6,7 +6,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
 import type { LogPositions } from '../logs/container-logs.js';
-import { containerName } from '../request/container-request.js';
+import { containerName } from '../request/names.js';
 
 const { flag, number, object, optional, text } = lenient;
 

@@ -5,9 +5,16 @@ const DENIED_IDS = {
   denied_host_gids: 'Group IDs that tasks may not run with.',
 };
 
-const OF_CONTAINERS = {
+const OF_CONTAINERS: Section['keys'] = {
   allow_caps: 'Capabilities that tasks may have, or `"all"`.',
   allow_devices: 'Devices of the node that tasks may use; `*` is a wildcard.',
+  allow_foreign_namespaces:
+    'Lets containers join the network and other Linux namespaces of containers outside their allocation.',
+  allow_unconfined: 'Lets tasks disable or replace the seccomp, AppArmor and SELinux confinement of their containers.',
+  pids_limit: [
+    'Default and maximum number of processes and threads in a container; `-1` or `0` for no limit.',
+    '4,096, unless the task names another number',
+  ],
   'volumes.enabled': 'Lets tasks mount paths outside their allocation, and volumes of the engine.',
   'volumes.selinuxlabel': "SELinux label, such as `z`, for a task's bind mounts.",
   'auth.config': "File with registry credentials, in the format of Docker's `config.json`.",
@@ -68,7 +75,6 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     pull_activity_timeout: 'Time without progress after which a pull is aborted.',
     'logging.type': 'Logging driver of the engine for tasks that choose none.',
     'logging.config': 'Options of that driver; a `logging` block drops the default ones.',
-    pids_limit: ['Default and maximum number of processes in a container.', 'no limit'],
     oom_score_adj: 'OOM score adjustment of tasks that set none.',
     container_exists_attempts: 'Number of attempts to create a container whose name is taken.',
   }),
