@@ -109,6 +109,7 @@ skipUnless(
     await eventually(() =>
       expect(linesWith(id)).toEqual([
         `${shell} steppe-exec isolated ${id}`,
+        `${shell} steppe-init isolated ${id}`,
         ...TASKS.toSorted().map((task) => `${shell} steppe-task ${task} ${id}`),
         `steppe-node module ${id}`,
       ]),

@@ -1,8 +1,17 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { createTempDirectory, eventually, RecordingLogger } from '@steppe/testing';
+import { createTempDirectory, eventually, programOnPath, RecordingLogger, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -23,7 +32,7 @@ const driverWith = (config = {}, options: Partial<ExecOptions> = {}) =>
     },
   );
 const driver = driverWith();
-const { detected, healthDescription } = await driver.fingerprint();
+const { attributes, detected, healthDescription } = await driver.fingerprint();
 
 const root = createTempDirectory();
 let allocation: string;
@@ -64,11 +73,12 @@ interface StartChanges extends Partial<Omit<TaskStart, 'surroundings' | 'config'
   readonly config?: object;
 }
 
+const log = (name: string): string => readFileSync(join(allocation, 'alloc', 'logs', `main.${name}.0`), 'utf8');
+
 /** Runs a script to its end. @returns its output and exit status */
 async function run(script: string, changes: StartChanges = {}, by = driver) {
   const task = await by.start(startOf(script, changes));
   const exit = await task.exit;
-  const log = (name: string): string => readFileSync(join(allocation, 'alloc', 'logs', `main.${name}.0`), 'utf8');
   return { exit, stdout: log('stdout'), stderr: log('stderr') };
 }
 
@@ -121,7 +131,7 @@ if (detected) {
       ];
       const dns = { servers: ['10.0.0.2'], searches: ['a.test'], options: [] };
       const script = `pwd; ls -d /root /home /alloc /local /secrets /tmp; cat /data/hello; echo; cat /etc/resolv.conf
-        id -un; echo $$; echo x >/local/file; exit 3`;
+        id -un; echo $PPID; echo x >/local/file; exit 3`;
       const { exit, stdout } = await run(script, { surroundings: { mounts, dns } });
       expect(stdout.split('\n')).toEqual([
         '/',
@@ -295,6 +305,166 @@ if (detected) {
         await new Promise((resolve) => setTimeout(resolve, 5));
       await task.stop({ signal: '', timeoutMs: 120_000 });
       expect(await task.exit).toMatchObject({ exitCode: 5 });
+    });
+  });
+
+  const programs = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+  const chrooted = driverWith({}, { chrootEnv: programs });
+  const printed = (expected: string) => eventually(() => expect(log('stdout')).toBe(expected));
+
+  describe.each([
+    ['the default root', driver],
+    ['chroot_env', chrooted],
+  ])('below its init, a task with %s', (_root, by) => {
+    test.each([
+      ['SIGINT', 2],
+      ['SIGTERM', 15],
+      ['SIGHUP', 1],
+      ['SIGKILL', 9],
+    ])('ends on %s without a handler', async (signal, number) => {
+      const task = await by.start(startOf('echo ready; exec sleep 1000'));
+      await printed('ready\n');
+      await task.stop({ signal, timeoutMs: 600_000 });
+      expect(await task.exit).toMatchObject({ exitCode: 128 + number, signal: number });
+      expect(log('stderr')).toBe('');
+    });
+
+    test('has its orphans reaped', async () => {
+      const script = `orphan=$(sleep 1000 >&- & echo $!); kill $orphan
+        while [ -e /proc/$orphan ]; do sleep 0.02; done; exit 7`;
+      expect((await run(script, {}, by)).exit).toMatchObject({ exitCode: 7, signal: 0 });
+    });
+
+    test('gets each signal once, and its orphans get only the kill signal', async () => {
+      const script = `orphan=$(sleep 1000 >&- & echo $!); trap 'echo hup' HUP; trap 'kill -0 $orphan && echo usr1' USR1
+        trap 'echo int; exit 0' INT; echo ready; while :; do sleep 0.02; done`;
+      const task = await by.start(startOf(script));
+      await printed('ready\n');
+      await task.signal('SIGHUP');
+      await printed('ready\nhup\n');
+      await task.signal('SIGUSR1');
+      await printed('ready\nhup\nusr1\n');
+      await task.stop({ signal: '', timeoutMs: 600_000 });
+      expect([log('stdout'), (await task.exit).exitCode]).toEqual(['ready\nhup\nusr1\nint\n', 0]);
+    });
+
+    test('inherits no ignored signals, descriptors or capabilities from it', async () => {
+      const { stdout } = await run("grep -E 'SigIgn|CapBnd' /proc/self/status; cd /proc/$$/fd; ls -d ?", {}, by);
+      expect(stdout).toBe('SigIgn:\t0000000000000000\nCapBnd:\t0000000020040500\n0\n1\n2\n');
+    });
+  });
+
+  describe('the init', () => {
+    test('has the privileges, root and logs of its task', async () => {
+      const script = `show() { grep -E '^(Uid|Gid|Groups|Cap|NoNewPrivs|Seccomp)' /proc/$1/status; ls /proc/$1/root/; }
+        show 1 >/proc/1/fd/1; show $$ >/proc/1/fd/2`;
+      const { stdout, stderr } = await run(script, { config: { cap_drop: ['all'] } });
+      expect(stdout).toContain('secrets');
+      expect(stdout).toBe(stderr);
+    });
+
+    test.each(['nobody', 'root'])('does not show %s the files that chroot_env leaves out', async (user) => {
+      expect((await run('ls /proc/1/root/', { user }, chrooted)).stderr).toContain('Permission denied');
+    });
+  });
+
+  const strict = driverWith({ seccomp: 'strict' });
+
+  skipUnless(
+    describe,
+    attributes['driver.exec.seccomp'] === 'default',
+    'perl is not installed',
+  )('the seccomp filter', () => {
+    // The arguments of `add_key` and `io_uring_setup` are invalid, so only the error shows whether they are denied.
+    const probe = `perl -e 'for (${process.arch === 'x64' ? 248 : 217}, 425) { syscall $_, 0, 0, 0, 0, 0; print $! == 38 ? "denied " : "allowed " }'
+      unshare --user true 2>&- && echo allowed || echo denied`;
+
+    test.each([
+      ['off', 'allowed allowed allowed\n'],
+      ['default', 'denied allowed allowed\n'],
+      ['strict', 'denied denied denied\n'],
+    ])('applies seccomp = %s to a task and its commands', async (seccomp, expected) => {
+      const by = driverWith({ seccomp });
+      expect((await by.fingerprint()).attributes['driver.exec.seccomp']).toBe(seccomp);
+      const task = await by.start(startOf(`${probe}; exec sleep 100`));
+      await printed(expected);
+      expect(await beside(task, probe)).toBe(expected);
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+    });
+
+    test('leaves a task what its capabilities are for', async () => {
+      const by = driverWith({ seccomp: 'strict', allow_caps: ['all'] });
+      const config = { cap_add: ['sys_admin', 'setuid'] };
+      const { stdout } = await run(`${probe}; grep NoNewPrivs /proc/self/status`, { config }, by);
+      expect(stdout).toBe('denied denied allowed\nNoNewPrivs:\t0\n');
+    });
+
+    test("is loaded without the job's variables, which arrive unchanged", async () => {
+      const env = {
+        PERL5OPT: '-MMissing',
+        PERL_UNICODE: 'SDA',
+        LC_ALL: 'xx_XX',
+        LD_PRELOAD: '/missing.so',
+        TEXT: 'ü $a',
+      };
+      const { stdout, stderr } = await run('', { env, config: { command: 'env', args: [] } });
+      expect(
+        Object.fromEntries(
+          stdout
+            .trim()
+            .split('\n')
+            .map((line) => line.split('=')),
+        ),
+      ).toEqual(env);
+      expect(stderr.trim().split('\n')).toEqual([expect.stringContaining('/missing.so')]);
+    });
+  });
+
+  describe.each([
+    ['default', driver],
+    ['strict', strict],
+  ])('with the %s filter', (_mode, by) => {
+    const resources = { cpu: 1_000, memoryMb: 512, memoryMaxMb: 0 } as TaskStart['resources'];
+    const withProgram = (name: string) =>
+      skipUnless(test, programOnPath(name) !== undefined, `${name} is not installed`);
+
+    async function expectCleanStop(task: RunningTask, exitCode = 0): Promise<void> {
+      await task.stop({ signal: '', timeoutMs: 600_000 });
+      expect(await task.exit).toMatchObject({ exitCode });
+    }
+
+    withProgram('pg_ctlcluster')('PostgreSQL answers a query and shuts down', async () => {
+      const env = {
+        PATH: `/usr/lib/postgresql/${readdirSync('/usr/lib/postgresql')[0]}/bin:/usr/bin:/bin`,
+        PGDATA: '/local/db',
+      };
+      const task = await by.start(startOf("initdb --no-sync && exec postgres -F -h '' -k /tmp", { env, resources }));
+      await eventually(() => expect(log('stderr')).toContain('ready to accept connections'));
+      expect(await beside(task, "psql -h /tmp -Atc 'select 6 * 7' postgres")).toBe('42\n');
+      await expectCleanStop(task);
+    });
+
+    withProgram('redis-server')('Redis saves in the background and shuts down', async () => {
+      const task = await by.start(
+        startOf('exec redis-server --port 0 --unixsocket /tmp/redis --dir /local', { resources }),
+      );
+      await eventually(async () => expect(await beside(task, 'redis-cli -s /tmp/redis set key 1')).toBe('OK\n'));
+      await beside(task, 'redis-cli -s /tmp/redis bgsave');
+      await eventually(() => expect(log('stdout')).toContain('Background saving terminated with success'));
+      await expectCleanStop(task);
+    });
+
+    withProgram('javac')('a JVM starts threads and processes, and runs its shutdown hook', async () => {
+      const source = `class Main { public static void main(String[] args) throws Exception {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("stopped")));
+        System.out.println(new ProcessBuilder("true").start().waitFor());
+        Thread.currentThread().join();
+      } }`;
+      writeFileSync(join(allocation, 'main', 'local', 'Main.java'), source);
+      const task = await by.start(startOf('exec java -Xmx128m /local/Main.java', { resources }));
+      await printed('0\n');
+      await expectCleanStop(task, 130);
+      expect(log('stdout')).toBe('0\nstopped\n');
     });
   });
 } else {

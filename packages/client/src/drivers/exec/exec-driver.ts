@@ -26,17 +26,17 @@ import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPAB
 import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
 import { findInRoot } from './find-in-root.js';
 import {
+  confine,
   createNamespaces,
-  dropPrivileges,
   enterLegacyTask,
   enterNamespaces,
-  enterRoot,
   ISOLATION_TOOLS,
   type Confinement,
 } from './isolated-command.js';
 import { ownBinds, rootDirScript, unsafeTarget, volumeBinds, type TaskBind } from './root-dir.js';
+import { SeccompLoader } from './seccomp-loader.js';
 import { SystemView } from './system-view.js';
-import { firstIsolatedPid, waitForIsolatedShell } from './waiting-shell.js';
+import { findMainProcess, waitForIsolatedShell } from './waiting-shell.js';
 
 export interface ExecDriverDeps {
   readonly clock: Clock;
@@ -69,6 +69,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   readonly #options: ExecOptions;
   readonly #cgroups: TaskCgroups;
   readonly #clock: Clock;
+  readonly #seccomp: SeccompLoader;
   #canIsolate = false;
 
   constructor(options: ExecOptions, { cgroups, clock, program }: ExecDriverDeps) {
@@ -76,18 +77,24 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       new SupervisedTasks({
         clock,
         program: () => program ?? driverProgram('task-supervisor'),
-        mainProcess: firstIsolatedPid,
+        mainProcess: findMainProcess,
       }),
     );
     this.#options = options;
     this.#cgroups = cgroups;
     this.#clock = clock;
+    this.#seccomp = new SeccompLoader(options.seccomp);
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
     const problem = await this.#findProblem();
     return problem === undefined
-      ? { attributes: { 'driver.exec': '1' }, detected: true, healthy: true, healthDescription: 'Healthy' }
+      ? {
+          attributes: { 'driver.exec': '1', 'driver.exec.seccomp': await this.#seccomp.detect() },
+          detected: true,
+          healthy: true,
+          healthDescription: 'Healthy',
+        }
       : { attributes: {}, detected: false, healthy: false, healthDescription: problem };
   }
 
@@ -115,7 +122,11 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       ipcMode,
       network: surroundings.network?.namespace,
     });
-    const { launcher, prefix } = this.#confine(confinement);
+    const { launcher, prefix } = confine(confinement, {
+      hasChrootEnv: this.#options.chrootEnv !== undefined,
+      initTitle: pidMode === 'host' ? undefined : taskProcessTitle('init', task),
+    });
+    const filter = await this.#seccomp.buildPrefix(confinement.capabilities);
     const { path, source } = findInRoot(command, { system, binds }, task.taskName);
     if (source !== undefined) makeExecutable(taskFolder, source);
     const [program = '', ...args] = [...prefix, path, ...config.texts('args')];
@@ -125,7 +136,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       command: program,
       args,
       env: task.env,
-      launcher: [...namespaces, ...launcher],
+      launcher: [...filter, ...namespaces, ...launcher],
       owner: confinement.user,
       cgroup: this.#cgroups.planFor(task),
       heartbeatMs: 0,
@@ -137,6 +148,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const confinement = await this.#buildConfinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
+    const filter = await this.#seccomp.buildPrefix(confinement.capabilities);
     const shell = await waitForIsolatedShell(pid, this.#clock);
     if (shell === undefined) throw refused('the task has just ended');
     const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
@@ -145,27 +157,16 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       if (user === undefined || user.uid === 0) {
         throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
       }
-      return { ...common, launcher: enterLegacyTask(shell, user), folder: workDirectory };
+      return { ...common, launcher: [...filter, ...enterLegacyTask(shell, user)], folder: workDirectory };
     }
-    const { launcher, prefix } = this.#confine(confinement);
+    const { launcher, prefix } = confine(confinement, { hasChrootEnv: this.#options.chrootEnv !== undefined });
     const title = taskProcessTitle('command', task);
     return {
       ...common,
-      launcher: [...enterNamespaces(shell, { title, hasTerminal, user: confinement.user }), ...launcher],
+      launcher: [...filter, ...enterNamespaces(shell, { title, hasTerminal, user: confinement.user }), ...launcher],
       prefix,
       folder: undefined,
     };
-  }
-
-  /**
-   * The launchers before and after `env` applies the task's environment. A root from `chroot_env` need not contain
-   * `env`, so it is entered afterwards, as the task's user.
-   */
-  #confine(confinement: Confinement): { readonly launcher: readonly string[]; readonly prefix: readonly string[] } {
-    const [drop, enter] = [dropPrivileges(confinement), enterRoot(confinement)];
-    return this.#options.chrootEnv === undefined
-      ? { launcher: [...drop, ...enter], prefix: [] }
-      : { launcher: drop, prefix: enter };
   }
 
   async #buildConfinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {

@@ -20,6 +20,8 @@ export interface ExecOptions {
   readonly hiddenPaths?: readonly string[];
   /** Default: none. */
   readonly deniedIds?: DeniedIds;
+  /** The seccomp filter of tasks; default: `default`. */
+  readonly seccomp?: 'default' | 'strict' | 'off';
 }
 
 /** `no_pivot_root` has no effect: a task always has its own root. */
@@ -29,6 +31,7 @@ const SETTINGS = [
   'default_ipc_mode',
   'allowed_modes',
   'no_pivot_root',
+  'seccomp',
   ...DENIED_ID_SETTINGS,
 ];
 
@@ -45,6 +48,7 @@ export function execOptions(config: Readonly<Record<string, unknown>> = {}): Exe
     pidMode: namespaceMode(settings, 'default_pid_mode', 'private'),
     ipcMode: namespaceMode(settings, 'default_ipc_mode', 'private'),
     deniedIds: deniedIds(settings),
+    seccomp: settings.oneOf('seccomp', ['default', 'strict', 'off'], 'default'),
   };
 }
 

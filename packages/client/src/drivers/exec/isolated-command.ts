@@ -33,13 +33,25 @@ export const ISOLATION_TOOLS = ['unshare', 'setpriv', 'nsenter', 'mount', 'umoun
 const CATCHABLE = Object.entries(constants.signals)
   .filter(([name]) => !/^SIG(KILL|STOP|CONT|CHLD)$/.test(name))
   .map(([, number]) => number);
+/** Unlike ignored signals, trapped ones have their default action again in a child. */
+const SURVIVE_SIGNALS = `trap : ${[...new Set(CATCHABLE)].join(' ')}`;
+
+/**
+ * A shell reaps all children while it waits for one. It forwards no signals, because the agent sends them to the task.
+ * Its stderr is read-only: "Terminated" stays out of the log, and programs can still open `/proc/1/fd/2`.
+ */
+const INIT = `${SURVIVE_SIGNALS}
+exec 9>&2 2>&-
+command exec 2</proc/self/fd/9
+(exec "$@" 2>&9 9>&-)
+exit $?`;
 
 /**
  * Command prefix that creates the namespaces of a task. It involves two shells: the first waits outside the PID
  * namespace and survives signals to the process group; its subshell is PID 1 inside, and execs the command.
  */
 export function createNamespaces({ title, rootScript, pidMode, ipcMode, network }: Isolation): readonly string[] {
-  const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; build=$1; shift; (eval "$build"); exit $?`;
+  const waiting = `${SURVIVE_SIGNALS}; build=$1; shift; (eval "$build"); exit $?`;
   return [
     ...(network === undefined ? [] : ['nsenter', `--net=${network}`, '--']),
     'unshare',
@@ -50,7 +62,8 @@ export function createNamespaces({ title, rootScript, pidMode, ipcMode, network 
     ...(ipcMode === 'host' ? [] : ['--ipc']),
     '--',
     ...titledShellPrefix({ title, script: waiting }),
-    `${rootScript}\nexec "$@"`,
+    // Without handlers, PID 1 would miss a stop while it builds the root.
+    `trap 'exit 130' INT; trap 'exit 143' TERM\n${rootScript}\nexec "$@"`,
   ];
 }
 
@@ -103,14 +116,36 @@ const nsenter = (pid: number): readonly string[] => [
   `--wd=/proc/${pid}/root`,
 ];
 
+/**
+ * The command prefixes before and after `env` applies the task's environment. A root from `chroot_env` need not contain
+ * `env` or a shell, so it is entered afterwards, as the task's user.
+ * @param options - `initTitle`: starts an init with this title, which stays PID 1 and runs the command as its child
+ */
+export function confine(
+  confinement: Confinement,
+  { hasChrootEnv, initTitle }: { readonly hasChrootEnv: boolean; readonly initTitle?: string | undefined },
+): { readonly launcher: readonly string[]; readonly prefix: readonly string[] } {
+  const [drop, enter] = [dropPrivileges(confinement), enterRoot(confinement)];
+  const init = initTitle === undefined ? [] : titledShellPrefix({ title: initTitle, script: INIT });
+  if (!hasChrootEnv) return { launcher: [...drop, ...enter, ...init], prefix: [] };
+  if (initTitle === undefined) return { launcher: drop, prefix: enter };
+  // This init stays in the root with the node's programs. The kernel closes `/proc/1/root` to a task that lacks one of
+  // the init's capabilities, so the init gets a harmless one more.
+  const guarded = dropPrivileges({ ...confinement, capabilities: [...confinement.capabilities, 'setpcap', 'lease'] });
+  return {
+    launcher: [...guarded, ...init, 'setpriv', ...exactly(entryCapabilities(confinement)), '--'],
+    prefix: enter,
+  };
+}
+
 /** `setpriv` with the task's user and capabilities, and with those that {@link enterRoot} needs. */
-export function dropPrivileges(confinement: Confinement): readonly string[] {
+function dropPrivileges(confinement: Confinement): readonly string[] {
   const { user, capabilities } = confinement;
   const ids =
     user === undefined ? [] : [`--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${user.groups.join(',')}`];
   // A task can change its root, and a setuid program would trust what it finds there.
   const mayBecomeRoot = user === undefined || user.uid === 0 || hasCapability(capabilities, 'setuid');
-  const needed = [...capabilities, 'sys_chroot', ...(dropsChrootInside(confinement) ? ['setpcap'] : [])];
+  const needed = entryCapabilities(confinement);
   return ['setpriv', ...ids, ...(mayBecomeRoot ? [] : ['--no-new-privs']), ...exactly(needed), '--'];
 }
 
@@ -118,7 +153,7 @@ export function dropPrivileges(confinement: Confinement): readonly string[] {
  * Command prefix that enters the task's root. It runs as the task's user, so it is safe that the job controls its last
  * program.
  */
-export function enterRoot(confinement: Confinement): readonly string[] {
+function enterRoot(confinement: Confinement): readonly string[] {
   const { workDirectory, capabilities, innerSetpriv = '' } = confinement;
   return [
     toolPath('unshare', SYSTEM_PATH),
@@ -128,6 +163,12 @@ export function enterRoot(confinement: Confinement): readonly string[] {
     ...(dropsChrootInside(confinement) ? [innerSetpriv, ...exactly(capabilities), '--'] : []),
   ];
 }
+
+const entryCapabilities = (confinement: Confinement): readonly string[] => [
+  ...confinement.capabilities,
+  'sys_chroot',
+  ...(dropsChrootInside(confinement) ? ['setpcap'] : []),
+];
 
 const dropsChrootInside = ({ capabilities, innerSetpriv }: Confinement): boolean =>
   innerSetpriv !== undefined && !hasCapability(capabilities, 'sys_chroot');

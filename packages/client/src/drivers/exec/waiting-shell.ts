@@ -1,5 +1,5 @@
 import { PROCESSES, sleep, type Clock } from '@steppe/runtime';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChild } from '../supervisor/process-group.js';
 import { SCAFFOLDING } from './root-dir.js';
@@ -8,12 +8,23 @@ const POLL_MS = 20;
 const ATTEMPTS = 1_500;
 
 /**
- * The host pid of a task's PID 1, which is a child of the waiting shell.
+ * The host pid of a task's main process: the first child of its init, as orphans are listed after it. Tasks of earlier
+ * releases and those in the node's PID namespace have no init, and are children of the waiting shell.
  * @param shim - pid of the task's shim
  */
-export function firstIsolatedPid(shim: number): number | undefined {
+export function findMainProcess(shim: number): number | undefined {
   const waiting = findChild(shim);
-  return waiting === undefined ? undefined : findChild(waiting);
+  const child = waiting === undefined ? undefined : findChild(waiting);
+  return child !== undefined && isInit(child) ? (findChild(child) ?? child) : child;
+}
+
+function isInit(pid: number): boolean {
+  try {
+    const title = readFileSync(join(PROCESSES, `${pid}`, 'cmdline'), 'utf8').split('\0')[3];
+    return title?.startsWith('steppe-init ') === true;
+  } catch {
+    return false;
+  }
 }
 
 /**
