@@ -18,9 +18,13 @@ export const ARTIFACT_SETTINGS = {
   filesystem_isolation_extra_paths: strings('replace'),
   /** Separated by commas. */
   set_environment_variables: string(),
+  /** Steppe only: the hosts that get those credentials of the agent that name no host themselves. */
+  credential_hosts: strings('replace', { default: ['*'], emptyCounts: true }),
 };
 
-export type ArtifactSettings = ConfigOf<typeof ARTIFACT_SETTINGS>;
+export type ArtifactSettings = Omit<ConfigOf<typeof ARTIFACT_SETTINGS>, 'credentialHosts'> & {
+  readonly credentialHosts?: readonly string[];
+};
 
 /**
  * Returns the settings for downloads with all defaults.

@@ -15,6 +15,8 @@ export const CLIENT_OPTIONS: ReadonlySet<string> = new Set([
   'user.checked_drivers',
   'alloc_dir.mounts',
   'driver.raw_exec.enable',
+  'secret_programs.check_owner',
+  'secret_programs.env.allowlist',
   'docker.endpoint',
   'docker.auth.config',
   'docker.auth.helper',

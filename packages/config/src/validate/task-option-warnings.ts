@@ -11,6 +11,12 @@ export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConf
   if (!['true', 'false'].includes(mounts)) {
     warnings.push(`alloc_dir.mounts must be "true" or "false", so ${JSON.stringify(mounts)} counts as "true".`);
   }
+  const { 'secret_programs.check_owner': check = 'true' } = options;
+  if (!['true', 'false'].includes(check)) {
+    warnings.push(
+      `secret_programs.check_owner must be "true" or "false", so ${JSON.stringify(check)} counts as "true".`,
+    );
+  }
   if (!drivers.split(',').some((name) => name.trim() === 'exec')) {
     warnings.push('user.checked_drivers does not name "exec", so its tasks can run as root.');
   }

@@ -74,6 +74,7 @@ const RULES: readonly Rule[] = [
   ({ client }) => hostNetworkRange(client.hostNetwork),
   ({ client }) => bridge(client),
   ({ client }) => isolationPaths(client.artifact),
+  ({ client }) => credentialHosts(client.artifact),
   ({ auditLog }) =>
     auditLog.enabled && auditLog.path === ''
       ? ['audit_log.path', 'audit_log.path is required when audit_log.enabled is true']
@@ -228,6 +229,19 @@ function isolationPaths(artifact: AgentConfig['client']['artifact']): readonly [
         'client.artifact.filesystem_isolation_extra_paths',
         `filesystem_isolation_extra_paths must have paths such as "d:rw:/srv/cache", got "${bad}"`,
       ];
+}
+
+const CREDENTIAL_HOST = /^(?:(?:https?|ssh):\/\/)?((?:(?:\*\.)?\w[\w.-]*|\[[\da-f:]+\])(?::\d+)?)$/i;
+
+function credentialHosts(artifact: AgentConfig['client']['artifact']): readonly [string, string] | undefined {
+  const bad = artifactSettings(artifact).credentialHosts?.find(
+    (text) => text !== '*' && !URL.canParse(`https://${CREDENTIAL_HOST.exec(text)?.[1] ?? ''}`),
+  );
+  if (bad === undefined) return undefined;
+  return [
+    'client.artifact.credential_hosts',
+    `credential_hosts must have hosts such as "example.com", "*.example.com" or "http://example.com:9000", got "${bad}"`,
+  ];
 }
 
 function bridge({

@@ -125,7 +125,10 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       decompression_file_count_limit: 'Maximum number of files in an archive; 0 disables the limit.',
       set_environment_variables: 'The agent\'s variables that downloads get, such as `"HTTPS_PROXY,NO_PROXY"`.',
       disable_filesystem_isolation: "Runs downloads with the agent's access to the file system.",
-      filesystem_isolation_extra_paths: 'Further paths that downloads may write to, such as `"d:rw:/var/cache/git"`.',
+      filesystem_isolation_extra_paths:
+        'Further paths that downloads may write to, such as `"d:rw:/var/cache/git"`, or hidden ones that they may read, such as `"f:r:/etc/steppe/deploy-key"`.',
+      credential_hosts:
+        "Hosts at which downloads may use [the node's credentials](../jobs/artifacts.md#credentials-of-the-node).",
       disable_artifact_inspection: 'Accepts repositories with symbolic links that point outside them.',
     },
   },
@@ -176,6 +179,14 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'env.denylist': [
         "Exact names of the agent's variables that tasks do not inherit; see [Security](../concepts/security.md).",
         'names that look like secrets',
+      ],
+      'secret_programs.check_owner': [
+        '`"true"` refuses [secret programs](../extending/secret-programs.md#owners) that another user can replace.',
+        '`"false"`',
+      ],
+      'secret_programs.env.allowlist': [
+        'The [variables](../extending/secret-programs.md#jobs-are-untrusted) that jobs may pass to secret programs, separated by commas.',
+        'all that are not reserved',
       ],
       'alloc_dir.mounts': ['`"false"` keeps the agent from creating mounts, so `secrets/` is on disk.', '`"true"`'],
       'driver.raw_exec.enable': 'Older form of `enabled` in `plugin "raw_exec"`.',
