@@ -8,6 +8,7 @@ import {
   optional,
   text,
   textList,
+  textMap,
   timestamp,
   unixTime,
   wireSchema,
@@ -126,7 +127,12 @@ export const ALLOCATION_WIRE = wireSchema('Allocation', FIELDS);
  * An allocation as it is stored. It refers to its job version by that version's own index, which no later job of the
  * same name has.
  */
-export const STORED_ALLOCATION_WIRE = wireSchema({ ...FIELDS, jobModifyIndex: integer('JobModifyIndex') });
+export const STORED_ALLOCATION_WIRE = wireSchema({
+  ...FIELDS,
+  jobModifyIndex: integer('JobModifyIndex'),
+  /** The namespace of each preempted or preempting allocation that is in another namespace, by ID. */
+  preemptionNamespaces: optional(textMap('PreemptionNamespaces')),
+});
 export type Allocation = WireOf<typeof STORED_ALLOCATION_WIRE>;
 
 type Statuses = Pick<Allocation, 'desiredStatus' | 'clientStatus'>;

@@ -7,6 +7,7 @@ export { FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
 export type { FailedMetric } from '../allocation/alloc-metric.js';
 export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-cause.js';
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
+export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '../allocation/preemption-visibility.js';
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { drainDeadlineMs } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';

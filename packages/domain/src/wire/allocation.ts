@@ -6,6 +6,7 @@ import {
 } from '../allocation/allocated-resources.js';
 import { ALLOC_METRIC_WIRE } from '../allocation/alloc-metric.js';
 import { ALLOCATION_WIRE, type Allocation } from '../allocation/allocation.js';
+import { redactAllocation } from '../allocation/preemption-visibility.js';
 import { NETWORK_WIRE, type JobNetwork } from '../job/resources.js';
 import { encodeTaskStates } from './task-states.js';
 
@@ -13,7 +14,7 @@ import { encodeTaskStates } from './task-states.js';
 export function encodeAllocation(allocation: Allocation): object {
   const { allocatedResources, clientStatus, metrics, networkStatus, taskStates } = allocation;
   return {
-    ...ALLOCATION_WIRE.encodeSparse(allocation),
+    ...ALLOCATION_WIRE.encodeSparse(redactAllocation(allocation)),
     ...(metrics === undefined ? {} : { Metrics: ALLOC_METRIC_WIRE.encode(metrics) }),
     ...(clientStatus === 'pending' || networkStatus !== undefined ? {} : { NetworkStatus: HOST_NETWORK }),
     ...(allocatedResources === undefined ? {} : resourcesOf(allocatedResources)),

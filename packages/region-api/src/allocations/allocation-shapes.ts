@@ -1,4 +1,5 @@
 import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE, type Allocation } from '@steppe/domain';
+import { redactAllocation } from '@steppe/domain/internal';
 import { jobOfAllocation } from '@steppe/region';
 import { allocationProblem } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';
@@ -31,7 +32,7 @@ function problemField(allocation: Allocation): object {
 
 /** Encodes an allocation for lists. */
 export function encodeAllocationStub(allocation: Allocation, { taskStates, resources }: StubOptions) {
-  const wire = ALLOCATION_WIRE.encode(allocation);
+  const wire = ALLOCATION_WIRE.encode(redactAllocation(allocation));
   wire['DesiredTransition'] = { ...NO_TRANSITION, ...(wire['DesiredTransition'] as object | null) };
   wire['PreemptedByAllocation'] ??= '';
   wire['TaskStates'] = taskStates ? encodeTaskStates(allocation.taskStates) : null;
@@ -47,7 +48,7 @@ export function encodeForFilter(reader: StateReader, allocation: Allocation, fie
     DeploymentStatus: null,
     PreemptedAllocations: null,
     PreemptedByAllocation: '',
-    ...ALLOCATION_WIRE.encodeFields(allocation, fields),
+    ...ALLOCATION_WIRE.encodeFields(redactAllocation(allocation), fields),
     Job: job === undefined ? null : JOB_WIRE.encode(job),
   };
 }

@@ -1,4 +1,5 @@
 import type { Allocation } from '@steppe/domain';
+import { redactAllocation } from '@steppe/domain/internal';
 import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import { regionError, type AllocationStops, type StateReads } from '@steppe/region';
@@ -64,7 +65,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
     if (allocation === undefined || !mayRead(allocation.namespace)) {
       throw allocationError('ALLOC_NOT_FOUND');
     }
-    return json(fullAllocation(read.value, allocation), readHeaders(read));
+    return json(fullAllocation(read.value, redactAllocation(allocation, mayRead)), readHeaders(read));
   }
 
   async stop(request: ApiRequest): Promise<Reply> {

@@ -1,4 +1,5 @@
 import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
+import { redactEvaluation } from '@steppe/domain/internal';
 import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import { MAX_DELETED, regionError, type EvaluationDeletes, type StateReads } from '@steppe/region';
@@ -49,7 +50,9 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     return this.#list.reply(request, [selected.jobId, selected.status], ({ snapshot, isVisible }) => {
       const list = { ...listQuery(request.common), prefix: request.common.prefix.toLowerCase() };
       const options = { ...listOptions(selected, isVisible), order: ORDER };
-      return shownAs(listSteps(snapshot, EVALUATIONS, list, options), (row) => EVALUATION_WIRE.encodeSparse(row));
+      return shownAs(listSteps(snapshot, EVALUATIONS, list, options), (row) =>
+        EVALUATION_WIRE.encodeSparse(redactEvaluation(row)),
+      );
     });
   }
 
@@ -145,7 +148,7 @@ const listOptions = (
 ): ListOptions<Evaluation> => ({
   where: (row) =>
     isVisible(row.namespace) && (jobId === '' || row.jobId === jobId) && (status === '' || row.status === status),
-  view: (row, fields) => EVALUATION_WIRE.encodeFields(row, fields),
+  view: (row, fields) => EVALUATION_WIRE.encodeFields(redactEvaluation(row), fields),
 });
 
 const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();

@@ -1,6 +1,6 @@
 import type { Acl } from '@steppe/acl';
 import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
-import { causeMessage, type CauseReader } from '@steppe/domain/internal';
+import { causeMessage, redactEvaluation, type CauseReader } from '@steppe/domain/internal';
 import type { ApiRequest } from '@steppe/http';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 
@@ -23,4 +23,4 @@ export function withCausesFor(reader: CauseReader, evaluation: Evaluation): Eval
 
 /** An evaluation as a caller may see it. */
 export const encodeEvaluationFor = (reader: CauseReader, evaluation: Evaluation): Record<string, unknown> =>
-  EVALUATION_WIRE.encodeSparse(withCausesFor(reader, evaluation));
+  EVALUATION_WIRE.encodeSparse(withCausesFor(reader, redactEvaluation(evaluation, reader.mayReadJobs)));

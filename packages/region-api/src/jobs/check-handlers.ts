@@ -77,8 +77,11 @@ export const checkHandlers = ({
       callerSignal: () => request.signal,
     });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
-    const evaluation = withCausesFor(causeReader(request, await request.permissions()), plan.evaluation);
-    return planReply({ ...plan, evaluation, warnings: [...plan.warnings, ...warnings] }, encoded);
+    const reader = causeReader(request, await request.permissions());
+    const evaluation = withCausesFor(reader, plan.evaluation);
+    const preempted = plan.preempted.filter(({ namespace }) => reader.mayReadJobs(namespace));
+    const hidden = hiddenPreemptionWarnings(plan.preempted.length - preempted.length);
+    return planReply({ ...plan, evaluation, preempted, warnings: [...plan.warnings, ...warnings, ...hidden] }, encoded);
   },
 });
 
@@ -120,6 +123,10 @@ async function encodeDiff(diff: JobDiff, turns: TimeSlicer): Promise<object> {
   }
   return { ...diff, TaskGroups: groups };
 }
+
+/** Command lines print only the listed preemptions, so the plan would look harmless without a warning. */
+const hiddenPreemptionWarnings = (count: number): readonly string[] =>
+  count === 0 ? [] : [`Allocations that would be preempted in namespaces where you lack read-job: ${count}`];
 
 const encodePreempted = (preempted: readonly Allocation[]): readonly object[] | null =>
   preempted.length === 0

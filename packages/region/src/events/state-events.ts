@@ -8,6 +8,7 @@ import {
   type JobKey,
   type Node,
 } from '@steppe/domain';
+import { redactEvaluation } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
 import { eachInSteps, runSync, SharedSteps, type Steps } from '@steppe/runtime/internal';
 import {
@@ -145,7 +146,7 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
     });
     yield* eachInSteps(evaluations, (row) => {
       const head = { Topic: 'Evaluation', Type: types.ofEvaluation(row), ...ofJob(row, row.deploymentId) } as const;
-      add(lazyEvent(head, () => ({ Evaluation: EVALUATION_WIRE.encodeSparse(row) })));
+      add(lazyEvent(head, () => ({ Evaluation: EVALUATION_WIRE.encodeSparse(redactEvaluation(row)) })));
     });
     yield* eachInSteps(allocations, (row) => {
       const head = { Topic: 'Allocation', Type: types.ofAllocation(row), ...ofJob(row, row.deploymentId) } as const;

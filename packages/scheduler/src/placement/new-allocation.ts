@@ -1,4 +1,5 @@
 import { ALLOCATION_WIRE, type Allocation, type Job, type TaskGroup } from '@steppe/domain';
+import { withPreemptionNamespaces } from '@steppe/domain/internal';
 import type { Placement } from './node-stack.js';
 
 /** Creates an allocation that is to start on the selected node. */
@@ -18,7 +19,7 @@ export function newAllocation(
   },
   job: Job,
 ): Allocation {
-  return {
+  const allocation: Allocation = {
     ...ALLOCATION_WIRE.empty,
     id,
     evalId,
@@ -37,4 +38,5 @@ export function newAllocation(
     metrics: metric,
     ...(preempted && { preemptedAllocations: preempted.map((each) => each.id) }),
   };
+  return preempted === undefined ? allocation : withPreemptionNamespaces(allocation, preempted);
 }

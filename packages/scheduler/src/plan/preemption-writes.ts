@@ -1,4 +1,5 @@
 import { isTerminalAllocation, newEvaluation, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
+import { withPreemptionNamespaces } from '@steppe/domain/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 export interface PreemptionWritesOptions {
@@ -18,17 +19,18 @@ export function preemptionWrites(
   { nodePreemptions = {} }: Pick<PlanResult, 'nodePreemptions'>,
   { written, nowMs, evaluationId }: PreemptionWritesOptions,
 ): { readonly evicted: readonly Allocation[]; readonly evaluations: readonly Evaluation[] } {
-  const writtenIds = new Set(written.map(({ id }) => id));
+  const writtenById = new Map(written.map((each) => [each.id, each]));
   const evicted: Allocation[] = [];
   const evaluations = new Map<string, Evaluation>();
   for (const [nodeId, stops] of Object.entries(nodePreemptions)) {
     const known = new Map(state.allocationsOfNode(nodeId).map((each) => [each.id, each]));
     for (const { allocationId, desiredDescription, preemptedBy = '' } of stops) {
       const allocation = known.get(allocationId);
+      const preempting = writtenById.get(preemptedBy);
       // The job of the new allocation may have been stopped since it was planned.
-      if (allocation === undefined || isTerminalAllocation(allocation) || !writtenIds.has(preemptedBy)) continue;
+      if (allocation === undefined || isTerminalAllocation(allocation) || preempting === undefined) continue;
       evicted.push({
-        ...allocation,
+        ...withPreemptionNamespaces(allocation, [preempting]),
         desiredStatus: 'evict',
         desiredDescription,
         preemptedByAllocation: preemptedBy,
