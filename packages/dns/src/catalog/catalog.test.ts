@@ -51,6 +51,18 @@ test('the first namespace with a name answers, in any case, and no other namespa
   expect([await find('secret'), await find('secret', 'c')]).toEqual([[], []]);
 });
 
+test('warns once when a namespace takes over the short name of a service', async () => {
+  const services: Record<string, string> = { 'a/web': '1', 'b/db': '2' };
+  const { change, find, logger } = create(services);
+  await find('db');
+  expect(logger.lines).toEqual([]);
+  await change(() => (services['a/DB'] = '3'));
+  await change(() => (services['b/cache'] = '4'));
+  expect(logger.lines).toMatchObject([
+    { level: 'warn', fields: { service: 'db', namespace: 'b', answering_namespace: 'a' } },
+  ]);
+});
+
 test('only the first lookup of a service reads it, and changes arrive by themselves', async () => {
   const services = { 'a/web': '1' };
   const { change, find, servers } = create(services);

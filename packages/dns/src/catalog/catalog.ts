@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { DNS_METRICS } from '../metrics.js';
@@ -36,11 +37,15 @@ export class Catalog {
   readonly #namespaces: readonly (readonly [namespace: string, names: Watch<Names>])[];
   readonly #entries = new LRUCache<string, Entry>({ max: MAX_WATCHED, dispose: ({ watch }) => watch.stop() });
   readonly #sweep: Timer;
+  readonly #limitedLogger: Logger;
+  /** The services, as `namespace/name`, whose short name an earlier namespace has too. */
+  #shadowed: ReadonlySet<string> = new Set();
   #isStopped = false;
 
   /** Starts watching. @param namespaces - in the order in which they are searched */
   constructor(namespaces: readonly string[], deps: CatalogDeps) {
     this.#deps = deps;
+    this.#limitedLogger = rateLimitedLogger(deps.logger, deps.clock);
     this.#namespaces = [...new Set(namespaces)].map((namespace) => [namespace, this.#watchNames(namespace)]);
     this.#sweep = deps.clock.setTicker(SWEEP_MS, () => this.#dropIdle());
   }
@@ -105,6 +110,7 @@ export class Catalog {
       }
       problem = next;
       hasRead ||= next === undefined;
+      if (next === undefined) this.#warnAboutShadowed();
     };
     return new Watch(
       async (read) => {
@@ -113,6 +119,24 @@ export class Catalog {
       },
       { clock, random, onRead },
     );
+  }
+
+  #warnAboutShadowed(): void {
+    const shadowed = new Set<string>();
+    for (const [namespace, names] of this.#namespaces.slice(1)) {
+      for (const service of names.value?.keys() ?? []) {
+        const first = this.#namespaces.find(([, { value }]) => value?.has(service) === true)?.[0];
+        if (first === namespace) continue;
+        const key = `${namespace}/${service}`;
+        shadowed.add(key);
+        if (this.#shadowed.has(key)) continue;
+        this.#limitedLogger.warn(
+          'another namespace answers for the short DNS name of a service; use NAME.service.NAMESPACE.ns.DOMAIN',
+          { service, namespace, answering_namespace: first },
+        );
+      }
+    }
+    this.#shadowed = shadowed;
   }
 
   #ensureWatch(namespace: string, name: string): Watch<readonly Instance[]> {
