@@ -115,6 +115,7 @@ skipUnless(
     );
     expect(output).toContain('connection.json is for another cluster');
     expect(output).toContain('export NOMAD_ADDR=https://127.0.0.2:4646');
+    expect(output).toContain('export NOMAD_TLS_SERVER_NAME=server.');
     await run('test -f ~ann/.config/steppe/server.hcl -a -f ~ann/.local/share/steppe/server/agent.pid');
   });
 

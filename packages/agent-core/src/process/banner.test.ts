@@ -29,6 +29,10 @@ test.each([
     ['DNS:a.example', 'DNS:client.north.nomad'],
     ['ADDR=https://127.0.0.1:4646', 'TLS_SERVER_NAME=client.north.nomad'],
   ],
+  [
+    ['DNS:server.north.nomad', 'IP Address:127.0.0.1'],
+    ['ADDR=https://127.0.0.1:4646', 'TLS_SERVER_NAME=server.north.nomad'],
+  ],
   [['DNS:a.example'], ['ADDR=https://127.0.0.1:4646', 'TLS_SERVER_NAME=a.example']],
   [['IP Address:10.0.0.5'], ['ADDR=https://10.0.0.5:4646']],
 ])('suggests an address or a server name of a certificate for %j', (names, variables) => {

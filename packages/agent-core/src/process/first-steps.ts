@@ -27,8 +27,12 @@ export function firstSteps(agent: Agent, config: AgentConfig, certificate: Certi
   const status = agent.identity.roles.server ? 'members' : 'self';
   const requests = [curl('health', false), curl(`${status}?pretty`), curl('monitor?log_level=debug&plain=true')];
   const isOpen = !config.tls.http && !config.acl.enabled;
+  // With this name, `nomad alloc logs` refuses the certificates of nodes, and so sends them no token.
+  const role = `server.${agent.identity.region}.nomad`;
+  const serverName = certificate?.checkHost(role) === undefined ? endpoint.serverName : role;
+  const settings = variables({ ...endpoint, serverName }, agent, config);
   return (
-    (isOpen ? '' : section('To reach this agent with the command line, set:', variables(endpoint, agent, config))) +
+    (isOpen ? '' : section('To reach this agent with the command line, set:', settings)) +
     section('Three things to try in another terminal:', requests)
   );
 }

@@ -88,5 +88,6 @@ function connectionVariables(installation: Installation): string {
   return `
 To use the command line with this cluster:
   export NOMAD_ADDR=${shellWord(`https://${formatEndpoint(api)}`)} NOMAD_CACERT=${shellWord(layout.ca)}
+  export NOMAD_TLS_SERVER_NAME=${shellWord(api.trust.name)}
   export NOMAD_TOKEN=$(cat ${shellWord(layout.token)})`;
 }
