@@ -264,6 +264,9 @@ test('other regions get methods with their secrets, rules, and the global tokens
   });
   await send('DELETE', '/v1/acl/auth-method/shared', undefined, south);
   await eventually(() => expect(there.method('shared')).toBeUndefined());
+  await eventually(async () => {
+    expect([await statusOf(south, local.secretId), await statusOf(south, global.secretId)]).toEqual([403, 403]);
+  });
 });
 
 test('a region whose replication token is no management token gets no methods', async () => {

@@ -150,3 +150,18 @@ test('all readers in a collection interval get the same metrics, in every form',
   expect((await agent.request('/v1/metrics?pretty')).text).toBe(`${JSON.stringify(json(), undefined, 4)}\n`);
   await agent.stop();
 });
+
+test('require_acl keeps the metrics from callers without agent:read, and warns without ACLs', async () => {
+  const settings = { telemetry: { requireAcl: true, prometheusMetrics: true } };
+  const tokens = { scraper: 'agent { policy = "read" }', reader: 'namespace "*" { policy = "read" }' };
+  const [guarded, open] = await Promise.all([startServerAgent({ settings, tokens }), startServerAgent({ settings })]);
+  try {
+    for (const path of ['/v1/metrics', '/v1/metrics?format=prometheus']) {
+      const replies = await Promise.all(['scraper', 'reader', ''].map((token) => guarded.request(path, { token })));
+      expect(replies.map(({ status }) => status)).toEqual([200, 403, 403]);
+    }
+    expect(open.log.join('')).toContain('telemetry.require_acl has no effect');
+  } finally {
+    await Promise.all([guarded.stop(), open.stop()]);
+  }
+});

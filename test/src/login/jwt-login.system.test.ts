@@ -60,6 +60,26 @@ test.each(['unknown', 'expired', 'not-a-uuid'])(
   },
 );
 
+test('max_logins_per_subject limits each subject, and deleting the method ends its logins', async () => {
+  const limited = await startServerAgent({ tokens: {}, settings: { acl: { maxLoginsPerSubject: 2 } } });
+  try {
+    const logins = new LoginApi(limited.url, secretOf('root'));
+    const [first, second] = [await logins.addMethod('JWT', KEYS), await logins.addMethod('JWT', KEYS)];
+    const logIn = async (AuthMethodName: string, sub: string): Promise<string> => {
+      const body = { AuthMethodName, LoginToken: jwt({ ...valid(), sub }) };
+      return (await logins.write<{ SecretID: string }>('/v1/acl/login', body)).SecretID;
+    };
+    const own = await logIn(first, 'ci');
+    const tokens = [own, await logIn(first, 'ci'), await logIn(first, 'ann'), await logIn(second, 'ci')];
+    expect(await outcome(logins.logIn(first, jwt()))).toMatch(/^429 subject "ci" .*acl.max_logins_per_subject/);
+    expect((await limited.request(`/v1/acl/auth-method/${first}`, { method: 'DELETE', token: own })).status).toBe(200);
+    const replies = await Promise.all(tokens.map((token) => limited.request('/v1/agent/self', { token })));
+    expect(replies.map(({ status }) => status)).toEqual([403, 403, 403, 200]);
+  } finally {
+    await limited.stop();
+  }
+});
+
 test('bad requests are refused without quoting their token', async () => {
   expect(await outcome(api.post('login', {}))).toBe(
     '400 invalid login request: 2 errors occurred:\n\t* missing auth method name\n\t* missing login token\n\n',

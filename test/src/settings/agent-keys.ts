@@ -152,6 +152,16 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   ),
   api('metrics.integration')(
     'telemetry',
+    'require_acl',
+    'require_acl keeps the metrics from callers without agent:read, and warns without ACLs',
+  ),
+  testedIn('test/src/login/jwt-login.system.test.ts')(
+    'acl',
+    'max_logins_per_subject',
+    'max_logins_per_subject limits each subject, and deleting the method ends its logins',
+  ),
+  api('metrics.integration')(
+    'telemetry',
     'publish_allocation_metrics publish_node_metrics',
     'have the names, types and labels of Nomad’s',
   ),

@@ -67,7 +67,8 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
   provide(
     bind(MetricsRoutes),
     { config: AgentConfig, cache: MetricsCache },
-    ({ config, ...deps }) => new MetricsRoutes({ prometheus: config.telemetry.prometheusMetrics }, deps),
+    ({ config: { telemetry }, ...deps }) =>
+      new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl }, deps),
   );
   bind(HttpRouteContribution).toService(MetricsRoutes);
 });

@@ -12,7 +12,10 @@ const PROMETHEUS_HEADERS = { 'Content-Type': PROMETHEUS_CONTENT_TYPE };
 export class MetricsRoutes implements HttpRouteContribution {
   readonly routes;
 
-  constructor(options: { readonly prometheus: boolean }, { cache }: { readonly cache: Pick<MetricsCache, 'read'> }) {
+  constructor(
+    options: { readonly prometheus: boolean; readonly requiresAcl: boolean },
+    { cache }: { readonly cache: Pick<MetricsCache, 'read'> },
+  ) {
     this.routes = [
       defineRoute({
         path: '/v1/metrics',
@@ -22,7 +25,7 @@ export class MetricsRoutes implements HttpRouteContribution {
           query: { format: oneOf('prometheus') },
           reply: [{ media: 'application/json', schema: METRICS }, { media: 'text/plain' }],
         },
-        acl: undefined,
+        acl: options.requiresAcl ? { requires: ['AgentRead'], tokenErrors: 'explained' } : undefined,
         parameters: (query) => ({ prometheus: query.get('format') === 'prometheus' }),
         handle: ({ parameters: { prometheus }, query }) => {
           if (prometheus && !options.prometheus) throw agentError('PROMETHEUS_DISABLED');

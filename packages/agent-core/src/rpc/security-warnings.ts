@@ -9,7 +9,7 @@ export interface SecurityWarningsDeps {
   readonly logger: Logger;
 }
 
-/** Logs that a server without a cluster key leaves the region unprotected, at the start and after each reload. */
+/** Logs what the configuration leaves unprotected, at the start and after each reload. */
 export class SecurityWarnings implements Startable, Reloadable {
   readonly name = 'security-warnings';
   /** After membership, which loads the keyring. */
@@ -32,6 +32,9 @@ export class SecurityWarnings implements Startable, Reloadable {
 
   async reload(config: AgentConfig): Promise<void> {
     const { membership, logger } = this.#deps;
+    if (config.telemetry.requireAcl && !config.acl.enabled) {
+      logger.warn('telemetry.require_acl has no effect without ACLs; set acl.enabled');
+    }
     if (membership === undefined || config.devMode || membership.localKeys().length > 0) return;
     logger.warn(`${exposure(config)}; set server.encrypt to a key from \`steppe operator gossip keyring generate\``);
   }

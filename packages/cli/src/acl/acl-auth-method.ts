@@ -107,7 +107,7 @@ export const aclAuthMethodList = defineCommand({
 export const aclAuthMethodDelete = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<auth method name>',
-  help: 'Deletes an auth method. The tokens that it has issued stay valid until they expire.',
+  help: 'Deletes an auth method and the tokens that it has issued.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<auth method name>');
     await withErrorPrefix('Error deleting ACL auth method: ', () =>

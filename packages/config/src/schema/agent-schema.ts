@@ -296,6 +296,8 @@ const telemetry = {
   in_memory_collection_interval: duration('10s', { wireText: true, min: 1 }),
   in_memory_retention_period: noEffect(duration('1m', { wireText: true, min: 1 })),
   prometheus_metrics: bool(),
+  /** Steppe only: `/v1/metrics` requires `agent:read`. */
+  require_acl: bool({ wire: false }),
   publish_allocation_metrics: bool(),
   publish_node_metrics: bool(),
   disable_hostname: bool(),
@@ -395,6 +397,8 @@ export const AGENT_SCHEMA = {
     replication_token: secret(),
     token_min_expiration_ttl: duration('1m'),
     token_max_expiration_ttl: duration('24h'),
+    /** Steppe only. */
+    max_logins_per_subject: int(1_000, { min: 1, wire: false }),
   }),
   tls: block(tls, { wire: 'TLSConfig' }),
   limits: block(

@@ -13,6 +13,7 @@ export const AUTH_METHOD_ERRORS = {
   ACL_BINDING_RULE_ID_MISSING: { status: 400, text: 'missing ACL binding rule ID' },
   ACL_BINDING_RULE_UNKNOWN: { status: 404, text: 'ACL binding rule not found' },
   ACL_NO_BINDINGS: { status: 400 },
+  ACL_TOO_MANY_LOGINS: { status: 429 },
   ACL_TOO_MANY_TOKENS: { status: 429 },
 } as const satisfies ErrorTable;
 

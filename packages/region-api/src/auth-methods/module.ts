@@ -35,7 +35,14 @@ export const authMethodsModule = new ContainerModule(({ bind }) => {
     bind(LoginTokens),
     { ...shared, config: AgentConfig, identity: AgentIdentity },
     ({ config, identity, ...deps }) =>
-      new LoginTokens({ ...limitsOf(config), isAuthoritative: isAuthoritative(config, identity) }, deps),
+      new LoginTokens(
+        {
+          ...limitsOf(config),
+          maxPerSubject: config.acl.maxLoginsPerSubject,
+          isAuthoritative: isAuthoritative(config, identity),
+        },
+        deps,
+      ),
   );
   provide(
     bind(AUTH_METHODS_API.handlers),

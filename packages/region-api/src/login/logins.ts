@@ -1,7 +1,7 @@
 import { encodeAclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
-import type { Claims, LoginTokens } from '@steppe/region/internal';
+import { subjectOf, type Claims, type LoginTokens } from '@steppe/region/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -15,8 +15,6 @@ import { BEGIN_BODY, COMPLETE_BODY, LOGIN_BODY } from './requests.js';
 /** Nomad: logins report no index. */
 const HEADERS = { ...writeHeaders(0), 'Cache-Control': 'no-store' };
 
-/** The limit of OpenID Connect. */
-const MAX_SUBJECT_LENGTH = 255;
 const MAX_LOGGED_LENGTH = 8_192;
 /** Providers put tokens for other services into claims, such as those for distributed claims. */
 const CREDENTIAL_NAME = /token|secret|passw|credential|key|jwt|nonce|^sid$|_hash$/i;
@@ -126,10 +124,6 @@ export class Logins {
     return json(encodeAclToken(token), HEADERS);
   }
 }
-
-/** Empty if a JWT names none. */
-const subjectOf = ({ sub }: Claims): string =>
-  typeof sub === 'string' || typeof sub === 'number' ? `${sub}`.slice(0, MAX_SUBJECT_LENGTH) : '';
 
 /** The claims as JSON, without values that look like credentials. */
 const loggedClaims = (claims: Claims): string =>

@@ -40,15 +40,17 @@ export class AclTokens {
   /** Adds, changes or imports a token. @throws ACL_REQUEST_INVALID, and what a transaction throws */
   async upsert(input: AclToken): Promise<Indexed<AclToken>> {
     const { index, value: accessorId } = await this.#state.transact((tx) => {
+      const existing = tx.get(ACL_TOKENS, input.accessorId);
       const { token } = prepareToken(input, this.#limits, {
-        existing: tx.get(ACL_TOKENS, input.accessorId),
+        existing,
         findRole: (link) => findRole(tx, link),
         isSecretTaken: (secret) => isSecretTaken(tx, secret),
         nowNs: nowNs(this.#clock),
         newId: newAclId,
       });
+      const login = existing === undefined ? null : existing.login;
       // Only role ids are stored, because role names may change.
-      tx.put(ACL_TOKENS, { ...token, roles: token.roles.map(({ id }) => ({ id, name: '' })) });
+      tx.put(ACL_TOKENS, { ...token, login, roles: token.roles.map(({ id }) => ({ id, name: '' })) });
       return token.accessorId;
     });
     const snapshot = this.#state.snapshot();

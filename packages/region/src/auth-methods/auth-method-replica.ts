@@ -11,6 +11,7 @@ import type { StateReader, StateTransaction } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import type { Replica, ReplicaDeps } from '../replication/replica.js';
+import { deleteMethod } from './delete-method.js';
 import { openSecrets, sealMethod } from './method-secrets.js';
 
 /** An item of a listing of all methods and rules. The index comes last, and shows that the listing is complete. */
@@ -58,16 +59,21 @@ export class AuthMethodReplica implements Replica {
 
   async copy(after: number, { state, logger }: ReplicaDeps, signal: AbortSignal): Promise<number> {
     const theirs = await collect(this.#listing(after, signal));
+    const gone = goneMethods(state.snapshot(), theirs);
+    for (const { name } of gone) {
+      signal.throwIfAborted();
+      await deleteMethod(state, name);
+    }
     const ours = state.snapshot();
-    const [deleted, changed] = [deletions(ours, theirs), updates(ours, theirs)];
+    const [deleted, changed] = [ruleDeletions(ours, theirs), updates(ours, theirs)];
     for (const batch of batches([...deleted, ...changed])) {
       signal.throwIfAborted();
       await state.transact((tx) => {
         for (const { apply } of batch) apply(tx);
       });
     }
-    if (deleted.length + changed.length > 0) {
-      logger.info('replicated', { what: this.what, changed: changed.length, deleted: deleted.length });
+    if (gone.length + deleted.length + changed.length > 0) {
+      logger.info('replicated', { what: this.what, changed: changed.length, deleted: gone.length + deleted.length });
     }
     // An index that went backwards restarts the replication.
     return theirs.index < after ? 0 : theirs.index;
@@ -90,19 +96,14 @@ async function collect(items: AsyncIterable<SharedAuthItem>): Promise<SharedAuth
 }
 
 /** A method that was deleted and created again is deleted here, too, before its new rules arrive. */
-function deletions(ours: StateReader, { methods, rules }: SharedAuth): readonly Write[] {
-  const goneRules = ours.rows(BINDING_RULES).filter(({ id }) => !rules.has(id));
-  const goneMethods = ours
-    .rows(AUTH_METHODS)
-    .filter(({ name, createTimeNs }) => methods.get(name)?.createTimeNs !== createTimeNs);
-  return [
-    ...goneMethods.map(({ name }) => ({
-      bytes: 0,
-      apply: (tx: StateTransaction) => void tx.delete(AUTH_METHODS, name),
-    })),
-    ...goneRules.map(({ id }) => ({ bytes: 0, apply: (tx: StateTransaction) => void tx.delete(BINDING_RULES, id) })),
-  ];
-}
+const goneMethods = (ours: StateReader, { methods }: SharedAuth): readonly AuthMethod[] =>
+  ours.rows(AUTH_METHODS).filter(({ name, createTimeNs }) => methods.get(name)?.createTimeNs !== createTimeNs);
+
+const ruleDeletions = (ours: StateReader, { rules }: SharedAuth): readonly Write[] =>
+  ours
+    .rows(BINDING_RULES)
+    .filter(({ id }) => !rules.has(id))
+    .map(({ id }) => ({ bytes: 0, apply: (tx: StateTransaction) => void tx.delete(BINDING_RULES, id) }));
 
 function updates(ours: StateReader, { methods, rules }: SharedAuth): readonly Write[] {
   const isCurrent = ({ name, hash }: AuthMethod): boolean => {

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { decodeAclPolicy, decodeAclRole } from '@steppe/domain';
+import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
 import { decodeAuthMethodChange, decodeBindingRuleChange, secretsOf } from '@steppe/domain/internal';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, imageOf, imagePieces, SIGNING_KEYS } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { AclTokens } from '../acl/acl-tokens.js';
 import type { ReplicaDeps } from '../replication/replica.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { AuthMethodReplica, sharedAuthItems, type SharedAuthItem } from './auth-method-replica.js';
@@ -13,7 +14,7 @@ import type { Claims } from './mapped-claims.js';
 import { rekeyMethods } from './method-secrets.js';
 
 const HOUR_NS = 3_600_000_000_000n;
-const LIMITS = { minTtlNs: HOUR_NS / 60n, maxTtlNs: 24n * HOUR_NS };
+const LIMITS = { minTtlNs: HOUR_NS / 60n, maxTtlNs: 24n * HOUR_NS, maxPerSubject: 10 };
 const SECRET = 'open sesame, open sesame, open sesame';
 const CONFIG = {
   OIDCDiscoveryURL: 'https://idp.test',
@@ -201,6 +202,7 @@ describe('a login', () => {
     });
     expect(region.state.snapshot().get(ACL_TOKENS, token.accessorId)).toEqual({
       ...token,
+      login: { method: 'sso', subject: '' },
       roles: [{ id: 'id-of-ops', name: '' }],
     });
     expect(await login({ groups: ['root'] })).toMatchObject({ type: 'management', policies: [], roles: [] });
@@ -239,10 +241,20 @@ describe('a login', () => {
 
   test('obeys the limits of its region', async () => {
     await putRule({ BindName: 'read' });
-    logins = new LoginTokens({ maxTtlNs: HOUR_NS, isAuthoritative: false }, region);
+    logins = new LoginTokens({ ...LIMITS, maxTtlNs: HOUR_NS, isAuthoritative: false }, region);
     expect((await login({})).expirationTtlNs).toBe(HOUR_NS);
     await putMethod({ TokenLocality: 'global' });
     await expect(login({})).rejects.toThrow('changed during the login');
+  });
+
+  test('replaces an expired token of a subject that is at its limit', async () => {
+    await putRule({ BindName: 'read' });
+    logins = new LoginTokens({ maxTtlNs: HOUR_NS / 3_600n, maxPerSubject: 1, isAuthoritative: true }, region);
+    await login({ sub: 'ann' });
+    await expect(login({ sub: 'ann' })).rejects.toThrow('subject "ann" has reached the limit');
+    await region.clock.advance(2_000);
+    const { accessorId } = await login({ sub: 'ann' });
+    expect(region.state.snapshot().rows(ACL_TOKENS)).toMatchObject([{ accessorId }]);
   });
 
   test('fails quickly if its selectors need too much work', async () => {
@@ -260,6 +272,52 @@ describe('a login', () => {
     await login(claims);
     expect(JSON.stringify(region.logger.lines)).toContain('platform');
     expect(JSON.stringify(region.logger.lines)).not.toMatch(/hidden|sesame/);
+  });
+});
+
+describe('deleting a method', () => {
+  const deleteAndListTokens = async (): Promise<readonly string[]> => {
+    await new AuthMethods(LIMITS, region).delete('sso');
+    return region.state
+      .snapshot()
+      .rows(ACL_TOKENS)
+      .map(({ name }) => name);
+  };
+  const tokenOf = (id: string, body: object) =>
+    decodeAclToken({
+      AccessorID: id,
+      SecretID: id,
+      Type: 'management',
+      ExpirationTTL: '2h',
+      CreateTime: new Date(region.clock.now()).toISOString(),
+      ...body,
+    });
+
+  test('deletes all its tokens, also changed ones, and no others', async () => {
+    await putRule({ BindName: 'read' });
+    const tokens = new AclTokens(LIMITS, region);
+    await tokens.upsert({ ...(await login({})), name: 'renamed' });
+    await tokens.upsert(tokenOf('', { Name: 'OIDC-sso' }));
+    await region.state.transact((tx) => {
+      for (let n = 0; n < 600; n += 1)
+        tx.put(ACL_TOKENS, { ...tokenOf(`${n}`, {}), login: { method: 'sso', subject: `${n}` } });
+    });
+    expect(await deleteAndListTokens()).toEqual(['OIDC-sso']);
+  });
+
+  test.each([
+    ['', { Name: 'OIDC-sso', ExpirationTTL: '1h' }, 0],
+    ['', { Name: 'OIDC-sso', ExpirationTTL: '' }, 1],
+    ['', { Name: 'OIDC-sso', CreateTime: '1960-01-01T00:00:00Z' }, 1],
+    ['sso-${value.team}', { Name: 'sso-eng' }, 0],
+    ['sso-${value.team}', { Name: 'sso-eng', ExpirationTTL: '1h' }, 1],
+    ['OIDC-sso-${value.team}', { Name: 'OIDC-sso-2' }, 1],
+    ['${value.team}', { Name: 'eng' }, 1],
+  ])('with the format "%s" and the token %j of unknown origin leaves %d', async (TokenNameFormat, token, left) => {
+    await putMethod({ TokenNameFormat });
+    await putMethod({ ...METHOD, Name: 'sso-2' });
+    await region.state.transact((tx) => tx.put(ACL_TOKENS, tokenOf('old', token)));
+    expect(await deleteAndListTokens()).toHaveLength(left);
   });
 });
 

@@ -7,6 +7,7 @@ import { nowNs } from '../acl/acl-clock.js';
 import { regionError } from '../errors.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { waitForFirstKey } from '../workload/active-key.js';
+import { deleteMethod } from './delete-method.js';
 import { sealMethod } from './method-secrets.js';
 
 export interface WriterDeps {
@@ -65,11 +66,11 @@ export class AuthMethods {
     return { index: result.index, value, warnings };
   }
 
-  /** Keeps the method's tokens, and its rules, which grant nothing from now on. @throws ACL_AUTH_METHOD_GONE */
-  delete(name: string): Promise<Indexed<void>> {
-    return this.#deps.state.transact((tx) => {
-      if (!tx.delete(AUTH_METHODS, name)) throw regionError('ACL_AUTH_METHOD_GONE');
-    });
+  /** Deletes the method's tokens too. Its rules stay, and grant nothing. @throws ACL_AUTH_METHOD_GONE */
+  async delete(name: string): Promise<Indexed<void>> {
+    const { index, value: existed } = await deleteMethod(this.#deps.state, name);
+    if (!existed) throw regionError('ACL_AUTH_METHOD_GONE');
+    return { index, value: undefined };
   }
 }
 

@@ -8,5 +8,7 @@ export const AUTH_METHOD_ERROR_TEXTS = {
   ACL_BINDING_FAILED: (reason: string) => reason,
   ACL_BINDING_RULE_GONE: 'ACL binding rule not found',
   ACL_NO_BINDINGS: 'no role or policy bindings matched',
+  ACL_TOO_MANY_LOGINS: (who: string, limit: string) =>
+    `${who} has reached the limit of ${limit}: reuse a token, delete some, or wait until they expire`,
   ACL_TOO_MANY_TOKENS: (limit: number) => `no login is possible while the region has ${limit} ACL tokens or more`,
 } as const;

@@ -1,10 +1,19 @@
-import { newAclId, prepareToken, type TokenLimits } from '@steppe/acl';
+import { isExpired, newAclId, prepareToken, type TokenLimits } from '@steppe/acl';
 import { decodeAclToken, type AclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import {
+  ACL_POLICIES,
+  ACL_ROLES,
+  ACL_TOKENS,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { goQuote } from '@steppe/values';
 import { nowNs } from '../acl/acl-clock.js';
 import { roleByName } from '../acl/acl-roles.js';
 import { isSecretTaken, withRoleNames } from '../acl/acl-tokens.js';
@@ -16,6 +25,8 @@ import { openMethod } from './method-secrets.js';
 interface LoginTokensOptions extends Pick<TokenLimits, 'maxTtlNs'> {
   /** Whether this region owns the global tokens. */
   readonly isAuthoritative: boolean;
+  /** `acl.max_logins_per_subject`. */
+  readonly maxPerSubject: number;
 }
 
 interface LoginTokensDeps {
@@ -26,6 +37,15 @@ interface LoginTokensDeps {
 
 /** One JWT can be used many times, which must not fill the state. */
 const MAX_TOKENS = 100_000;
+/** A provider with many subjects must leave room for the other methods. */
+const MAX_PER_METHOD = MAX_TOKENS / 2;
+
+/** The limit of OpenID Connect. */
+const MAX_SUBJECT_LENGTH = 255;
+
+/** Empty if a JWT names none. */
+export const subjectOf = ({ sub }: Claims): string =>
+  typeof sub === 'string' || typeof sub === 'number' ? `${sub}`.slice(0, MAX_SUBJECT_LENGTH) : '';
 
 /** Reads auth methods for logins, and turns verified claims into ACL tokens. */
 export class LoginTokens {
@@ -51,7 +71,8 @@ export class LoginTokens {
 
   /**
    * Stores a token with what the current rules grant, unless the method has changed since it verified the claims.
-   * @throws ACL_AUTH_METHOD_CHANGED, ACL_NO_BINDINGS, ACL_BINDING_FAILED, ACL_TOO_MANY_TOKENS, and what a transaction throws
+   * @throws ACL_AUTH_METHOD_CHANGED, ACL_NO_BINDINGS, ACL_BINDING_FAILED, ACL_TOO_MANY_LOGINS, ACL_TOO_MANY_TOKENS,
+   * and what a transaction throws
    */
   async issue(method: AuthMethod, claims: Claims): Promise<Indexed<AclToken>> {
     const { bindClaims, tokenName } = await import('./bind-claims.js');
@@ -64,10 +85,11 @@ export class LoginTokens {
       if (tx.get(AUTH_METHODS, method.name)?.hash !== method.hash || isMisrouted) {
         throw regionError('ACL_AUTH_METHOD_CHANGED', method.name);
       }
-      if (tx.count(ACL_TOKENS) >= MAX_TOKENS) throw regionError('ACL_TOO_MANY_TOKENS', MAX_TOKENS);
       const bindings = bindClaims(method, [...tx.find(BINDING_RULES, 'method', method.name)], claims);
       const rights = rightsOf(tx, bindings);
       if (rights === undefined) return { bindings, token: undefined };
+      const login = { method: method.name, subject: subjectOf(claims) };
+      this.#makeRoom(tx, login.method, login.subject);
       // The limit may be lower than where and when the method was written.
       const expirationTtlNs = method.maxTokenTtlNs < maxTtlNs ? method.maxTokenTtlNs : maxTtlNs;
       const name = tokenName(method, bindings.claims);
@@ -83,13 +105,34 @@ export class LoginTokens {
         },
       );
       // Only role ids are stored, because role names may change.
-      tx.put(ACL_TOKENS, { ...token, roles: rights.roles });
+      tx.put(ACL_TOKENS, { ...token, login, roles: rights.roles });
       return { bindings, token: withRoleNames(tx, token) };
     });
     const { bindings, token } = value;
     if (method.config.verboseLogging) logger.info('binding rules evaluated', described(method, bindings));
     if (token === undefined) throw regionError('ACL_NO_BINDINGS');
     return { index, value: { ...token, createIndex: index, modifyIndex: index } };
+  }
+
+  /** Checks the limits for one more token. At its limit, a subject's new token replaces an expired one. */
+  #makeRoom(tx: StateTransaction, method: string, subject: string): void {
+    const { maxPerSubject } = this.#options;
+    const own = [...tx.find(ACL_TOKENS, 'subject', JSON.stringify([method, subject]))];
+    const now = nowNs(this.#deps.clock);
+    const expired = own.filter((token) => isExpired(token, now));
+    if (own.length - expired.length >= maxPerSubject) {
+      throw regionError(
+        'ACL_TOO_MANY_LOGINS',
+        `subject ${goQuote(subject)}`,
+        `${maxPerSubject} tokens (acl.max_logins_per_subject)`,
+      );
+    }
+    if (own.length >= maxPerSubject && expired[0] !== undefined) tx.delete(ACL_TOKENS, expired[0].accessorId);
+    const total = tx.count(ACL_TOKENS);
+    if (total >= MAX_TOKENS) throw regionError('ACL_TOO_MANY_TOKENS', MAX_TOKENS);
+    if (total >= MAX_PER_METHOD && [...tx.find(ACL_TOKENS, 'method', method)].length >= MAX_PER_METHOD) {
+      throw regionError('ACL_TOO_MANY_LOGINS', `auth method ${goQuote(method)}`, `${MAX_PER_METHOD} tokens`);
+    }
   }
 }
 

@@ -5,7 +5,7 @@ export { AuthMethods } from '../auth-methods/auth-methods.js';
 export type { Written } from '../auth-methods/auth-methods.js';
 export { BindingRules } from '../auth-methods/binding-rules.js';
 export { AUTH_METHOD_EVENTS, BINDING_RULE_EVENTS } from '../auth-methods/events.js';
-export { LoginTokens } from '../auth-methods/login-tokens.js';
+export { LoginTokens, subjectOf } from '../auth-methods/login-tokens.js';
 export type { Claims } from '../auth-methods/mapped-claims.js';
 export { EVENT_CURSORS } from '../events/subscribers/event-cursors.js';
 export { EventSubscriptions } from '../events/subscribers/event-subscriptions.js';

@@ -13,7 +13,7 @@ import {
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
+import { defineTable, orderedNumber, type RowIndexes, type Unindexed } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';
 
 /**
@@ -48,22 +48,33 @@ export const ACL_POLICIES = defineTable<AclPolicy>({
   placeholder: ({ key, value }) => ({ ...UNREADABLE_POLICY, name: key, jobAcl: attachmentIn(value) }),
 });
 
+const TOKEN_ORIGIN = v.object({ Login: v.nullish(v.object({ method: v.string(), subject: v.string() })) });
+
+interface AclTokenRow extends AclToken {
+  /**
+   * The login that created the token, or `null` if there was none. It is unknown for imported and replicated tokens,
+   * and for those of 0.3.0 and earlier.
+   */
+  readonly login?: { readonly method: string; readonly subject: string } | null | undefined;
+}
+
 /** By accessor ID, with their secrets, because the API shows them to management tokens. */
-export const ACL_TOKENS = defineTable<AclToken>({
+export const ACL_TOKENS = defineTable<AclTokenRow>({
   name: 'acl_tokens',
   isBuiltIn: true,
   key: ({ accessorId }) => accessorId,
-  codec: wireCodec((row) => encodeAclToken({ ...row, ...UNINDEXED }), decodeAclToken, [
-    'SecretID',
-    'Type',
-    'Policies',
-    'Roles',
-    'ExpirationTime',
-  ]),
+  codec: wireCodec<Unindexed<AclTokenRow>>(
+    (row) => ({ ...encodeAclToken({ ...row, ...UNINDEXED }), ...(row.login !== undefined && { Login: row.login }) }),
+    (value) => ({ ...decodeAclToken(value), login: v.parse(TOKEN_ORIGIN, value).Login }),
+    ['SecretID', 'Type', 'Policies', 'Roles', 'ExpirationTime'],
+  ),
   indexes: {
     secret: { values: ({ secretId }) => secretDigest(secretId), unique: true },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
     expiring: { values: ({ expirationTimeNs }) => (expirationTimeNs === undefined ? undefined : 'true') },
+    // The empty string finds the tokens whose origin is unknown.
+    method: { values: ({ login }) => (login === undefined ? '' : login?.method) },
+    subject: { values: ({ login }) => (login ? JSON.stringify([login.method, login.subject]) : undefined) },
   },
 });
 

@@ -131,6 +131,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       replication_token: 'Token with which servers replicate from `server.authoritative_region`.',
       token_min_expiration_ttl: 'Shortest lifetime of a token that expires.',
       token_max_expiration_ttl: 'Longest lifetime of a token that expires.',
+      max_logins_per_subject: 'Unexpired tokens that one subject (the claim `sub`) may have from one auth method.',
     },
   },
   {
@@ -156,6 +157,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
     block: 'telemetry',
     opening: 'Agents serve [metrics](metrics.md) at `/v1/metrics`. See [Monitoring](../operating/monitoring.md).',
     keys: {
+      require_acl: '`/v1/metrics` requires `agent:read`.',
       prometheus_metrics: 'Enables `/v1/metrics?format=prometheus`.',
       publish_node_metrics: 'Publishes the resource usage of the node.',
       publish_allocation_metrics: 'Publishes the resource usage of each task.',

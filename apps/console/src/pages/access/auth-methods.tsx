@@ -20,7 +20,7 @@ const DELETE: Column<ACLAuthMethodListStub> = {
   show: ({ Name }) => (
     <Action
       kind="destructive"
-      consequence={`Nobody can sign in with "${Name}" any more, and its binding rules no longer apply. Its tokens stay valid until they expire.`}
+      consequence={`Nobody can sign in with "${Name}" any more, and its binding rules no longer apply. Its tokens are deleted, which signs their users out.`}
       run={async () => {
         await client.delete('/v1/acl/auth-method/{name}', { name: Name });
         return 'Auth method deleted.';
