@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import { embedSingleNode } from '../kit/configured-agent.js';
@@ -46,4 +46,27 @@ test('programs in common_plugin_dir provide secrets, and a reload finds changes'
   };
   await json('/v1/jobs', { Job: { ID: 'web', Type: 'batch', TaskGroups: [{ Name: 'g', Tasks: [task] }] } });
   await eventually(() => expect(readFileSync(output, 'utf8')).toBe('db-of-web-in-eu api-of-web-in-us\n'));
+});
+
+test('the options for secret programs refuse an exposed program and an unlisted variable', async () => {
+  const directory = join(cluster.directory, 'strict/secrets');
+  mkdirSync(directory, { recursive: true, mode: 0o755 });
+  for (const name of ['own', 'exposed']) writeFileSync(join(directory, name), PROGRAM, { mode: 0o755 });
+  chmodSync(join(directory, 'exposed'), 0o775);
+  const { json } = await embedSingleNode(
+    cluster,
+    `plugin "raw_exec" { config { enabled = true } }
+    client {
+      common_plugin_dir = "${join(directory, '..')}"
+      options { "secret_programs.check_owner" = "true" "secret_programs.env.allowlist" = "" }
+    }`,
+  );
+  const Secrets = [{ Name: 's', Provider: 'own', Path: 'db', Env: { REGION: 'eu' } }];
+  const Tasks = [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' }, Secrets }];
+  await json('/v1/jobs', { Job: { ID: 'web', Type: 'batch', TaskGroups: [{ Name: 'g', Tasks }] } });
+  await eventually(async () =>
+    expect(JSON.stringify(await json('/v1/allocations'))).toContain('may not set the variable REGION'),
+  );
+  const [node] = await json<{ ID: string }[]>('/v1/nodes');
+  expect(JSON.stringify(await json(`/v1/node/${node?.ID}`))).not.toMatch(/secrets\.exposed|secret_programs/);
 });

@@ -33,6 +33,8 @@ export { SerialQueue } from '../waiting/serial-queue.js';
 export { TokenBucket } from '../waiting/token-bucket.js';
 export type { Rate } from '../waiting/token-bucket.js';
 export { rateLimitedLogger } from '../logger/rate-limited-logger.js';
+export { findExposure, isRootOwner, type Exposure } from '../files/exposure.js';
+export { userDirectory, type Environment } from '../files/user-directories.js';
 export { createFileSync, replaceFile, replaceFileSync } from '../files/replace-file.js';
 export { renameDurably, renameDurablySync, syncDirectory, syncDirectorySync } from '../files/sync-directory.js';
 export { shellQuote } from '../program/shell-quote.js';

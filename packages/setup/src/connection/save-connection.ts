@@ -1,11 +1,11 @@
 import { caPin, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
+import type { Environment } from '@steppe/runtime/internal';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createFile, replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import type { Environment } from '../plan/user-directories.js';
 import { connectionFile, savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Connection extends Omit<SavedConnection, 'caCert'> {

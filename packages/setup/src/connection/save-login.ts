@@ -1,8 +1,8 @@
 import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
+import type { Environment } from '@steppe/runtime/internal';
 import { mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
-import type { Environment } from '../plan/user-directories.js';
 import { connectionFile, savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Login extends SavedConnection {

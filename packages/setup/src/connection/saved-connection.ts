@@ -1,9 +1,9 @@
 import { errorMessage, SteppeError } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
+import { userDirectory, type Environment } from '@steppe/runtime/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { systemCode } from '../errors.js';
-import { userDirectory, type Environment } from '../plan/user-directories.js';
 
 /** How to reach a cluster. The names are those of the options of `createClient` in `@steppe/api/node`. */
 export interface SavedConnection {

@@ -1,15 +1,11 @@
+import { isRootOwner } from '@steppe/runtime/internal';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Problem } from '../errors.js';
-import type { Exposure } from '../plan/units.js';
 import type { SetupHost } from './setup-host.js';
 
 const WRITABLE_BY_ALL = 0o002;
-const WRITABLE_BY_GROUP = 0o020;
 const STICKY = 0o1000;
-
-/** In a user namespace, the root directory may belong to somebody else. */
-const isRoot = (uid: number): boolean => uid === 0 || uid === statSync('/').uid;
 
 /** Root must not run an agent from a directory in which another user could have planted a configuration or a link. */
 export function checkDirectoryTrust(directory: string, { uid, environment }: SetupHost): readonly Problem[] {
@@ -20,7 +16,7 @@ export function checkDirectoryTrust(directory: string, { uid, environment }: Set
     // The sticky bit protects an entry that exists, or that root creates, but lets others add their own.
     const isShielded = (mode & STICKY) !== 0 && (depth > 0 || !existsSync(directory));
     const isOpen = (mode & WRITABLE_BY_ALL) !== 0 && !isShielded;
-    if ((isRoot(owner) || owner === invoker) && !isOpen) continue;
+    if ((isRootOwner(owner) || owner === invoker) && !isOpen) continue;
     const reason = isOpen ? 'Every user can write to' : `Another user (${owner}) owns`;
     return [
       {
@@ -30,16 +26,6 @@ export function checkDirectoryTrust(directory: string, { uid, environment }: Set
     ];
   }
   return [];
-}
-
-/** Where a user other than root could replace a file: at the file itself, or at a directory above it. */
-export function findExposure(file: string): Exposure | undefined {
-  for (const path of listAncestry(file)) {
-    const { uid: owner, mode } = statSync(path);
-    if (!isRoot(owner)) return { path, owner };
-    if ((mode & (WRITABLE_BY_GROUP | WRITABLE_BY_ALL)) !== 0) return { path };
-  }
-  return undefined;
 }
 
 /** The existing entries on a path, innermost first, with links resolved. */

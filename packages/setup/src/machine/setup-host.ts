@@ -1,11 +1,10 @@
 import { machineInterfaces } from '@steppe/config';
 import { SystemClock, type Clock } from '@steppe/runtime';
-import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { withoutServiceVariables, type Environment } from '@steppe/runtime/internal';
 import type { Interfaces } from '@steppe/values';
 import { execFile } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { Environment } from '../plan/user-directories.js';
 
 /** What the program that offers the commands provides. */
 interface ProgramHost {

@@ -1,10 +1,10 @@
+import { findExposure } from '@steppe/runtime/internal';
 import { chmodSync, chownSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { failure, type Problem } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
 import { UNIT_MARK, UNITS, unitText, unusablePrograms } from '../plan/units.js';
 import { createFile, isPresent, isPublic, readIfPresent } from './files.js';
-import { findExposure } from './ownership.js';
 import type { SetupHost } from './setup-host.js';
 
 const USER = 'steppe';

@@ -1,7 +1,7 @@
 import type { AgentRole } from '@steppe/certificates/internal';
+import { userDirectory, type Environment } from '@steppe/runtime/internal';
 import { join, resolve } from 'node:path';
 import { refusal } from '../errors.js';
-import { userDirectory, type Environment } from './user-directories.js';
 
 /** The files in `keysDir`. */
 export const KEY_FILES = {

@@ -1,4 +1,5 @@
 import type { AgentRole } from '@steppe/certificates/internal';
+import type { Exposure } from '@steppe/runtime/internal';
 import type { Problem } from '../errors.js';
 
 /** The first unit of each role runs the agent. */
@@ -13,13 +14,6 @@ export const UNIT_MARK = '# Installed by `steppe init` or `steppe join`, which k
 /** The server's unit hides these with `ProtectHome` and `PrivateTmp`, and they may be empty or not mounted at boot. */
 const HOME_OR_TEMPORARY = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//;
 const INSTALL_REMEDY = 'Install it for all users under /usr, /usr/local or /opt, or leave out -systemd.';
-
-/** A file or directory that a user other than root can change. */
-export interface Exposure {
-  readonly path: string;
-  /** Absent if root owns it, and its mode lets others write. */
-  readonly owner?: number;
-}
 
 interface ProgramAccess {
   /** Whether every user can read a file. */

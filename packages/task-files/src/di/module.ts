@@ -81,7 +81,17 @@ function bindSecretPrograms(bind: Bind): void {
       const plugins = client.commonPluginDir || (dataDir && join(dataDir, 'common_plugins'));
       // Jobs mean the built-in provider by `vault`, also on a node without Vault.
       const taken = ['vault', ...others.map(({ name }) => name)];
-      return new SecretPrograms({ directory: plugins === '' ? undefined : resolve(plugins, 'secrets'), taken }, deps);
+      const { 'secret_programs.check_owner': check = 'false', 'secret_programs.env.allowlist': allowlist } =
+        client.options;
+      return new SecretPrograms(
+        {
+          directory: plugins === '' ? undefined : resolve(plugins, 'secrets'),
+          taken,
+          checksOwner: check !== 'false',
+          variables: allowlist?.split(',').map((name) => name.trim()),
+        },
+        deps,
+      );
     },
   );
   bind(Fingerprinter).toService(SecretPrograms);

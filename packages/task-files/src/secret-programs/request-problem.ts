@@ -1,4 +1,5 @@
 import type { SecretRequest } from '@steppe/extension';
+import { wildcardMatcher } from '@steppe/values/internal';
 
 const VARIABLE = /^[A-Za-z_]\w*$/;
 
@@ -21,8 +22,14 @@ const RESERVED = [
 ];
 const IS_RESERVED = new RegExp(`^(?:${RESERVED.join(' ').replaceAll(' ', '|').replaceAll('*', '.*')})$`);
 
-/** Why a request cannot be passed to a program; `undefined` if it can. Quotes no value. */
-export function requestProblem({ path, parameters }: SecretRequest): string | undefined {
+/**
+ * Why a request cannot be passed to a program; `undefined` if it can. Quotes no value.
+ * @param allowlist - patterns of names; without it, all that are not reserved
+ */
+export function requestProblem(
+  { path, parameters }: SecretRequest,
+  allowlist: readonly string[] = ['*'],
+): string | undefined {
   if (path.startsWith('-')) return 'the path must not begin with "-", which the program could take for an option';
   if ([path, ...Object.values(parameters)].some((text) => text.includes('\0'))) {
     return 'the path and the variables must not contain a null character';
@@ -34,5 +41,9 @@ export function requestProblem({ path, parameters }: SecretRequest): string | un
   const reserved = names.find((name) =>
     IS_RESERVED.test(/^[a-z_\d]+$/.test(name) && !/_proxy$|^npm_/.test(name) ? name : name.toUpperCase()),
   );
-  return reserved === undefined ? undefined : `a job may not set the variable ${reserved} for a program`;
+  if (reserved !== undefined) return `a job may not set the variable ${reserved} for a program`;
+  const matchers = allowlist.map(wildcardMatcher);
+  const unlisted = names.find((name) => !matchers.some((matches) => matches(name)));
+  if (unlisted === undefined) return undefined;
+  return `a job may not set the variable ${unlisted}: neither the program's fingerprint nor the client option "secret_programs.env.allowlist" lists it`;
 }

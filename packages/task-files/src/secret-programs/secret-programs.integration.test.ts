@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Fingerprint } from '@steppe/client';
 import type { SecretRequest } from '@steppe/extension';
-import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
+import { chmodSync, chownSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';
 import { SecretPrograms } from './secret-programs.js';
@@ -18,7 +18,10 @@ class Node {
   readonly directory = createTempDirectory(root);
   readonly clock = new SimClock();
   readonly logger = new RecordingLogger();
-  readonly programs = new SecretPrograms({ directory: this.directory, taken: ['nomad'] }, this);
+  readonly programs = new SecretPrograms(
+    { directory: this.directory, taken: ['nomad'], checksOwner: true, variables: ['REGION', 'path'] },
+    this,
+  );
 
   add(name: string, fetch: string, { fingerprint = FINGERPRINT, mode = 0o755 } = {}): this {
     const file = join(this.directory, name);
@@ -140,4 +143,31 @@ test('a reload reports new and removed programs', async () => {
     { attributes: { 'plugins.secrets.other.version': '0.1.0' }, removed: ['plugins.secrets.mine.version'] },
   ]);
   expect(await node.read()).toBeUndefined();
+});
+
+test('a fingerprint adds to the allowlist, but no reserved variable', async () => {
+  const fingerprint = `echo '{"type": "secrets", "version": "1", "env": ["APP_*", "LD_PRELOAD"]}'`;
+  const node = new Node().add('mine', `echo '{"result": {}}'`, { fingerprint });
+  expect(await node.read({ parameters: { APP_STAGE: 'x', REGION: 'x' } })).toEqual({ values: {} });
+  await expect(node.read({ parameters: { VAULT_ADDR: 'x' } })).rejects.toThrow('secret_programs.env.allowlist');
+  await expect(node.read({ parameters: { LD_PRELOAD: 'x' } })).rejects.toThrow('may not set');
+});
+
+test('a program is refused as soon as a group can replace it, or gets a warning without the check', async () => {
+  const node = new Node().add('mine', `echo '{"result": {}}'`);
+  await node.read();
+  chmodSync(node.directory, 0o775);
+  await expect(node.read()).rejects.toThrow(`other users can write to ${node.directory}`);
+  const { attributes } = await new SecretPrograms({ directory: node.directory, taken: [] }, node).fingerprint();
+  expect(attributes).toEqual({ 'plugins.secrets.mine.version': '0.1.0', 'secret_programs.unrestricted': 'true' });
+  expect(node.logger.messages('warn')).toEqual(['another user can replace a secret provider']);
+});
+
+const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
+
+testAsRoot('the program of another user is not even asked for its fingerprint', async () => {
+  const node = new Node().add('mine', '', { fingerprint: `touch .ran; ${FINGERPRINT}` });
+  chownSync(join(node.directory, 'mine'), 4_321, 0);
+  expect(await node.read()).toBeUndefined();
+  expect(existsSync(join(node.directory, '.ran'))).toBe(false);
 });

@@ -1,25 +1,32 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import type { SecretProvider, SecretRequest } from '@steppe/extension';
 import type { Clock, Logger } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { findExposure, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidCall } from '../calls/task-caller.js';
+import type { ProgramProvider } from './program-provider.js';
 
-type Providers = ReadonlyMap<string, SecretProvider>;
+type Providers = ReadonlyMap<string, ProgramProvider>;
 
 const NAME = /^\w[\w.-]{0,63}$/;
 const MAX_PROGRAMS = 32;
 /** Below the node's limit for a fingerprinter, so that one program that hangs does not hide the others. */
 const FINGERPRINT_MS = 8_000;
 const [EXECUTABLE, WRITABLE_BY_ALL] = [0o111, 0o002];
+/** The attribute of a node that runs a program without the check of its owner, or without an allowlist. */
+const UNRESTRICTED = 'secret_programs.unrestricted';
 
 export interface SecretProgramsOptions {
   /** `secrets` below `client.common_plugin_dir`; `undefined` for an agent without one. */
   readonly directory: string | undefined;
   /** The names of the other providers. */
   readonly taken: readonly string[];
+  /** Whether a program that another user can replace is refused. Otherwise it causes a warning. */
+  readonly checksOwner?: boolean;
+  /** The variables that jobs may pass to every program. */
+  readonly variables?: readonly string[] | undefined;
 }
 
 const attributeOf = (name: string): string => `plugins.secrets.${name}.version`;
@@ -30,7 +37,7 @@ export class SecretPrograms implements Fingerprinter {
   readonly #options: SecretProgramsOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
   #providers: Promise<Providers> | undefined;
-  /** All names that the node may have as attributes. */
+  /** All attributes that the node may have. */
   readonly #reported = new Set<string>();
   #onFound: ((fingerprint: Fingerprint) => void) | undefined;
 
@@ -41,11 +48,12 @@ export class SecretPrograms implements Fingerprinter {
 
   async fingerprint(): Promise<Fingerprint> {
     const providers = await this.#ensureProviders();
-    for (const name of providers.keys()) this.#reported.add(name);
-    return {
-      attributes: Object.fromEntries([...providers].map(([name, { version = '' }]) => [attributeOf(name), version])),
-      removed: [...this.#reported].filter((name) => !providers.has(name)).map(attributeOf),
-    };
+    const attributes = Object.fromEntries([...providers].map(([name, { version }]) => [attributeOf(name), version]));
+    const isRestricted = (provider: ProgramProvider): boolean =>
+      this.#options.checksOwner === true && this.#allowlistOf(provider) !== undefined;
+    if (![...providers.values()].every(isRestricted)) attributes[UNRESTRICTED] = 'true';
+    for (const name of Object.keys(attributes)) this.#reported.add(name);
+    return { attributes, removed: [...this.#reported].filter((name) => !(name in attributes)) };
   }
 
   async follow(found: (fingerprint: Fingerprint) => void): Promise<void> {
@@ -65,9 +73,14 @@ export class SecretPrograms implements Fingerprinter {
     // Without a fingerprint, `fingerprint.denylist` has turned the programs off.
     const provider = (await this.#providers)?.get(name);
     if (provider === undefined) return undefined;
-    const problem = (await import('./request-problem.js')).requestProblem(request);
+    const problem = (await import('./request-problem.js')).requestProblem(request, this.#allowlistOf(provider));
     if (problem !== undefined) throw new InvalidCall(`provider ${JSON.stringify(name)}: ${problem}`);
     return provider;
+  }
+
+  #allowlistOf({ variables: own }: ProgramProvider): readonly string[] | undefined {
+    const { variables } = this.#options;
+    return own === undefined ? variables : [...own, ...(variables ?? [])];
   }
 
   #ensureProviders(): Promise<Providers> {
@@ -101,7 +114,7 @@ export class SecretPrograms implements Fingerprinter {
     return new Map(found.flat());
   }
 
-  async #examine(directory: string, name: string): Promise<SecretProvider> {
+  async #examine(directory: string, name: string): Promise<ProgramProvider> {
     if (!NAME.test(name)) throw new Error(`its name must match ${NAME.source}`);
     if (this.#options.taken.includes(name)) throw new Error('another provider has its name');
     const file = join(directory, name);
@@ -109,9 +122,34 @@ export class SecretPrograms implements Fingerprinter {
     if (!stats.isFile() || (stats.mode & EXECUTABLE) === 0) throw new Error('it is not an executable file');
     if (((stats.mode | parent.mode) & WRITABLE_BY_ALL) !== 0)
       throw new Error('every user may change it or its directory');
+    const { checksOwner = false } = this.#options;
+    try {
+      checkOwner(file);
+    } catch (error) {
+      if (checksOwner) throw error;
+      this.#deps.logger.warn('another user can replace a secret provider', { file, error: errorMessage(error) });
+    }
     const { loadProgramProvider } = await import('./program-provider.js');
-    return raceDeadline({ clock: this.#deps.clock, timeoutMs: FINGERPRINT_MS }, (signal) =>
+    const provider = await raceDeadline({ clock: this.#deps.clock, timeoutMs: FINGERPRINT_MS }, (signal) =>
       loadProgramProvider(file, signal),
     );
+    return {
+      ...provider,
+      async read(request, call) {
+        // The program may have been installed again since the scan.
+        if (checksOwner) checkOwner(file);
+        return provider.read(request, call);
+      },
+    };
   }
+}
+
+/** @throws an `Error` if somebody other than root and the agent's user can replace a program */
+function checkOwner(file: string): void {
+  const exposure = findExposure(file, { uid: process.geteuid?.(), allowsSticky: true });
+  if (exposure === undefined) return;
+  const { path, owner } = exposure;
+  throw new Error(
+    owner === undefined ? `other users can write to ${path}; use chmod go-w` : `another user (${owner}) owns ${path}`,
+  );
 }
