@@ -18,7 +18,9 @@ const contents: Record<string, Buffer> = {
   '/zeros.gz': gzipSync(Buffer.alloc(200_000)),
 };
 await MockServer.start(
-  ({ url = '' }, response) => {
+  ({ url = '', headers }, response) => {
+    if (url === '/bucket/private')
+      return void response.writeHead(headers.authorization === undefined ? 403 : 200).end('x');
     if (url.includes('silent')) return;
     const path = at(url.replace(/\?.*/, ''));
     const content = contents[url] ?? (existsSync(path) ? readFileSync(path) : undefined);
@@ -30,6 +32,7 @@ await MockServer.start(
 /** Git, after it has left a mark wherever it can write. */
 const GIT = `#!/bin/sh
 for place in granted other; do touch ${at('$place', '$MARK')} 2>/dev/null; done
+ls ${strict.dataDir} >${at('granted', '$MARK')}
 exec ${execFileSync('sh', ['-c', 'command -v git'], { encoding: 'utf8' }).trim()} "$@"`;
 
 beforeAll(async () => {
@@ -44,15 +47,16 @@ beforeAll(async () => {
       node,
       `client {
          options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
-         artifact { set_environment_variables = "PATH,MARK" ${text} }
+         artifact { set_environment_variables = "PATH,MARK,AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY" ${text} }
        }`,
-      { MARK, PATH: `${at('bin')}:${process.env['PATH']}` },
+      { MARK, AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b', PATH: `${at('bin')}:${process.env['PATH']}` },
     );
   await Promise.all([
     start(
       strict,
       'strict',
       `http_max_size = "15kB" decompression_size_limit = "100kB" decompression_file_count_limit = 2
+      credential_hosts = []
       filesystem_isolation_extra_paths = ["d:rw:${at('granted')}"]`,
     ),
     start(loose, 'loose', 'disable_filesystem_isolation = true disable_artifact_inspection = true'),
@@ -70,6 +74,16 @@ test.concurrent.each([
 ])('%s refuses what the default admits', async (_key, name) => {
   const outcomes = await Promise.all([strict, loose].map((node) => download(node, `http://${ORIGIN}/${name}`)));
   expect(outcomes.map(({ status }) => status)).toEqual(['failed', 'complete']);
+});
+
+test('credential_hosts keeps the keys of the node from other hosts', async () => {
+  const outcomes = await Promise.all(
+    [strict, loose].map((node) => download(node, `s3::http://${ORIGIN}/bucket/private`)),
+  );
+  expect(outcomes).toMatchObject([
+    { status: 'failed', events: expect.stringContaining('credential_hosts') },
+    { status: 'complete' },
+  ]);
 });
 
 const testWithNamespaces = skipUnless(test, canIsolate, 'needs root and namespaces');
@@ -90,6 +104,7 @@ describe('a repository', () => {
     await Promise.all([strict, loose].map((node) => download(node, source)));
     const marks = [at('granted', 'strict'), at('other', 'strict'), at('other', 'loose')];
     expect(marks.map(existsSync)).toEqual([true, false, true]);
+    expect(readFileSync(at('granted', 'strict'), 'utf8')).toBe('alloc\n');
   });
 });
 

@@ -2,7 +2,16 @@ import type { AgentConfig } from '@steppe/config';
 import { basename, dirname, resolve } from 'node:path';
 
 /** Another agent on the same machine may have its files there. */
-const DEFAULT_DIRECTORIES = ['/etc/steppe', '/etc/steppe.d', '/etc/nomad', '/etc/nomad.d'];
+const DEFAULT_DIRECTORIES = [
+  '/etc/steppe',
+  '/etc/steppe.d',
+  '/etc/nomad',
+  '/etc/nomad.d',
+  '/var/lib/steppe',
+  '/var/lib/steppe-worker',
+];
+/** What `steppe init` and `steppe join` create beside each other in the directory of `-dir`. */
+const SETUP_ENTRIES = ['server', 'worker'].flatMap((role) => [`${role}.hcl`, `${role}-keys`, `${role}-data`]);
 /** Settings that name a file with a key or with credentials, by their path in the configuration. */
 const SECRET_FILE = /(?:key|secret|token)_?file$|\.tls\.key$|\.auth\.config$/i;
 
@@ -13,7 +22,12 @@ export function privatePaths(config: AgentConfig): readonly string[] {
   // Hiding the directory also covers backups of a file, and a new file that replaces it while a task runs.
   const ownDirectories = files.map(dirname).filter((path) => /steppe|nomad/i.test(basename(path)));
   const data = [dataDir, client.stateDir, client.hostVolumesDir].filter((path) => path !== '');
-  return [...new Set([...DEFAULT_DIRECTORIES, ...data, ...ownDirectories, ...files])];
+  // A data directory stays visible to downloads if Steppe is installed in it.
+  const state = dataDir === '' ? [] : ['client', 'server'].map((name) => resolve(dataDir, name));
+  const setup = files
+    .filter((path) => SETUP_ENTRIES.includes(basename(path)))
+    .flatMap((path) => SETUP_ENTRIES.map((name) => resolve(path, '..', name)));
+  return [...new Set([...DEFAULT_DIRECTORIES, ...data, ...state, ...setup, ...ownDirectories, ...files])];
 }
 
 function secretFiles(value: unknown, path: string): readonly string[] {

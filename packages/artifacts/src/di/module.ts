@@ -1,6 +1,6 @@
-import { AllocationHook, ClientRuntimeOptions } from '@steppe/client/di';
+import { AllocationHook, ClientRuntimeOptions, ExecOptions, Fingerprinter } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { DownloadProgram } from '../download/download-program.js';
 import { downloadSettings } from '../download/download-settings.js';
@@ -11,12 +11,25 @@ import { ArtifactsHook } from '../hook/artifacts-hook.js';
 export const artifactsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(ArtifactsHook),
-    { config: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
-    ({ config, options: { environment = {} }, ...deps }) => {
+    {
+      config: AgentConfig,
+      options: ClientRuntimeOptions,
+      exec: optional(ExecOptions),
+      clock: Clock,
+      logger: namedLogger('client'),
+    },
+    ({ config, options: { environment = {} }, exec, ...deps }) => {
       const settings = downloadSettings(config);
-      const program = new DownloadProgram({ ...deps, settings, environment });
+      const program = new DownloadProgram({ ...deps, settings, environment, hiddenPaths: exec?.hiddenPaths ?? [] });
       return new ArtifactsHook({ downloads: new Downloads({ program, settings }) });
     },
   );
   bind(AllocationHook).toService(ArtifactsHook);
+  provide(bind(Fingerprinter), { config: AgentConfig }, ({ config }): Fingerprinter => {
+    const isRestricted = downloadSettings(config).credentialHosts?.includes('*') === false;
+    return {
+      name: 'artifact',
+      fingerprint: async () => ({ attributes: isRestricted ? { 'artifact.credentials.restricted': 'true' } : {} }),
+    };
+  });
 });

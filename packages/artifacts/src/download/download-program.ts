@@ -1,9 +1,12 @@
 import { programFile, type Clock, type Logger } from '@steppe/runtime';
+import { userDirectory } from '@steppe/runtime/internal';
 import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
+import { dirname, isAbsolute, join } from 'node:path';
 import { placeDownload } from '../files/place-files.js';
 import { fullAddress } from '../source/full-address.js';
+import { findCovers, type Cover } from './covers.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
 import { isolatedCommand, userMappings, type Isolation } from './isolation.js';
@@ -16,6 +19,8 @@ export interface DownloadProgramDeps {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The agent's configuration, keys and data, which isolated downloads cannot read. */
+  readonly hiddenPaths?: readonly string[];
   /** Default: the program of this package. */
   readonly program?: string;
 }
@@ -23,7 +28,7 @@ export interface DownloadProgramDeps {
 interface DownloadContext {
   /** The only directory that the program can write to. It contains the request's temporary directory. */
   readonly folder: string;
-  /** The directory that contains all allocations, whose secrets the program does not need to see. */
+  /** The directory that contains all allocations, of which the program sees only its own. */
   readonly allocations?: string;
   /** The title of the program in process lists. */
   readonly title?: string;
@@ -55,6 +60,8 @@ export class DownloadProgram {
       withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
       writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),
       owned: [],
+      // The probe has none, so that a path that cannot be hidden fails the download instead of ending its isolation.
+      covers: [],
     };
     this.#mapping ??= this.#tryIsolation(isolation);
     const mapping = await this.#mapping;
@@ -63,8 +70,15 @@ export class DownloadProgram {
     const options = { environment: this.#environment(request), signal, clock };
     const needsSshConfig = mapping !== undefined && mapping.length > 0 && isRepository(request);
     const owned = needsSshConfig ? await findSshConfigFiles({ ...options, input: '', timeoutMs: MINUTE_MS }) : [];
-    const command = mapping === undefined ? plain : isolatedCommand(plain, mapping, { ...isolation, owned });
-    const input = `${JSON.stringify(request)}\n`;
+    const command =
+      mapping === undefined
+        ? plain
+        : isolatedCommand(plain, mapping, {
+            ...isolation,
+            owned,
+            covers: this.#findCovers(request, isolation, program),
+          });
+    const input = `${JSON.stringify({ credentialHosts: this.#deps.settings.credentialHosts, ...request })}\n`;
     const result = await runProcess(command, { ...options, input, timeoutMs: longestMs(request) });
     const { problem, staged } = parseReply(result);
     if (problem !== undefined) throw new Error(problem);
@@ -96,6 +110,30 @@ export class DownloadProgram {
     return undefined;
   }
 
+  #findCovers(request: DownloadRequest, { withoutMounts, writable }: Isolation, program: string): readonly Cover[] {
+    const { settings, environment, hiddenPaths = [] } = this.#deps;
+    const { HOME: home = '', ...variables } = this.#environment(request);
+    // These have the saved connection, and the files of the user's other agents.
+    const userDirectories = [{ HOME: home }, environment].flatMap((each) => [
+      userDirectory('XDG_CONFIG_HOME', each) ?? '',
+      userDirectory('XDG_DATA_HOME', each) ?? '',
+    ]);
+    return findCovers({
+      hidden: [...hiddenPaths, ...userDirectories, withoutMounts].filter((path) => path !== ''),
+      shown: [
+        ...writable,
+        ...(settings.readable ?? []),
+        // The program skips a file that the allocation already has.
+        dirname(request.destination.root),
+        ...HOME_FILES.map((name) => join(home, name)),
+        ...Object.values(variables)
+          .flatMap((value) => value.split(/[:\s]/))
+          .filter(isAbsolute),
+      ],
+      programs: [process.execPath, program],
+    });
+  }
+
   #environment({ temporaryFolder }: DownloadRequest): Readonly<Record<string, string>> {
     const { settings, environment } = this.#deps;
     const passed = [...TRUST_VARIABLES, ...settings.variables].flatMap((name) => {
@@ -108,6 +146,8 @@ export class DownloadProgram {
 }
 
 const PROGRAMS = '/usr/local/bin:/usr/bin:/bin';
+/** The home of a service's user is often its data directory. */
+const HOME_FILES = ['.aws', '.config/git', '.git-credentials', '.gitconfig', '.netrc', '.ssh'];
 
 const longestMs = ({ limits }: DownloadRequest): number =>
   Math.max(SHORTEST_LIMIT_MS, limits.httpReadTimeoutMs, limits.gitTimeoutMs, limits.s3TimeoutMs) + MINUTE_MS;

@@ -31,6 +31,8 @@ export interface DownloadRequest {
   /** Whether repositories may have symbolic links that lead out of them. */
   readonly allowsOutsideLinks: boolean;
   readonly limits: DownloadLimits;
+  /** The value of `client.artifact.credential_hosts`; default: all hosts. */
+  readonly credentialHosts?: readonly string[] | undefined;
 }
 
 /** A path that must stay inside a directory, even through symlinks. */

@@ -10,6 +10,10 @@ export interface DownloadSettings {
   readonly disableIsolation: boolean;
   /** Other directories and files that downloads may write to. */
   readonly writable: readonly string[];
+  /** Directories and files that downloads may read even if they are among the agent's own. */
+  readonly readable?: readonly string[];
+  /** The value of `client.artifact.credential_hosts`; default: all hosts. */
+  readonly credentialHosts?: readonly string[] | undefined;
   /** Names of the agent's variables that downloads see. */
   readonly variables: readonly string[];
 }
@@ -28,13 +32,15 @@ export function downloadSettings({ client }: Pick<AgentConfig, 'client'>): Downl
     },
     allowsOutsideLinks: artifact.disableArtifactInspection,
     disableIsolation: artifact.disableFilesystemIsolation,
-    writable: artifact.filesystemIsolationExtraPaths.flatMap(writablePath),
+    writable: pathsWith('w', artifact.filesystemIsolationExtraPaths),
+    readable: pathsWith('r', artifact.filesystemIsolationExtraPaths),
+    credentialHosts: artifact.credentialHosts,
     variables: artifact.setEnvironmentVariables.split(',').map((name) => name.trim()),
   };
 }
 
-/** Everything can be read anyway. */
-function writablePath(text: string): readonly string[] {
-  const [, rights = '', path = ''] = /^[fd]:([rwxc]+):(.+)$/.exec(text) ?? [];
-  return rights.includes('w') ? [path] : [];
-}
+const pathsWith = (permission: string, entries: readonly string[]): readonly string[] =>
+  entries.flatMap((text) => {
+    const [, permissions = '', path = ''] = /^[fd]:([rwxc]+):(.+)$/.exec(text) ?? [];
+    return permissions.includes(permission) ? [path] : [];
+  });

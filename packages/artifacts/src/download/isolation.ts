@@ -1,9 +1,10 @@
 import { titledShellPrefix } from '@steppe/runtime/internal';
+import type { Cover } from './covers.js';
 
 /**
  * Makes everything read-only for a command, except the given directories. Runs in its own mount namespace, which ends
  * with the command. `-n` skips `/etc/mtab`, which unprivileged users cannot write. Only harmless devices remain,
- * because file permissions do not protect disks from root.
+ * because file permissions do not protect disks from root. What covers a hidden path is built in `/dev/view`.
  */
 const SCRIPT = `
 set -e
@@ -38,12 +39,27 @@ shift
 mounts=$(cat /proc/self/mountinfo)
 printf '%s\\n' "$mounts" | while read -r _ _ _ _ target flags _; do
   case $target in *\\\\*) target=$(printf %b "$target") ;; esac
-  case $target in /dev/* | "$hidden"/*) continue ;; esac
+  case $target in /dev | /dev/* | "$hidden"/*) continue ;; esac
   case $writable in *"
 $target
 "*) continue ;; esac
   if [ -e "$target" ]; then mount -n -o "remount,bind,$flags,nodev,ro" "$target"; fi
 done
+while [ "$1" != -- ]; do
+  view=/dev/view$2
+  if [ -d "$2" ]; then mkdir -p "$view"; else mkdir -p "\${view%/*}"; : >"$view"; fi
+  if [ "$1" = hide ]; then
+    mount -n --rbind "$view" "$2"
+    mount -n -o remount,bind,ro "$2"
+  else
+    mount -n --rbind "$2" "$view"
+  fi
+  shift 2
+done
+shift
+mount -n -o remount,bind,nodev,ro /dev
+# The working directory may be a hidden one.
+cd "$PWD" 2>/dev/null || cd /
 exec setpriv --bounding-set=-all,+chown,+dac_override,+fowner --inh-caps=-all --no-new-privs -- "$@"`;
 
 export interface Isolation {
@@ -57,6 +73,8 @@ export interface Isolation {
   readonly writable: readonly string[];
   /** Files without links in their paths, which the command sees as copies that belong to its user. */
   readonly owned: readonly string[];
+  /** Innermost first. */
+  readonly covers: readonly Cover[];
 }
 
 /**
@@ -75,7 +93,7 @@ export const userMappings = (): readonly (readonly string[])[] =>
 export const isolatedCommand = (
   command: readonly string[],
   mapping: readonly string[],
-  { title, mountPoint, withoutMounts, writable, owned }: Isolation,
+  { title, mountPoint, withoutMounts, writable, owned, covers }: Isolation,
 ): readonly [string, ...string[]] => [
   'unshare',
   ...mapping,
@@ -89,6 +107,8 @@ export const isolatedCommand = (
   ...owned,
   '--',
   ...writable,
+  '--',
+  ...covers.flatMap(({ path, isHidden }) => [isHidden ? 'hide' : 'show', path]),
   '--',
   ...command,
 ];

@@ -17,9 +17,9 @@ import { SystemClock } from './checkout/packages/runtime/dist/index.js';
 const [root, source, sshkey] = process.argv.slice(2);
 const folder = root + '/staging';
 mkdirSync(folder, { recursive: true });
-const settings = downloadSettings({ client: { artifact: {} } });
+const settings = downloadSettings({ client: { artifact: { credential_hosts: [process.env.LISTED] } } });
 const logger = { warn: (message, details) => console.log(message, details) };
-await new DownloadProgram({ settings, environment: {}, clock: new SystemClock(), logger }).run(
+await new DownloadProgram({ settings, environment: {}, clock: new SystemClock(), logger, hiddenPaths: ['agent', 'host'] }).run(
   { source, options: sshkey ? { sshkey } : {}, headers: {}, destination: { root, path: ['local'] }, temporaryFolder: folder, limits: settings.limits },
   { folder, signal: new AbortController().signal },
 ).then(() => console.log(readFileSync(root + '/local/a', 'utf8')), (error) => console.log(error.message));`;
@@ -40,7 +40,7 @@ agent:*:4321:4321::$PWD/home:/bin/sh
 END
 mount --bind passwd /etc/passwd
 
-for key in host home/.ssh/own job; do ssh-keygen -q -t ed25519 -N '' -f $key; done
+for key in host home/.ssh/own job unknown; do ssh-keygen -q -t ed25519 -N '' -f $key; done
 cat home/.ssh/own.pub job.pub >authorized
 echo "[127.0.0.1]:2222 $(cat host.pub)" >home/.ssh/known_hosts
 echo 'Include /etc/ssh/ssh_config.d/*.conf' >/etc/ssh/ssh_config
@@ -63,11 +63,20 @@ until ssh-keyscan -t ed25519 -p 2222 127.0.0.1 2>/dev/null | grep -q .; do kill 
 
 download() {
   name=$1; shift
-  setpriv --reuid=4321 --regid=4321 --clear-groups env -i ./node agent.mjs "$PWD/agent/$name" "$@" >results/$name 2>&1
+  setpriv --reuid=4321 --regid=4321 --clear-groups env -i "LISTED=$listed" ./node agent.mjs "$PWD/agent/$name" "$@" >results/$name 2>&1
 }
+listed='*'
 download own "git::ssh://forge$PWD/repository"
 download key "git::ssh://127.0.0.1$PWD/repository" "$(printf %s "$(cat job)" | base64 -w0)"
 download no-key "git::ssh://127.0.0.1$PWD/repository"
+listed=forge
+download listed "git::ssh://forge$PWD/repository"
+download other-port "git::ssh://forge:2222$PWD/repository"
+listed=other
+download unlisted "git::ssh://forge$PWD/repository"
+download unlisted-key "git::ssh://forge$PWD/repository" "$(base64 -w0 job)"
+download unknown-key "git::ssh://forge$PWD/repository" "$(base64 -w0 unknown)"
+listed='*'
 chown 4322 policy
 download foreign "git::ssh://forge$PWD/repository"`;
 
@@ -104,6 +113,13 @@ withSshd('an agent that is not root', () => {
   test('clones with the key of a job', () => {
     expect(result('key')).toBe('cloned');
     expect(result('no-key')).toContain('Permission denied');
+  });
+
+  test('offers its own key only to the credential_hosts', () => {
+    expect([result('listed'), result('unlisted-key')]).toEqual(['cloned', 'cloned']);
+    expect(result('unlisted')).toContain('credential_hosts to list forge');
+    expect(result('other-port')).toContain('credential_hosts to list forge:2222');
+    expect(result('unknown-key')).toContain('Permission denied');
   });
 
   test('does not make ssh trust the configuration of another user', () => {

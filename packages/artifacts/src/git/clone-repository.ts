@@ -1,17 +1,21 @@
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { promisify } from 'node:util';
 import { errorMessage } from '@steppe/values';
 import type { ArtifactSource } from '../source/artifact-source.js';
-import { createSshCommand } from './ssh-command.js';
+import type { CredentialHosts } from '../source/credential-hosts.js';
+import { createRestrictedEnvironment } from './restricted-environment.js';
+import { createSshVariables } from './ssh-command.js';
 
 export interface CloneOptions {
   /** An empty directory for the repository. */
   readonly directory: string;
-  /** Path of a new file for the private key of the job. */
-  readonly keyFile: string;
+  /** Path of a new directory for keys and configuration, which is removed afterwards. */
+  readonly privateDirectory: string;
+  readonly hosts: CredentialHosts;
   readonly insecure: boolean;
   readonly headers: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
@@ -23,12 +27,18 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   if (ref.startsWith('-')) throw new Error(`invalid ref ${JSON.stringify(ref)}`);
   if (!/^\d+$/.test(depth)) throw new Error(`invalid depth ${JSON.stringify(depth)}`);
   const isShallow = Number(depth) > 0;
-  const ssh = await createSshCommand(sshkey, clone);
+  mkdirSync(clone.privateDirectory, { mode: 0o700 });
+  const ssh = await createSshVariables(sshkey, clone);
+  const inherited = clone.hosts.isRestricted
+    ? await createRestrictedEnvironment(url, clone.hosts, clone.privateDirectory).catch((error: unknown) => {
+        throw gitError(error);
+      })
+    : process.env;
   const env = {
-    ...process.env,
+    ...inherited,
     ...(clone.insecure ? { GIT_SSL_NO_VERIFY: '1' } : {}),
-    ...headerSettings(url, clone.headers),
-    ...(ssh === undefined ? {} : { GIT_SSH_COMMAND: ssh }),
+    ...headerSettings(url, clone.headers, Number(inherited['GIT_CONFIG_COUNT'] ?? 0)),
+    ...ssh,
     GIT_TERMINAL_PROMPT: '0',
     // Neither the repository nor its submodules may come from the node itself.
     GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
@@ -48,18 +58,18 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
     await git('submodule', '--quiet', 'update', '--init', '--recursive', ...(isShallow ? ['--depth', depth] : []));
   } finally {
     deadline.release();
+    rmSync(clone.privateDirectory, { recursive: true });
   }
 }
 
 /** Variables that make git send the headers to the server of the repository, and not to those of submodules. */
-function headerSettings(url: URL, headers: CloneOptions['headers']): Readonly<Record<string, string>> {
+function headerSettings(url: URL, headers: CloneOptions['headers'], first: number): Readonly<Record<string, string>> {
   const lines = Object.entries(headers).map(([name, value]) => {
     validateHeaderName(name);
     validateHeaderValue(name, value);
     return `${name}: ${value}`;
   });
   if (lines.length === 0 || !url.protocol.startsWith('http')) return {};
-  const first = Number(process.env['GIT_CONFIG_COUNT'] ?? 0);
   const settings: Record<string, string> = { GIT_CONFIG_COUNT: `${first + lines.length}` };
   for (const [index, line] of lines.entries()) {
     settings[`GIT_CONFIG_KEY_${first + index}`] = `http.${url.origin}/.extraHeader`;

@@ -10,13 +10,13 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether TLS verification is skipped. */
   readonly insecure: boolean;
-  /** Returns user and password for a host, as `user:password`. */
-  readonly credentials: (host: string) => string | undefined;
+  /** Returns user and password for a URL, as `user:password`. */
+  readonly credentials: (url: URL) => string | undefined;
   readonly signal?: AbortSignal;
 }
 
 const MAX_REDIRECTS = 10;
-/** Headers that are dropped on a redirect to another host. */
+/** Headers that are dropped on a redirect to another host, or from HTTPS to HTTP. */
 const PRIVATE = /^(?:authorization|www-authenticate|cookie2?|x-amz-security-token)$/i;
 
 /** A response with a status other than 200. */
@@ -56,12 +56,12 @@ function getOnce(
   url: URL,
   { url: first, headers, insecure, credentials, signal }: HttpRequest,
 ): Promise<IncomingMessage> {
-  const isFirstHost = url.host === first.host;
+  const isFirstHost = url.host === first.host && [first.protocol, 'https:'].includes(url.protocol);
   const sent: OutgoingHttpHeaders = { 'user-agent': 'steppe', accept: '*/*' };
   for (const [name, value] of Object.entries(headers)) {
     if (isFirstHost || !PRIVATE.test(name)) sent[name.toLowerCase()] = value;
   }
-  const known = url.username === '' ? credentials(url.hostname) : userOf(url);
+  const known = url.username === '' ? credentials(url) : userOf(url);
   if (known !== undefined) sent['authorization'] ??= `Basic ${Buffer.from(known).toString('base64')}`;
   // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
   const proxy = getProxyForUrl(url.href);

@@ -16,6 +16,6 @@ test.each([
   ['a.example', 'ann:one'],
   ['b.example', 'bob:two'],
   ['c.example', 'all:rest'],
-])('%s has %s', (host, expected) => expect(findCredentials(NETRC, host)).toBe(expected));
+])('%s has %s', (host, expected) => expect(findCredentials(NETRC, host, true)).toBe(expected));
 
-test('other hosts have none', () => expect(findCredentials('machine a login b', 'c')).toBeUndefined());
+test('other hosts have none', () => expect(findCredentials('machine a login b', 'c', true)).toBeUndefined());

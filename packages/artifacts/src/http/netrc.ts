@@ -2,32 +2,48 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** Returns the `.netrc` credentials of this user for a host, as `user:password`. */
-export function readNetrcCredentials(host: string): string | undefined {
+interface NetrcEntry {
+  /** `undefined` in the default entry. */
+  readonly machine: string | undefined;
+  /** As they are written, with any quotes. */
+  readonly fields: Map<string, string>;
+}
+
+/** Reads the `.netrc` of this user. */
+export function readNetrc(path: string = process.env['NETRC'] ?? join(homedir(), '.netrc')): string {
   try {
-    return findCredentials(readFileSync(process.env['NETRC'] ?? join(homedir(), '.netrc'), 'utf8'), host);
+    return readFileSync(path, 'utf8');
   } catch {
     // Most users have none.
-    return undefined;
+    return '';
   }
 }
 
-/** Finds the first entry for a host, or the default entry. */
-export function findCredentials(text: string, host: string): string | undefined {
-  const words = text.replace(/^macdef[^]*?(?:\n\n|$(?![^]))/gm, '').match(/\S+/g) ?? [];
-  let isWanted = false;
-  let [login, password]: (string | undefined)[] = [];
-  for (let at = 0; at < words.length; at += 1) {
-    const word = words[at];
-    if (word === 'machine' || word === 'default') {
-      if (isWanted) break;
-      isWanted = word === 'default' || words[at + 1] === host;
-      if (word === 'machine') at += 1;
-    } else if (word === 'login' || word === 'password' || word === 'account') {
-      at += 1;
-      if (isWanted && word === 'login') login = words[at];
-      if (isWanted && word === 'password') password = words[at];
-    }
+/** Finds the first entry for a host, or the default entry. @returns `user:password` */
+export function findCredentials(text: string, host: string, allowsDefault: boolean): string | undefined {
+  const fields = parseNetrc(text).find(({ machine }) =>
+    machine === undefined ? allowsDefault : machine === host,
+  )?.fields;
+  const login = fields?.get('login');
+  return login === undefined ? undefined : `${login}:${fields?.get('password') ?? ''}`;
+}
+
+/** Rewrites a `.netrc` so that its default entry applies to one host, or to none. */
+export const withDefaultFor = (text: string, host: string | undefined): string =>
+  parseNetrc(text)
+    .map(({ machine = host, fields }) =>
+      machine === undefined ? '' : `machine ${machine} ${[...fields].flat().join(' ')}\n`,
+    )
+    .join('');
+
+function parseNetrc(text: string): readonly NetrcEntry[] {
+  const words = (text.replace(/^macdef[^]*?(?:\n\n|$(?![^]))/gm, '').match(/"[^"\n]*"(?!\S)|\S+/g) ?? []).values();
+  const entries: NetrcEntry[] = [];
+  for (const word of words) {
+    if (word === 'default') entries.push({ machine: undefined, fields: new Map() });
+    else if (word === 'machine') entries.push({ machine: words.next().value ?? '', fields: new Map() });
+    else if (['login', 'password', 'account'].includes(word))
+      entries.at(-1)?.fields.set(word, words.next().value ?? '');
   }
-  return isWanted && login !== undefined ? `${login}:${password ?? ''}` : undefined;
+  return entries;
 }

@@ -1,4 +1,5 @@
 import { openBelow, removeTree, using } from '@steppe/client/files';
+import { errorMessage } from '@steppe/values';
 import { lchownSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import type { DownloadRequest, FileOwner } from '../download/download-request.js';
@@ -7,6 +8,7 @@ import { refuseOutsideLinks } from '../files/refuse-outside-links.js';
 import { selectPart } from '../files/select-part.js';
 import { cloneRepository } from '../git/clone-repository.js';
 import { parseSource, type ArtifactSource } from '../source/artifact-source.js';
+import { CREDENTIALS_HINT, CredentialHosts } from '../source/credential-hosts.js';
 import { refuseFileOptions } from '../source/source-options.js';
 import { fetchFile, type WorkDirs } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
@@ -22,10 +24,22 @@ export async function download(request: DownloadRequest): Promise<readonly strin
   try {
     wanted = await stage(source, request, { work, files: join(work, 'files') });
     return wanted === undefined ? undefined : relative(request.temporaryFolder, wanted).split(sep);
+  } catch (error) {
+    throw explainRefusal(error, source, request);
   } finally {
     if (wanted === undefined)
       await using(openBelow(request.temporaryFolder, []), (parent) => removeTree(parent, basename(work)));
   }
+}
+
+/** Names the setting if the server wants credentials, and the node's were not allowed. */
+function explainRefusal(error: unknown, { url }: ArtifactSource, request: DownloadRequest): unknown {
+  const message = errorMessage(error);
+  const isRefusal = url.protocol.startsWith('http') && /(?:code|error): 40[13]|terminal prompts disabled/.test(message);
+  if (!isRefusal || new CredentialHosts(request).has(url)) return error;
+  return new Error(`${message} (${CREDENTIALS_HINT} ${url.origin}, and are not sent with insecure or a Host header)`, {
+    cause: error,
+  });
 }
 
 async function stage(
@@ -47,9 +61,11 @@ async function stage(
 /** @returns the wanted part of the repository */
 async function fetchRepository(
   source: ArtifactSource,
-  { isFile, insecure, headers, limits }: DownloadRequest,
+  request: DownloadRequest,
   { work, files }: WorkDirs,
 ): Promise<string> {
+  const { isFile, insecure, headers, limits } = request;
+  const hosts = new CredentialHosts(request);
   refuseFileOptions(source);
   const url = new URL(source.url);
   let { directory } = source;
@@ -59,7 +75,14 @@ async function fetchRepository(
     directory = decodeURIComponent(url.pathname.slice(end + 1));
     url.pathname = url.pathname.slice(0, end);
   }
-  const options = { directory: files, keyFile: join(work, 'key'), insecure, headers, timeoutMs: limits.gitTimeoutMs };
+  const options = {
+    directory: files,
+    privateDirectory: join(work, 'private'),
+    hosts,
+    insecure,
+    headers,
+    timeoutMs: limits.gitTimeoutMs,
+  };
   await cloneRepository({ ...source, url }, options);
   return directory;
 }

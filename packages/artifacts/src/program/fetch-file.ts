@@ -8,9 +8,10 @@ import type { DownloadLimits, DownloadRequest } from '../download/download-reque
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
-import { readNetrcCredentials } from '../http/netrc.js';
+import { findCredentials, readNetrc } from '../http/netrc.js';
 import { signRequest } from '../s3/sign-request.js';
 import { fileNameOf, type ArtifactSource } from '../source/artifact-source.js';
+import { CredentialHosts } from '../source/credential-hosts.js';
 import { decodeDownload } from './decode-download.js';
 
 const MAX_LIST_BYTES = 10 * 1024 * 1024;
@@ -53,15 +54,17 @@ export async function fetchFile(
 }
 
 /** The job's headers and keys are meant for the server of the artifact, and no other gets them. */
-async function createHttpRequest(
-  url: URL,
-  source: ArtifactSource,
-  { headers, insecure }: DownloadRequest,
-): Promise<HttpRequest> {
+async function createHttpRequest(url: URL, source: ArtifactSource, request: DownloadRequest): Promise<HttpRequest> {
+  const { headers, insecure } = request;
+  const hosts = new CredentialHosts(request);
   const isS3 = source.kind === 's3';
-  const common = { url, insecure, credentials: isS3 ? () => undefined : readNetrcCredentials };
+  const common = {
+    url,
+    insecure,
+    credentials: (target: URL) => (isS3 ? undefined : findCredentials(readNetrc(), target.hostname, hosts.has(target))),
+  };
   if (url.host !== source.url.host) return { ...common, headers: {} };
-  return { ...common, headers: isS3 ? await signRequest({ ...source, url }, process.env, headers) : headers };
+  return { ...common, headers: isS3 ? await signRequest({ ...source, url }, hosts, headers) : headers };
 }
 
 async function findWantedChecksum(source: ArtifactSource, name: string, request: DownloadRequest) {

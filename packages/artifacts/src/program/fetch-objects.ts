@@ -9,6 +9,7 @@ import { BadResponse } from '../http/http-get.js';
 import { listObjects, type FoundObject } from '../s3/list-objects.js';
 import { signRequest } from '../s3/sign-request.js';
 import { fileNameOf, type ArtifactSource } from '../source/artifact-source.js';
+import { CredentialHosts } from '../source/credential-hosts.js';
 import { fileOptionOf, refuseFileOptions } from '../source/source-options.js';
 import { fetchFile, type WorkDirs } from './fetch-file.js';
 
@@ -33,7 +34,7 @@ export async function fetchObjects(
     counted.addFile('the directory');
     const target = join(directories.files, path);
     mkdirSync(dirname(target), { recursive: true });
-    const headers = await signRequest(object, process.env, request.headers);
+    const headers = await signRequest(object, new CredentialHosts(request), request.headers);
     await downloadFile(target, { url: object.url, headers, insecure, credentials, timeoutMs, maxBytes });
   }
   if (counted.files === 0) throw new BadResponse(404);
@@ -70,13 +71,15 @@ async function hasObjectsBelow(source: ArtifactSource, request: DownloadRequest)
   }
 }
 
-async function* listObjectsBelow(
-  source: ArtifactSource,
-  { headers, insecure, limits }: DownloadRequest,
-): AsyncGenerator<FoundObject> {
+async function* listObjectsBelow(source: ArtifactSource, request: DownloadRequest): AsyncGenerator<FoundObject> {
+  const { headers, insecure, limits } = request;
   const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: limits.s3TimeoutMs });
   try {
-    yield* listObjects(source, { headers, insecure, credentials, signal: deadline.signal });
+    yield* listObjects(
+      source,
+      { headers, insecure, credentials, signal: deadline.signal },
+      new CredentialHosts(request),
+    );
   } finally {
     deadline.release();
   }

@@ -1,6 +1,7 @@
 import { downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import type { CredentialHosts } from '../source/credential-hosts.js';
 import { splitBucket } from './s3-address.js';
 import { signRequest } from './sign-request.js';
 
@@ -16,6 +17,7 @@ export interface FoundObject {
 export async function* listObjects(
   source: ArtifactSource,
   http: Omit<HttpRequest, 'url'>,
+  hosts: CredentialHosts,
 ): AsyncGenerator<FoundObject> {
   const { bucket, key } = splitBucket(source.url);
   const prefix = key === '' ? '' : key.replace(/(?<!\/)\/*$/, '/');
@@ -28,7 +30,7 @@ export async function* listObjects(
       ...(next === '' ? {} : { 'continuation-token': next }),
     };
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-    const headers = await signRequest({ ...source, url }, process.env, http.headers);
+    const headers = await signRequest({ ...source, url }, hosts, http.headers);
     const page = await downloadText({ ...http, url, headers }, MAX_PAGE_BYTES);
     for (const [, encoded = ''] of page.matchAll(/<Key>([^<]*)<\/Key>/g)) {
       const name = decodeURIComponent(encoded.replaceAll('+', ' '));

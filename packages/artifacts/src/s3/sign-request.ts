@@ -2,6 +2,7 @@ import { AwsV4Signer } from 'aws4fetch';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import { CREDENTIALS_HINT, type CredentialHosts } from '../source/credential-hosts.js';
 import { isPresigned, regionOf } from './s3-address.js';
 
 interface AwsCredentials {
@@ -18,13 +19,16 @@ type Environment = Readonly<Record<string, string | undefined>>;
  */
 export async function signRequest(
   { url, options }: ArtifactSource,
-  environment: Environment,
+  hosts: CredentialHosts,
   ownHeaders: Readonly<Record<string, string>>,
 ): Promise<Readonly<Record<string, string>>> {
-  const credentials = credentialsOf(options, environment);
+  const isListed = hosts.has(url);
+  if (options['aws_profile'] && !isListed) throw new Error(`cannot use aws_profile: ${CREDENTIALS_HINT} ${url.origin}`);
+  const credentials =
+    jobCredentials(options) ?? (isListed ? readNodeCredentials(options['aws_profile'], process.env) : undefined);
   if (credentials === undefined || isPresigned(url)) return ownHeaders;
   const { accessKeyId, secretAccessKey, sessionToken } = credentials;
-  const region = options['region'] || regionOf(url.hostname) || environment['AWS_REGION'] || 'us-east-1';
+  const region = options['region'] || regionOf(url.hostname) || process.env['AWS_REGION'] || 'us-east-1';
   const signer = new AwsV4Signer({
     url: url.href,
     headers: ownHeaders,
@@ -38,7 +42,7 @@ export async function signRequest(
   return Object.fromEntries([...headers].filter(([name]) => name !== 'host'));
 }
 
-function credentialsOf(options: ArtifactSource['options'], environment: Environment): AwsCredentials | undefined {
+function jobCredentials(options: ArtifactSource['options']): AwsCredentials | undefined {
   const {
     aws_access_key_id: accessKeyId,
     aws_access_key_secret: secretAccessKey,
@@ -51,6 +55,10 @@ function credentialsOf(options: ArtifactSource['options'], environment: Environm
       throw new Error('both aws_access_key_id and aws_access_key_secret are needed');
     return { accessKeyId, secretAccessKey, sessionToken };
   }
+  return undefined;
+}
+
+function readNodeCredentials(profile: string | undefined, environment: Environment): AwsCredentials | undefined {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = environment;
   if (!profile && id !== undefined && secret !== undefined) {
     return { accessKeyId: id, secretAccessKey: secret, sessionToken: token };

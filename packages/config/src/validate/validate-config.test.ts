@@ -29,6 +29,11 @@ describe('rejects', () => {
       'filesystem_isolation_extra_paths must have paths such as "d:rw:/srv/cache", got "/srv"',
     ],
     [
+      'malformed hosts for downloads',
+      () => client('client { artifact { credential_hosts = ["a.test/bucket"] } }'),
+      'credential_hosts must have hosts such as "example.com", "*.example.com" or "http://example.com:9000", got "a.test/bucket"',
+    ],
+    [
       'malformed lists of cores',
       () => client('client { reservable_cores = "0-" }'),
       'reservable_cores must be a list of processor cores such as "0-3,7", got "0-"',
