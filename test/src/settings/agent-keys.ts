@@ -346,6 +346,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'common_plugin_dir',
     'programs in common_plugin_dir provide secrets, and a reload finds changes',
   ),
+  testedIn('test/src/settings/secret-programs.integration.test.ts')(
+    'client.options',
+    'secret_programs.check_owner secret_programs.env.allowlist',
+    'the options for secret programs refuse an exposed program and an unlisted variable',
+  ),
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
   node('client', 'preferred_address_family', 'with preferred_address_family = %s, ports get the address %s'),
   node('client', 'gc_volumes_on_node_gc', 'with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes'),
@@ -483,6 +488,7 @@ const OF_CLIENTS: readonly SettingRow[] = [
   vaultClient('vault', 'namespace', 'requests have the namespace, except for the seal status'),
   vaultClient('vault', 'ca_file tls_server_name tls_skip_verify', 'the settings %# decide whether Vault is trusted'),
   vaultClient('vault', 'ca_path cert_file key_file', 'ca_path, cert_file and key_file are read for each request'),
+  artifacts('client.artifact', 'credential_hosts', 'credential_hosts keeps the keys of the node from other hosts'),
   artifacts(
     'client.artifact',
     'http_max_size decompression_size_limit decompression_file_count_limit',

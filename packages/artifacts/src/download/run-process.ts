@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
-import { AbortScope, onAbort, withoutOomProtection } from '@steppe/runtime/internal';
+import { AbortScope, onAbort, exclusiveStdio, withoutOomProtection } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 
@@ -33,7 +33,7 @@ export async function runProcess(
   signal?.throwIfAborted();
   // In its own process group, so that its children can be killed with it.
   const child = withoutOomProtection(() =>
-    spawn(program, args, { env: environment, detached: true, stdio: ['pipe', 'pipe', 'pipe'] }),
+    spawn(program, args, { env: environment, detached: true, stdio: exclusiveStdio(['pipe', 'pipe', 'pipe']) }),
   );
   const reason = (): Error => new Error(`${program} took too long`);
   const scope = new AbortScope({ clock, timeoutMs, reason, signals: [signal] });

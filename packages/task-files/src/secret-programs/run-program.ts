@@ -1,5 +1,5 @@
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { withoutOomProtection } from '@steppe/runtime/internal';
+import { exclusiveStdio, withoutOomProtection } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 
@@ -23,7 +23,7 @@ export async function runProgram(
 ): Promise<ProgramResult> {
   signal.throwIfAborted();
   const child = withoutOomProtection(() =>
-    spawn(file, args, { env, cwd: dirname(file), detached: true, stdio: ['ignore', 'pipe', 'ignore'] }),
+    spawn(file, args, { env, cwd: dirname(file), detached: true, stdio: exclusiveStdio(['ignore', 'pipe', 'ignore']) }),
   );
   const ended = new Promise<string | undefined>((resolve, reject) => {
     child.on('error', ({ code }: NodeJS.ErrnoException) => reject(new Error(`the program cannot be started: ${code}`)));
