@@ -105,7 +105,7 @@ export interface ClientRuntimeOptions {
   readonly cgroupParent?: string;
   /**
    * `client.options`: `driver.allowlist`, `driver.denylist`, `fingerprint.allowlist` and `fingerprint.denylist` select the
-   * drivers and fingerprinters of the node. `user.denylist`, `user.checked_drivers` and `env.denylist` restrict tasks, and
+   * drivers and fingerprinters of the node. `user.denylist`, `user.checked_drivers` and `env.*` restrict tasks, and
    * `alloc_dir.mounts = "false"` keeps the agent from creating mounts for them.
    */
   readonly lists?: Readonly<Record<string, string>>;

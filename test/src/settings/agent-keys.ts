@@ -387,6 +387,8 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'chroot_env options.env.denylist',
     "a task sees chroot_env without the agent's files, and its environment without env.denylist",
   ),
+  e2e('inheritance.system')('client', 'options.env.allowlist', 'a task inherits only the variables of env.allowlist'),
+  e2e('removed-drivers.system')('client', 'options.driver.forget_tasks', 'driver.forget_tasks ends the wait for it'),
   client(
     'client.drain_on_shutdown',
     'deadline ignore_system_jobs',

@@ -10,6 +10,7 @@ import { validationHook, type ValidationHookDeps } from '../hooks/validation-hoo
 import type { TextReader } from '../host/text-reader.js';
 import { RollingRestart, type RollingRestartDeps } from '../restarts/rolling-restart.js';
 import { Redaction } from '../task/redaction.js';
+import type { RecoveryFallbacks } from '../task/task-recovery.js';
 import { TaskRunner, type TaskDefinition } from '../task/task-runner.js';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { AllocNetwork, networkProblem, type NodeNetworks } from './alloc-network.js';
@@ -18,7 +19,7 @@ import { restartPolicyOf, restartsOnSuccess } from '../task/task-lifecycle.js';
 import { groupOf, TaskStarts } from './task-starts.js';
 
 /** The parts of the node that every allocation uses. */
-export interface NodeDeps extends ValidationHookDeps {
+export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
   /** Contributed hooks, in order; default: none. */
   readonly hooks?: readonly AllocationHook[];
   readonly directories: AllocDirs;
@@ -123,6 +124,7 @@ export class AllocParts {
       {
         ...this.#deps,
         logger: logger.named('alloc_runner.task_runner').with({ alloc_id: assigned().allocation.id }),
+        allocId: assigned().allocation.id,
         driver: drivers.get(task.driver),
         definition: () => this.#definitions.get(name) ?? first,
         redaction: this.redaction,

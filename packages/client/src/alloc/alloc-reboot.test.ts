@@ -138,10 +138,54 @@ test('without a reboot, lost tasks wait for their sidecars, and prestart tasks d
   expect(starts()).toEqual(['proxy', 'main']);
 });
 
-test('a run that its driver has failed to look for is not declared ended, so that the next start adopts it', async () => {
-  const { clock, driver, next } = await stoppedAgent({});
-  driver.recover = () => Promise.reject(new Error('too many open files'));
-  (await next('first')).runner.confirm();
-  await clock.advance(0);
-  expect([driver.tasks.get('main')?.handle, driver.tasks.get('main')?.start.before]).toEqual([{ pid: 102 }, {}]);
+describe('a task whose recovery fails', () => {
+  async function failRecovery(boot = 'first') {
+    const agent = await stoppedAgent({});
+    const { clock, driver } = agent;
+    const recover = driver.recover.bind(driver);
+    driver.recover = () => Promise.reject(new Error('too many open files'));
+    const created = await agent.next(boot);
+    created.runner.confirm();
+    await clock.advance(60_000);
+    const repair = async () => {
+      driver.recover = recover;
+      await clock.advance(60_000);
+    };
+    return { ...agent, ...created, repair };
+  }
+
+  test('gets no second copy, and is managed again when its driver works', async () => {
+    const { message, repair, runner, starts } = await failRecovery();
+    expect(message()).toBe('Failed to recover the task, which may still be running: too many open files');
+    await repair();
+    expect([starts(), runner.report.clientStatus, message()]).toEqual([[], 'running', 'Task recovered']);
+  });
+
+  test('is not reported as stopped before it is', async () => {
+    const { clock, driver, message, repair, runner } = await failRecovery();
+    void runner.stop({ noShutdownDelay: true, withoutPoststop: true });
+    await clock.advance(600_000);
+    expect([runner.report.clientStatus, message()]).toEqual(['running', expect.stringContaining('Cannot stop')]);
+    await repair();
+    expect([runner.report.clientStatus, driver.processes.size]).toEqual(['complete', 0]);
+  });
+
+  test('counts as exited when its driver knows that it is gone', async () => {
+    const { endAll, events, repair } = await failRecovery();
+    endAll(SIGTERM);
+    await repair();
+    expect(events()).toContain('Terminated');
+  });
+
+  test('keeps its handle for the next agent, and is not looked for after a detach', async () => {
+    const { driver, repair, runner } = await failRecovery();
+    await runner.detach();
+    await repair();
+    expect([runner.record.tasks['main']?.handle, driver.history]).toEqual([{ pid: 101 }, []]);
+  });
+
+  test('starts again after a reboot, so that its driver can still adopt the earlier run', async () => {
+    const { driver, starts } = await failRecovery('second');
+    expect([starts(), driver.tasks.get('main')?.start.before]).toEqual([['main'], {}]);
+  });
 });

@@ -16,6 +16,7 @@ import type { LeftoverAction, Leftovers } from '../gc/leftovers.js';
 import type { Handovers } from '../handover/handovers.js';
 import { NEW_TASK } from '../task/task-phase.js';
 import type { TaskRecord } from '../task/task-record.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
 import type { AllocReporter } from './alloc-reporter.js';
 import type { AllocRunner } from './alloc-runner.js';
@@ -82,6 +83,7 @@ export class AllocReconciler {
     await leftovers.load();
     this.#cores.reconcile();
     for (const runner of table.runners()) this.#start(runner);
+    for (const runner of table.runners()) if (mayHaveAbandonedTasks(runner)) void leftovers.stopTasks(runner.id);
   }
 
   /** @param listed - all allocations of the node @param changed - the current version of those that were outdated */
@@ -239,3 +241,13 @@ function revivedRecord({ allocation, job, tasks }: Omit<AllocRecord, 'acknowledg
 
 /** Whether two allocations are the same instance of a group, and so must not run at the same time. */
 const isSameInstance = (a: Allocation, b: Allocation): boolean => a.namespace === b.namespace && a.name === b.name;
+
+/** Earlier releases ended an allocation whose tasks they could not recover, and left those running. */
+function mayHaveAbandonedTasks({ report }: AllocRunner): boolean {
+  const states = Object.values(report.taskStates);
+  const { type } = TASK_EVENTS.restoreFailed();
+  return (
+    states.every(({ state }) => state === 'dead') &&
+    states.some(({ events }) => events.some((event) => event.type === type))
+  );
+}

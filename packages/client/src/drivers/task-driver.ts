@@ -170,7 +170,10 @@ export interface TaskDriver extends Contribution {
    * does not fail the task. `start` may be called before it has settled, and it is called again after a restart of the agent.
    */
   prefetch?(task: TaskPrefetch): Promise<void>;
-  /** Finds a task by its handle; `undefined` if it no longer runs and its exit status is unknown. */
+  /**
+   * Finds a task by its handle; `undefined` if it no longer runs and its exit status is unknown. A rejection means that it
+   * may still run, and the call is repeated.
+   */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined>;
   /**
    * For drivers that keep their own record in `recordsDirectory`: finds a running or ended task that the agent has no

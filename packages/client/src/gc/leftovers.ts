@@ -53,12 +53,13 @@ export class Leftovers {
 
   /** Stops the tasks of one allocation. Never rejects: the sweep retries, and reports a failure. */
   async stopTasks(id: string): Promise<void> {
-    const found = (await this.#deps.directories.list().catch(() => [])).find(({ allocId }) => allocId === id);
-    await this.#clear(found?.tasks ?? []).catch(() => undefined);
+    await this.#clearAllocation(id).catch(() => undefined);
   }
 
   async remove(id: string): Promise<void> {
     await this.#sweeps.waitUntilDrained();
+    // The directory has the only records of its tasks.
+    await this.#clearAllocation(id);
     await this.#deps.directories.remove(id);
     this.#ids.delete(id);
   }
@@ -68,30 +69,48 @@ export class Leftovers {
     await this.#sweeps.waitUntilDrained();
   }
 
+  async #clearAllocation(id: string): Promise<void> {
+    await this.#clear((await this.#deps.directories.list()).find(({ allocId }) => allocId === id)?.tasks ?? []);
+  }
+
+  /** Rejects with the first failure, after every driver has had its turn. */
   async #clear(tasks: readonly string[]): Promise<void> {
-    for (const task of tasks) for (const driver of this.#deps.drivers.values()) await driver.clear?.(task);
+    const failures: unknown[] = [];
+    for (const task of tasks) {
+      for (const driver of this.#deps.drivers.values())
+        await driver.clear?.(task).catch((error: unknown) => failures.push(error));
+    }
+    if (failures.length > 0) throw failures[0];
   }
 
   async #sweep(actionFor: (id: string) => LeftoverAction): Promise<void> {
     const { directories, hasRunner, logger, removeNetworks } = this.#deps;
+    const retryLater = (error: unknown): void => {
+      this.#isSwept = false;
+      logger.warn('failed to clean up allocations without a record', { error: errorMessage(error) });
+    };
     try {
       await removeNetworks(this.ids.filter((id) => actionFor(id) === 'keep'));
       for (const { allocId, tasks } of await directories.list()) {
         if (this.#isStopped) return;
         const action = hasRunner(allocId) ? 'keep' : actionFor(allocId);
-        if (action === 'keep') continue;
-        await this.#clear(tasks);
-        if (action === 'stop') {
-          logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
-          continue;
-        }
-        await directories.remove(allocId);
-        this.#ids.delete(allocId);
-        logger.info('allocation without a record cleaned up', { alloc_id: allocId });
+        // An unreachable engine must not keep the tasks of other allocations running.
+        if (action !== 'keep') await this.#cleanUp(allocId, tasks, action).catch(retryLater);
       }
     } catch (error) {
-      this.#isSwept = false;
-      logger.warn('failed to clean up allocations without a record', { error: errorMessage(error) });
+      retryLater(error);
     }
+  }
+
+  async #cleanUp(allocId: string, tasks: readonly string[], action: LeftoverAction): Promise<void> {
+    const { directories, logger } = this.#deps;
+    await this.#clear(tasks);
+    if (action === 'stop') {
+      logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
+      return;
+    }
+    await directories.remove(allocId);
+    this.#ids.delete(allocId);
+    logger.info('allocation without a record cleaned up', { alloc_id: allocId });
   }
 }

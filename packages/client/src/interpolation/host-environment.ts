@@ -1,21 +1,31 @@
-import { isSecretName } from '@steppe/domain';
+import { redactUrlCredentials } from '@steppe/domain';
+import { isCredentialVariable } from '@steppe/domain/internal';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { wildcardMatcher } from '@steppe/values/internal';
 
 /** Settings of the agent's own process. */
 const isAgentSetting = (name: string): boolean => name === 'NODE_OPTIONS' || /^(NOMAD|STEPPE)_/.test(name);
 
 /**
- * Returns the part of the agent's environment that tasks may see: no secrets, and nothing that is meant for the agent itself.
- * @param denied - the names of the secrets; default: every name that looks like that of a secret
+ * Returns the part of the agent's environment that tasks may see: no credentials, and nothing that is meant for the agent itself.
+ * @param denied - `env.denylist`; default: the credential variables
+ * @param allowed - `env.allowlist`, in which a wildcard matches no credentials; default: every name
  */
 export function visibleHostEnvironment(
   env: Readonly<Record<string, string | undefined>>,
   denied?: ReadonlySet<string>,
+  allowed?: ReadonlySet<string>,
 ): Record<string, string> {
-  const isDenied = (name: string): boolean =>
-    denied?.has(name) ?? (name === 'GOOGLE_APPLICATION_CREDENTIALS' || isSecretName(name));
+  const matchers = [...(allowed ?? [])].map((pattern) => wildcardMatcher(pattern));
+  const isVisible = (name: string, value: string): boolean => {
+    if (isAgentSetting(name) || denied?.has(name) === true) return false;
+    if (allowed === undefined) return denied !== undefined || !isCredentialVariable(name);
+    if (allowed.has(name)) return true;
+    const isCredential = isCredentialVariable(name) || redactUrlCredentials(value) !== value;
+    return !isCredential && matchers.some((matches) => matches(name));
+  };
   const visible = Object.entries(withoutServiceVariables(env)).filter(
-    (entry): entry is [string, string] => entry[1] !== undefined && !isAgentSetting(entry[0]) && !isDenied(entry[0]),
+    (entry): entry is [string, string] => entry[1] !== undefined && isVisible(entry[0], entry[1]),
   );
   return Object.fromEntries(visible);
 }

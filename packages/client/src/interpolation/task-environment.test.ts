@@ -165,6 +165,14 @@ test('tasks do not get the variables of a service manager, whatever the denylist
   expect(visibleHostEnvironment(host, new Set())).toEqual(own);
 });
 
+test('env.allowlist passes credentials only by their exact name, and env.denylist overrides it', () => {
+  const visible = { APP_MODE: 'x', DB_PASS: 'x' };
+  const host = { ...visible, OTHER: 'x', APP_TOKEN: 'x', APP_URL: 'pg://u:p@h', APP_DENIED: 'x', NOMAD_TOKEN: 'x' };
+  const allowed = new Set(['APP_*', 'DB_PASS', 'NOMAD_TOKEN']);
+  expect(visibleHostEnvironment(host, new Set(['APP_DENIED']), allowed)).toEqual(visible);
+  expect(visibleHostEnvironment(host, undefined, new Set())).toEqual({});
+});
+
 const withPorts = (...labels: readonly string[]) => {
   const ports = labels.map((label, n) => ({ label, value: 9_000 + n, to: 0, hostIp: '10.0.0.1' }));
   return { allocation: { allocatedResources: { tasks: {}, shared: { diskMb: 0, networks: [], ports } } } };

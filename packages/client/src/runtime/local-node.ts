@@ -101,7 +101,13 @@ export class LocalNode {
     const { driverWatch, identity, volumes } = this.#deps;
     const { drivers, attributes } = driverWatch.found;
     const found = this.#withBridge(this.#fingerprints.found, drivers);
-    const permitted = this.#lists.withoutDenied({ ...found.attributes, ...attributes, ...volumes?.attributes });
+    const ofOptions = this.#options.lists?.['env.allowlist'] === undefined ? {} : { 'nomad.env_allowlist': 'true' };
+    const permitted = this.#lists.withoutDenied({
+      ...found.attributes,
+      ...attributes,
+      ...volumes?.attributes,
+      ...ofOptions,
+    });
     const all = { ...found, drivers, attributes: permitted };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };

@@ -1,12 +1,9 @@
-import type { Logger } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import type { TaskRecord } from './task-record.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
 import type { TaskHooks } from '../hooks/task-hooks.js';
-import type { Redaction } from './redaction.js';
 import type { TaskInput } from './task-phase.js';
 
 export interface TaskLauncherDeps {
@@ -15,27 +12,17 @@ export interface TaskLauncherDeps {
   readonly hooks: () => TaskHooks;
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
   readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
-  readonly redaction: Redaction;
-  readonly logger: Logger;
-}
-
-export interface RecoveredTask {
-  readonly task: RunningTask;
-  /** Whether the record has this run. */
-  readonly isRecorded: boolean;
 }
 
 /** Driver errors that a retry cannot fix. */
 const UNRECOVERABLE = ['DRIVER_CONFIG_INVALID', 'DRIVER_DISABLED', 'DRIVER_START_REFUSED'] as const;
 
-/** Starts or recovers the process of a task, through its hooks and its driver. */
+/** Starts the process of a task, through its hooks and its driver. */
 export class TaskLauncher {
-  readonly #name: string;
   readonly #driverName: string;
   readonly #deps: TaskLauncherDeps;
 
-  constructor({ name, driver }: { readonly name: string; readonly driver: string }, deps: TaskLauncherDeps) {
-    this.#name = name;
+  constructor({ driver }: { readonly driver: string }, deps: TaskLauncherDeps) {
     this.#driverName = driver;
     this.#deps = deps;
   }
@@ -66,46 +53,6 @@ export class TaskLauncher {
       const isFinal = UNRECOVERABLE.some((code) => isSteppeError(error, code));
       throw hookFailure(event(errorMessage(error)), isFinal ? 'stop' : 'retry', error);
     }
-  }
-
-  /** Never rejects. @returns `undefined` if neither a process nor an exit status is left */
-  async recover(
-    { handle, before = {} }: TaskRecord,
-    given: Pick<TaskStart, 'afterReboot' | 'report'> & { readonly signal: AbortSignal },
-  ): Promise<RecoveredTask | undefined> {
-    const { build, driver, logger, redaction } = this.#deps;
-    const { signal } = given;
-    const options = { ...given, before, onUnreadableRecord: this.#createUnreadableRecordLog() };
-    try {
-      // Hooks are resumed only for a task that has been started.
-      const start = { ...(await (handle === undefined ? build() : this.#resume(signal))), ...options };
-      const recorded = handle === undefined ? undefined : await driver?.recover(handle, start);
-      if (recorded !== undefined) return { task: recorded, isRecorded: true };
-      // The agent may have been killed before it received or stored a handle.
-      const task = await driver?.find?.(start);
-      if (task === undefined) return undefined;
-      if (handle === undefined) await this.#resume(signal).catch(() => undefined);
-      return { task, isRecorded: false };
-    } catch (error) {
-      logger.warn('failed to recover task', { task: this.#name, error: redaction.text(errorMessage(error)) });
-      return undefined;
-    }
-  }
-
-  async #resume(signal: AbortSignal): Promise<TaskStart> {
-    const { build } = this.#deps;
-    const hooks = this.#deps.hooks();
-    const start = await build();
-    return hooks.prepares ? build(await hooks.resume({ env: start.env, signal }), hooks.references()) : start;
-  }
-
-  #createUnreadableRecordLog(): (file: string) => void {
-    const logged = new Set<string>();
-    return (file) => {
-      if (logged.has(file)) return;
-      logged.add(file);
-      this.#deps.logger.error('failed to read task record; a copy is kept', { task: this.#name, file });
-    };
   }
 }
 

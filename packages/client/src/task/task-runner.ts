@@ -1,12 +1,12 @@
 import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
-import type { Clock, Random, Timer } from '@steppe/runtime';
+import type { Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import { StateMachine } from '../concurrency/state-machine.js';
-import { notStarted, TaskLauncher, type TaskLauncherDeps } from './task-launcher.js';
+import { notStarted, TaskLauncher } from './task-launcher.js';
 import {
   isStopping,
   newTaskMachine,
@@ -16,15 +16,15 @@ import {
   type TaskMachine,
   type TaskTransitionContext,
 } from './task-phase.js';
+import { TaskRecovery, type TaskRecoveryDeps } from './task-recovery.js';
 import { taskTransition } from './task-transition.js';
 
-export interface TaskRunnerDeps extends TaskLauncherDeps {
+export interface TaskRunnerDeps extends TaskRecoveryDeps {
   /** The task in the current job version. A change takes effect at the next start or stop. */
   readonly definition: () => TaskDefinition;
   /** Called when the record has changed; resolves when it is stored. */
   readonly onChange: () => Promise<void>;
   readonly onPhase: () => void;
-  readonly clock: Clock;
   readonly random: Random;
 }
 
@@ -210,7 +210,7 @@ export class TaskRunner {
 
   async #recover(afterReboot: boolean): Promise<void> {
     const options = { afterReboot, report: this.#report, signal: this.#beginAttempt() };
-    const found = await this.#launcher.recover(this.machine.record, options);
+    const found = await new TaskRecovery(this.task, this.machine.record, this.#deps).recover(options);
     if (found === undefined) return this.dispatch({ kind: 'notFound' });
     const { task, isRecorded } = found;
     void this.#watch(task);

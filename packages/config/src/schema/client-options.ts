@@ -12,6 +12,8 @@ const LISTS: readonly (readonly [current: string, older: string])[] = [
 /** The keys of `client { options { … } }` that have an effect. */
 export const CLIENT_OPTIONS: ReadonlySet<string> = new Set([
   ...LISTS.flat(),
+  'driver.forget_tasks',
+  'env.allowlist',
   'user.checked_drivers',
   'alloc_dir.mounts',
   'driver.raw_exec.enable',

@@ -12,6 +12,7 @@ export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { drainDeadlineMs } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 export { VERSION_TAG_WIRE } from '../job/job.js';
+export { isCredentialVariable } from '../values/redaction.js';
 export { LOCK_WIRE } from '../variable/variable.js';
 export type {
   DiskQuery,

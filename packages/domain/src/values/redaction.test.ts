@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { isSecretName, redactUrlCredentials } from './redaction.js';
+import { isCredentialVariable, isSecretName, redactUrlCredentials } from './redaction.js';
 
 test.each([
   'VAULT_TOKEN',
@@ -44,4 +44,9 @@ test('redacts passwords with any characters', () => {
 test('redacts in linear time, and after a scheme of any length', () => {
   const long = 'a.'.repeat(1_000_000);
   expect(redactUrlCredentials(`${long} ${long}a://user:pw@host`).slice(-19)).toBe('a://<redacted>@host');
+});
+
+test('credential variables are told from those with similar names', () => {
+  const credentials = ['CONSUL_HTTP_AUTH', 'MYSQL_PWD', 'db_pass', 'AWS_ACCESS_KEY_ID', 'VAULT_LICENSE', 'myToKen'];
+  expect([...credentials, 'PWD', 'OLDPWD', 'BYPASS', 'AUTHOR'].filter(isCredentialVariable)).toEqual(credentials);
 });

@@ -2,15 +2,24 @@ import { REDACTED } from '@steppe/values/internal';
 
 /**
  * Whether a name suggests a secret value: it contains token, secret, password, passphrase, credential or private key in
- * any letter case, or ends with `key` as a separate word (`API_KEY`, `encryption-key`).
+ * any letter case, or ends with `key` as a separate word (`API_KEY`, `encryption-key`), or with `_AUTH`, `_PASS` or `_PWD`.
  */
 export function isSecretName(name: string): boolean {
   const words = name.replace(/([a-z0-9])([A-Z])/g, '$1_$2').toUpperCase();
   return (
     /TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL|PRIVATE_?KEY/.test(words) ||
-    /(^|[^A-Z0-9])(API|ACCESS|ENCRYPTION|SIGNING)?KEY$/.test(words)
+    /(^|[^A-Z0-9])(API|ACCESS|ENCRYPTION|SIGNING)?KEY$/.test(words) ||
+    /_(AUTH|PASS|PWD)$/i.test(name)
   );
 }
+
+/** Variables of well-known programs that hold credentials or lead to them, although `isSecretName` does not match. */
+const CREDENTIAL_VARIABLE =
+  /^(?:(?:CONSUL|NOMAD|VAULT)_LICENSE(?:_PATH)?|AWS_ACCESS_KEY_ID|AWS_METADATA_URL|DOCKER_AUTH_CONFIG|SSHPASS)$/;
+
+/** Whether an environment variable is hidden from tasks and from diagnostic output, whatever its value. */
+export const isCredentialVariable = (name: string): boolean =>
+  isSecretName(name) || isSecretName(name.toUpperCase()) || CREDENTIAL_VARIABLE.test(name);
 
 /** Only the last character of the scheme is matched: a search for its start would take quadratic time. */
 const USER_INFO = /([a-z0-9+.-]:\/\/)[^\s/?#@]*@/gi;

@@ -1,5 +1,5 @@
 import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger } from '@steppe/runtime';
-import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { exclusiveStdio, rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
@@ -160,7 +160,7 @@ export class SupervisorClient {
       programFile({ packageName: '@steppe/etcd-members', name: 'etcd-keeper', from: import.meta.url });
     const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, program, this.#directory], {
       detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: exclusiveStdio(['ignore', 'pipe', 'pipe']),
       // Leaves out the agent's environment, which may contain secrets.
       env: {},
     });

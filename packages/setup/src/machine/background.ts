@@ -1,10 +1,11 @@
 import { sleep } from '@steppe/runtime';
-import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { exclusiveStdio } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, constants, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, systemCode } from '../errors.js';
+import { agentEnvironment } from '../plan/agent-environment.js';
 import type { Layout } from '../plan/layout.js';
 import { readIfPresent } from './files.js';
 import { findEtcdSupervisorsIn, startOf, writesTo } from './processes.js';
@@ -28,12 +29,20 @@ export const findEtcdSupervisors = ({ dataDir }: Layout): readonly number[] =>
 export async function startBackground(layout: Layout, host: SetupHost): Promise<void> {
   const { O_WRONLY, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
   const log = openSync(layout.log, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, 0o600);
-  // These would override the configuration, or keep a token in the agent's environment.
-  const variables = Object.entries(withoutServiceVariables(host.environment));
-  const env = Object.fromEntries(variables.filter(([name]) => !/^(?:NOMAD|STEPPE|SUDO)_/.test(name)));
+  const { env, droppedSettings } = agentEnvironment(host.environment);
+  if (droppedSettings.length > 0) {
+    host.warn(
+      `The agent does not get ${droppedSettings.join(', ')} from this shell. If it needs them, configure it in ${layout.config}, or start it yourself.`,
+    );
+  }
   rmSync(layout.pid, { force: true });
   const command = ['-c', WITH_PID_FILE, layout.pid, ...host.agent, `-config=${layout.config}`];
-  const agent = spawn('/bin/sh', command, { cwd: '/', env, detached: true, stdio: ['ignore', log, log] });
+  const agent = spawn('/bin/sh', command, {
+    cwd: '/',
+    env,
+    detached: true,
+    stdio: exclusiveStdio(['ignore', log, log]),
+  });
   closeSync(log);
   await once(agent, 'spawn');
   agent.unref();

@@ -176,6 +176,12 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'fingerprint.denylist': 'Disables these fingerprinters.',
       'user.denylist': ['Users that a task may not name in `user`, by name or ID.', '`"root,Administrator"`'],
       'user.checked_drivers': ['Drivers to which `user.denylist` applies.', '`"exec,qemu,java"`'],
+      'driver.forget_tasks':
+        'Drivers whose [unrecovered tasks](../operating/nodes.md#removing-a-driver) count as ended if the node finds no process of them.',
+      'env.allowlist': [
+        'The only variables of the agent that tasks inherit, with `*` as a wildcard; see [Security](../concepts/security.md).',
+        'all',
+      ],
       'env.denylist': [
         "Exact names of the agent's variables that tasks do not inherit; see [Security](../concepts/security.md).",
         'names that look like secrets',

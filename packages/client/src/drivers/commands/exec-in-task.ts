@@ -1,4 +1,10 @@
-import { shellQuote, taskProcessTitle, titledShell, withoutOomProtection } from '@steppe/runtime/internal';
+import {
+  exclusiveStdio,
+  shellQuote,
+  taskProcessTitle,
+  titledShell,
+  withoutOomProtection,
+} from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
@@ -35,7 +41,7 @@ export async function execInTask(
     spawn('/bin/sh', ['-c', joining(place), title, ...line.words], {
       cwd,
       env: { ...env, ...line.env },
-      stdio: 'pipe',
+      stdio: exclusiveStdio(['pipe', 'pipe', 'pipe']),
       // Signals then reach everything that the command starts.
       detached: true,
     }),

@@ -1,6 +1,6 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, Program } from '@steppe/testing';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SupervisorClient } from './supervisor-client.js';
@@ -18,4 +18,8 @@ test('drivers that need the supervisor at the same time start only one', async (
   const exits = await Promise.all(clients.map((client) => client.exit(join(directory, 'task'), 'unknown')));
   expect(exits).toMatchObject(clients.map(() => ({ exitCode: -1 })));
   expect(program).toHaveBeenCalledTimes(1);
+});
+
+test('a supervisor exits if its agent has stopped before connecting', async () => {
+  expect(await new Program(PROGRAM, [directory]).exit).toBe(0);
 });

@@ -3,4 +3,4 @@
  * command. A supervisor outlives upgrades, so the number changes when one of an earlier release must no longer be used.
  * The new one then adopts its tasks.
  */
-export const SOCKET_NAME = 'supervisor-2.sock';
+export const SOCKET_NAME = 'supervisor-3.sock';

@@ -1,6 +1,7 @@
 // Process that runs the tasks of a node separately from the agent, so that they survive it. Its argument is the directory
 // of its socket.
 import { jsonLine, jsonLines, SystemClock } from '@steppe/runtime';
+import { closeInheritableDescriptors } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { NodeSupervisor } from './node-supervisor.js';
@@ -9,6 +10,10 @@ import type { SupervisorResponse, SupervisorRequest } from './supervised-command
 import { SOCKET_NAME } from './supervisor-socket.js';
 import { findSystemTools } from '../../host/system-tools.js';
 
+/** An agent that takes longer to connect starts another supervisor. */
+const FIRST_CONNECTION_MS = 3_000;
+
+closeInheritableDescriptors();
 // Signals that terminate the agent must not terminate the tasks.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGPIPE'] as const) process.on(signal, () => undefined);
 
@@ -18,8 +23,9 @@ process.title = `steppe-task-supervisor ${directory}`;
 process.chdir(directory);
 const agents = new Set<Socket>();
 const pipes = new PipeStore('.');
+const clock = new SystemClock();
 const supervisor = new NodeSupervisor({
-  clock: new SystemClock(),
+  clock,
   pipes,
   tools: findSystemTools(),
   onIdle: endWhenUnused,
@@ -76,5 +82,8 @@ const isTaken = (): Promise<boolean> =>
 if (await isTaken()) process.exit(0);
 rmSync(SOCKET_NAME, { force: true });
 pipes.removeStale();
+// The agent may have stopped meanwhile. Then nobody reads the output, and no connection ever closes.
+process.stdout.on('error', () => undefined);
+clock.setTimer(FIRST_CONNECTION_MS, endWhenUnused);
 // The agent that started this process waits for this output.
 createServer(serve).listen(SOCKET_NAME, () => process.stdout.end('ready\n'));

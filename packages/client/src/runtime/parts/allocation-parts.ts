@@ -5,6 +5,7 @@ import { Allocations, type AllocationsDeps } from '../../alloc/allocations.js';
 import { currentBoot } from '../../alloc/boot.js';
 import { FileAllocStore, noAllocStore } from '../../alloc/file-alloc-store.js';
 import { parentCgroup } from '../../cgroups/task-cgroups.js';
+import { deniedDriver } from '../../drivers/denied-driver.js';
 import type { GroupNetworks } from '../../drivers/group-networks.js';
 import type { TaskDriver } from '../../drivers/task-driver.js';
 import type { AllocationHook } from '../../hooks/allocation-hook.js';
@@ -23,6 +24,7 @@ import { diskServers } from '../../servers/disk-link.js';
 import type { ServerCaller } from '../../servers/server-caller.js';
 import type { ServerList } from '../../servers/server-list.js';
 import { slotServers } from '../../servers/slot-link.js';
+import { TaskProcessesImpl } from '../../task/task-processes.js';
 import type { LocalNode } from '../local-node.js';
 import type { NodeStorage } from '../node-storage.js';
 import { denylist, listOption } from '../permitted-names.js';
@@ -41,6 +43,7 @@ interface AllocationParts extends Pick<NodeNetworks, 'nameServer'> {
   readonly shutdown: AbortController;
   readonly localNode: LocalNode;
   readonly storage: NodeStorage;
+  readonly drivers: readonly TaskDriver[];
   readonly enabledDrivers: ReadonlyMap<string, TaskDriver>;
   readonly hooks: readonly AllocationHook[];
   readonly groupNetworks: GroupNetworks;
@@ -78,14 +81,18 @@ export function createAllocations(parts: AllocationParts): Allocations {
     {
       ...allocRpcs(parts),
       restartSlots: restartSlots(parts),
-      drivers: parts.enabledDrivers,
+      drivers: new Map(
+        parts.drivers.map((each) => [each.name, parts.enabledDrivers.get(each.name) ?? deniedDriver(each)]),
+      ),
+      findProcesses: (trace) => new TaskProcessesImpl(trace),
+      forgottenDrivers: listOption(lists, 'driver.forget_tasks'),
       hooks: [...collectByKey('AllocationHook', parts.hooks, ({ name }) => name).values()],
       directories: storage.directories,
       store: records === undefined ? noAllocStore : new FileAllocStore(records, parts),
       networks: nodeNetworks(parts),
       // Allocations are restored and started only after the node has been fingerprinted.
       node: () => localNode.registration as NodeRegistration,
-      host: visibleHostEnvironment(environment, denylist('env', lists)),
+      host: visibleHostEnvironment(environment, denylist('env', lists), listOption(lists, 'env.allowlist')),
       deniedUsers: new DeniedUsers({
         users: denylist('user', lists),
         drivers: listOption(lists, 'user.checked_drivers'),

@@ -111,6 +111,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     servers,
     shutdown,
     localNode,
+    drivers,
     enabledDrivers,
     groupNetworks,
   });

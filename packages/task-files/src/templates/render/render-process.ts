@@ -1,5 +1,5 @@
 import { Deferred, type Clock } from '@steppe/runtime';
-import { withoutOomProtection } from '@steppe/runtime/internal';
+import { exclusiveStdio, withoutOomProtection } from '@steppe/runtime/internal';
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { RenderReply, RenderRequest } from './render-messages.js';
 
@@ -26,7 +26,7 @@ export class RenderProcess {
       spawn(process.execPath, [`--max-old-space-size=${MAX_HEAP_MB}`, program], {
         // Electron's executable runs scripts only with this variable.
         env: { ELECTRON_RUN_AS_NODE: '1' },
-        stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+        stdio: exclusiveStdio(['ignore', 'ignore', 'pipe', 'ipc']),
         serialization: 'advanced',
         windowsHide: true,
       }),
