@@ -101,7 +101,7 @@ export class LocalNode {
     const { driverWatch, identity, volumes } = this.#deps;
     const { drivers, attributes } = driverWatch.found;
     const found = this.#withBridge(this.#fingerprints.found, drivers);
-    const ofOptions = this.#options.lists?.['env.allowlist'] === undefined ? {} : { 'nomad.env_allowlist': 'true' };
+    const ofOptions = { 'nomad.env_allowlist': `${this.#options.lists?.['env.allowlist'] !== undefined}` };
     const permitted = this.#lists.withoutDenied({
       ...found.attributes,
       ...attributes,
