@@ -1,5 +1,6 @@
 import type { HostNetwork, HostVolume, ReservedResources } from '@steppe/domain';
 import type { Secret } from '@steppe/values';
+import type { PidsLimits } from './cgroups/pids-limits.js';
 import type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 import type { TaskCgroups } from './cgroups/task-cgroups.js';
 import type { BridgeOptions } from './networks/bridge-options.js';
@@ -103,6 +104,7 @@ export interface ClientRuntimeOptions {
   readonly volumesFolder?: string;
   /** Name of the parent cgroup of all tasks, like `client.cgroup_parent`; default `nomad`. */
   readonly cgroupParent?: string;
+  readonly pidsLimits?: PidsLimits;
   /**
    * `client.options`: `driver.allowlist`, `driver.denylist`, `fingerprint.allowlist` and `fingerprint.denylist` select the
    * drivers and fingerprinters of the node. `user.denylist`, `user.checked_drivers` and `env.*` restrict tasks, and

@@ -8,6 +8,7 @@ import type {
   TaskPrefetch,
   TaskStart,
 } from '@steppe/client';
+import { findContainerPidsCgroup, watchRefusedForks } from '@steppe/client/internal';
 import type { DriverInfo } from '@steppe/domain';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
@@ -62,6 +63,8 @@ interface StartedTask extends ContainerRecord {
   readonly task: TaskStart;
   readonly network: DriverNetwork | undefined;
   readonly hasEnded?: boolean;
+  /** Of its main process; 0 if it is unknown. */
+  readonly pid: number;
 }
 
 /** The stored handle of a running task. */
@@ -209,7 +212,7 @@ export class ContainerDriver implements TaskDriver {
       try {
         const container = await this.#starter.start(containerId, name);
         const network = driverNetwork(container, request.network, settings);
-        return this.#follow({ task, containerId, name, imageId, network }, logs, sharedCores);
+        return this.#follow({ task, containerId, name, imageId, network, pid: container.pid }, logs, sharedCores);
       } catch (error) {
         this.#known.delete(containerId);
         await logs?.stop();
@@ -238,7 +241,7 @@ export class ContainerDriver implements TaskDriver {
   }
 
   /** @returns `undefined` if the container has gone or was never started */
-  async #resume(task: TaskStart, found: Omit<StartedTask, 'task' | 'exit'>): Promise<RunningTask | undefined> {
+  async #resume(task: TaskStart, found: Omit<StartedTask, 'task' | 'exit' | 'pid'>): Promise<RunningTask | undefined> {
     const { engine } = this.#deps;
     const { containerId, imageId, name } = found;
     const record = this.#createStateFile(task).read();
@@ -259,7 +262,8 @@ export class ContainerDriver implements TaskDriver {
     const settings = this.#options.readSettings(task.config, task);
     const network = container === 'unknown' ? found.network : (found.network ?? networkOf(container, task, settings));
     const hasEnded = container !== 'unknown' && !container.isRunning;
-    return this.#follow({ ...found, task, network, hasEnded }, this.#logs(task, containerId, settings));
+    const pid = container === 'unknown' ? 0 : container.pid;
+    return this.#follow({ ...found, task, network, hasEnded, pid }, this.#logs(task, containerId, settings));
   }
 
   /** @param sharedCores - cores of the container, unless it has reserved some; empty if unknown */
@@ -267,7 +271,9 @@ export class ContainerDriver implements TaskDriver {
     const { containerId, task } = started;
     if ((task.surroundings?.cores ?? []).length === 0) this.#cores.add(containerId, sharedCores);
     const onEnd = (exit: TaskExit): Promise<void> => this.#handleEnded(started, exit);
-    return new ContainerTask({ ...started, logs }, { ...this.#deps, exitOf: this.#options.exitOf, onEnd });
+    const cgroup = findContainerPidsCgroup(containerId, started.pid);
+    const forkWatch = watchRefusedForks(cgroup, { clock: this.#deps.clock, report: task.report });
+    return new ContainerTask({ ...started, logs, forkWatch }, { ...this.#deps, exitOf: this.#options.exitOf, onEnd });
   }
 
   /** Records the exit before the container is removed, so that a crash of the agent now does not run the task again. */

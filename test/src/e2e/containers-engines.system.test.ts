@@ -115,6 +115,28 @@ function containers(engine: ContainerEngine): void {
     expect(subject.events).toEqual(['cpu_hard_limit allows 1000 MHz, the lowest limit for this cpu_cfs_period']);
   });
 
+  test('cannot lift their limit on processes, are told when they reach it, and can be stopped', async () => {
+    const script = '(for i in $(seq 30); do sleep 300 & done); exec sleep 300';
+    const subject = new ScriptTask(engine, script, { pids_limit: -1 });
+    const first = await subject.start({ pids_limit: 16 });
+    await first.detach();
+    const running = await subject.recover(first);
+    await eventually(() => expect(subject.events.at(-1)).toContain('Reached the limit of 16 processes'));
+    await running.stop({ signal: '', timeoutMs: 0 });
+  });
+
+  test('join only networks of their own allocation on a strict node', async () => {
+    const strict = { allow_foreign_namespaces: false };
+    const owner = new ScriptTask(engine, 'await go');
+    const running = await owner.start(strict);
+    const other = new ScriptTask(engine, 'true', { network_mode: `container:main-${owner.task.allocId}` });
+    await expect(other.start(strict)).rejects.toThrow('needs allow_foreign_namespaces');
+    const sidecar = { ...other.task, allocId: owner.task.allocId, taskName: 'sidecar' };
+    expect(await (await (await other.driver(strict)).start(sidecar)).exit).toMatchObject({ exitCode: 0 });
+    owner.allow('go');
+    await running.exit;
+  });
+
   test('run on any core if the engine does not have the shared ones', async () => {
     const subject = new ScriptTask(engine, 'echo ran');
     const driver = await subject.driver();

@@ -2,10 +2,11 @@ import { afterAll, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { coresText } from '@steppe/domain';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
-import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
+import { removeCgroupParent } from './cgroup-parent.js';
 
 /** Keeps the agent apart from others on this machine. */
 const PARENT = `steppe-cores-${process.pid}`;
@@ -16,13 +17,7 @@ let agent: BuiltAgent | undefined;
 
 afterAll(async () => {
   await agent?.stop('SIGTERM');
-  const groups = ['cpuset', 'cpu', 'memory', 'freezer'].flatMap((controller) =>
-    ['share', 'reserve', ''].map((group) => join(controller, PARENT, group)),
-  );
-  const slices = ['share.slice', 'reserve.slice', ''].map((group) => join(`${PARENT}.slice`, group));
-  for (const path of [...groups, ...slices].map((group) => join('/sys/fs/cgroup', group))) {
-    if (existsSync(path)) rmdirSync(path);
-  }
+  removeCgroupParent(PARENT);
 });
 
 /** Runs a task that keeps writing the cores that it may use, and `NOMAD_CPU_CORES`, to a file of its name. */

@@ -377,6 +377,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'bridge_network_name bridge_network_subnet bind_wildcard_default_host_network',
     'agents of other machines need no key with insecure, and groups get the configured bridge',
   ),
+  e2e('process-limits.system')(
+    'client',
+    'task_pids_limit total_pids_limit',
+    'a task at its limit gets an event, leaves the rest of the total to others, and can be killed',
+  ),
   e2e('reserved-cores.system')(
     'client',
     'cgroup_parent',

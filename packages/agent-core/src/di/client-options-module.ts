@@ -72,6 +72,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
+        pidsLimits: { task: client.taskPidsLimit, total: client.totalPidsLimit },
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
         prefetchImages: client.prefetchImages,

@@ -43,6 +43,36 @@ testWithMounts('each task has a tmpfs of its own size, which outlives the agent 
   expect([isInMemory('web'), readdirSync(secretsOf('web')), logger.messages('warn')]).toEqual([false, [], []]);
 });
 
+const canMountIn = (namespaces: string, options: string): boolean =>
+  spawnSync('unshare', [namespaces, 'mount', '-t', 'tmpfs', '-o', options, 'tmpfs', tmpdir()]).status === 0;
+const testWithNoswap = skipUnless(
+  test,
+  mountProblem(tmpdir()) === undefined && canMountIn('-m', 'noswap'),
+  'needs root and Linux 6.4',
+);
+const testAsMappedRoot = skipUnless(
+  test,
+  process.getuid?.() === 0 && canMountIn('-rm', 'rw'),
+  'needs root and user namespaces',
+);
+
+testWithNoswap('the tmpfs is never swapped out', async () => {
+  await agent().folders.make(ID, ['web']);
+  expect(spawnSync('findmnt', ['-no', 'OPTIONS', secretsOf('web')], { encoding: 'utf8' }).stdout).toContain('noswap');
+});
+
+testAsMappedRoot('secrets are in a tmpfs also where the kernel refuses noswap', () => {
+  const built = (name: string): string => new URL(`../../dist/alloc-fs/${name}.js`, import.meta.url).href;
+  const code = `import { DiskAllocDirs } from '${built('alloc-dirs')}';
+    import { SecretsMounts } from '${built('secrets-mounts')}';
+    const allocations = process.argv[1];
+    const secrets = new SecretsMounts({ allocations, isEnabled: true }, { logger: console });
+    await new DiskAllocDirs(allocations, { secrets }).make('${ID}', ['web']);`;
+  const script = '"$0" --input-type=module -e "$1" "$2" && findmnt -no FSTYPE "$3"';
+  const args = ['-rm', 'sh', '-c', script, process.execPath, code, allocations, secretsOf('web')];
+  expect(spawnSync('unshare', args, { encoding: 'utf8' })).toMatchObject({ stdout: 'tmpfs\n', stderr: '' });
+});
+
 testWithMounts('the tmpfs returns after a reboot, and goes when the allocation is removed', async () => {
   await agent().folders.make(ID, ['web']);
   spawnSync('umount', [secretsOf('web')]);

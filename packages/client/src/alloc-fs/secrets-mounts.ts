@@ -21,6 +21,7 @@ export interface SecretsMountsOptions {
 interface Tmpfs {
   readonly mountPoint: Directory;
   readonly sizeMb: number;
+  readonly noswap: boolean;
 }
 
 /**
@@ -44,6 +45,8 @@ export class SecretsMounts {
   readonly #unmounts: Batches<Directory>;
   #problem: { readonly text: string | undefined } | undefined;
   #hasWarned = false;
+  /** Whether the kernel accepts `noswap`; unknown until a mount has succeeded. */
+  #hasNoswap: boolean | undefined;
 
   constructor(options: SecretsMountsOptions, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     this.#options = options;
@@ -88,8 +91,15 @@ export class SecretsMounts {
     if (mountPoint === undefined) return;
     await using(mountPoint, async () => {
       if (isMounted(task, name) || (mountPoint.stats.mode & 0o777) !== MOUNT_POINT) return;
-      const problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb }) : this.#problem?.text;
-      if (isMounted(task, name)) return;
+      // Linux refuses `noswap` before 6.4, and in user namespaces.
+      const choices = this.#hasNoswap === false ? [false] : [true, false];
+      let problem: unknown;
+      for (const noswap of choices) {
+        problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb, noswap }) : this.#problem?.text;
+        if (!isMounted(task, name)) continue;
+        this.#hasNoswap ??= noswap;
+        return;
+      }
       mountPoint.chmod(ON_DISK);
       if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: errorMessage(problem) });
       this.#hasWarned = true;
@@ -109,8 +119,8 @@ export class SecretsMounts {
   }
 }
 
-const fstabLine = ({ mountPoint, sizeMb }: Tmpfs): string =>
-  `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB} 0 0\n`;
+const fstabLine = ({ mountPoint, sizeMb, noswap }: Tmpfs): string =>
+  `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB}${noswap ? ',noswap' : ''} 0 0\n`;
 
 function isMounted(task: Directory, name: string): boolean {
   const stats = task.lstat(name);

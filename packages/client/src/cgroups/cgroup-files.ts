@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+export const CGROUP_ROOT = '/sys/fs/cgroup';
+
 /** The content of a file; empty if the kernel does not have it, or the cgroup is gone. */
 export function readCgroupFile(path: string): string {
   try {

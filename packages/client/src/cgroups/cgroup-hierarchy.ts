@@ -3,19 +3,18 @@ import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWritten, wordsOf } from './cgroup-files.js';
+import { CGROUP_ROOT, isWritten, wordsOf } from './cgroup-files.js';
 import type { CgroupHierarchy } from './cgroup-plan.js';
 import { enableInRoot } from './container-root.js';
 import { sumUpProtection } from './memory-protection.js';
 import { inherit } from './task-cgroup.js';
 
-const ROOT = '/sys/fs/cgroup';
 const PARENT = 'nomad';
 const CONTROLLERS_V1 = ['freezer', 'cpu', 'memory'];
 const CONTROLLERS_V2 = ['cpu', 'memory'];
 
 /** The cgroup version that has the controllers; `undefined` without cgroups. A hybrid system has them in version 1. */
-export function findCgroupVersion(root = ROOT): 1 | 2 | undefined {
+export function findCgroupVersion(root = CGROUP_ROOT): 1 | 2 | undefined {
   if (existsSync(join(root, 'cgroup.controllers'))) return 2;
   return existsSync(join(root, 'memory')) ? 1 : undefined;
 }
@@ -25,7 +24,7 @@ export function findCgroupVersion(root = ROOT): 1 | 2 | undefined {
  * @throws an `Error` with the reason why this agent cannot limit tasks
  */
 export function prepareCgroups({
-  root = ROOT,
+  root = CGROUP_ROOT,
   parent = PARENT,
   logger,
 }: {
@@ -78,6 +77,11 @@ function prepareControllers(root: string, parent: string): readonly number[] {
     // The parent may be left from an agent with more privileges.
     accessSync(join(root, controller, parent), constants.W_OK);
   }
+  try {
+    makeLevels(join(root, 'pids'), parent);
+  } catch {
+    // The other limits work without this controller.
+  }
   if (!existsSync(join(root, 'cpuset'))) return [];
   // A new cpuset has no CPUs and no memory nodes, so no process could join it.
   for (const directory of [parent, join(parent, 'reserve'), join(parent, 'share')]) {
@@ -108,10 +112,13 @@ function prepareUnified(root: string, parent: string, logger: Logger | undefined
   const leaves = ['share.slice', 'reserve.slice'].flatMap((name) => makeLevels(slice, name));
   for (const directory of [...parents, ...leaves])
     writeFileSync(join(directory, 'cgroup.subtree_control'), controllers);
-  // Only tasks with reserved cores need it.
-  const hasCores = [root, ...parents, ...leaves].every((directory) =>
-    isWritten(join(directory, 'cgroup.subtree_control'), '+cpuset'),
-  );
+  const enable = (controller: string): boolean =>
+    [root, ...parents, ...leaves].every((directory) =>
+      isWritten(join(directory, 'cgroup.subtree_control'), `+${controller}`),
+    );
+  // The other limits work without these two.
+  enable('pids');
+  const hasCores = enable('cpuset');
   // For the tasks that are already running.
   for (const leaf of leaves) sumUpProtection(leaf);
   const effective = join(slice, 'cpuset.cpus.effective');

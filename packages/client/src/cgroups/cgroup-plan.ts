@@ -9,6 +9,8 @@ export interface TaskLimits {
   readonly memoryMaxMb: number;
   /** Numbers of reserved processor cores; empty for all. */
   readonly cores: readonly number[];
+  /** Number of processes and threads, which may be infinite; `undefined` without the pids controller. */
+  readonly pids?: number | undefined;
 }
 
 /** A file to write in a cgroup. */
@@ -45,6 +47,9 @@ const MIN_SHARES = 2;
 const MAX_SHARES = 262_144;
 const MAX_WEIGHT = 10_000;
 
+/** The content of `pids.max`. */
+export const pidsText = (limit: number): string => (Number.isFinite(limit) ? `${limit}` : 'max');
+
 /** The cgroup of all tasks without reserved cores. */
 export const sharedCoresDir = ({ version, root, parent }: CgroupHierarchy): string =>
   version === 1 ? join(root, 'cpuset', parent, 'share') : join(root, `${parent}.slice`, 'share.slice');
@@ -58,6 +63,7 @@ function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits
   const { root, parent } = place;
   const [freezer, cpu, memory] = ['freezer', 'cpu', 'memory'].map((controller) => join(root, controller, parent, name));
   const cpuset = join(root, 'cpuset', parent, 'reserve', name);
+  const pids = limits.pids === undefined ? undefined : join(root, 'pids', parent, name);
   const { limit, low } = memoryOf(limits);
   const write = (
     directory: string | undefined,
@@ -72,12 +78,13 @@ function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits
   const hasCores = limits.cores.length > 0;
   return {
     version: 1,
-    folders: [freezer, cpu, memory, ...(hasCores ? [cpuset] : [])].filter((directory) => directory !== undefined),
+    folders: [freezer, cpu, memory, pids, ...(hasCores ? [cpuset] : [])].filter((directory) => directory !== undefined),
     files: [
       write(cpu, 'cpu.shares', Math.min(Math.max(limits.cpu, MIN_SHARES), MAX_SHARES)),
       write(memory, 'memory.limit_in_bytes', limit ?? -1),
       ...(low === undefined ? [] : [write(memory, 'memory.soft_limit_in_bytes', low)]),
       write(memory, 'memory.swappiness', 0, true),
+      ...(limits.pids === undefined ? [] : [write(pids, 'pids.max', pidsText(limits.pids))]),
       ...(hasCores ? [write(cpuset, 'cpuset.cpus', limits.cores.join(','))] : []),
     ],
     ...(hasCores || place.cores.length === 0 ? {} : { joined: [sharedCoresDir(place)] }),
@@ -96,6 +103,7 @@ function unifiedPlan({ root, parent }: CgroupHierarchy, name: string, limits: Ta
       { path: join(directory, 'memory.max'), text: `${limit ?? 'max'}` },
       ...(low === undefined ? [] : [{ path: join(directory, 'memory.low'), text: `${low}` }]),
       { path: join(directory, 'memory.swap.max'), text: '0', isOptional: true },
+      ...(limits.pids === undefined ? [] : [{ path: join(directory, 'pids.max'), text: pidsText(limits.pids) }]),
       ...(hasCores ? [{ path: join(directory, 'cpuset.cpus'), text: limits.cores.join(',') }] : []),
     ],
   };

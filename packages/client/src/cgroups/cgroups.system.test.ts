@@ -192,6 +192,30 @@ describe('a simulated system', () => {
     expect(limitsOf(undefined, startOf([]))).toBeUndefined();
   });
 
+  test.each([
+    [{}, '750', '375'],
+    [{ total: -1 }, 'max', '4096'],
+    [{ total: 900, task: 800 }, '900', '800'],
+    [{ task: -1 }, '750', 'max'],
+  ])('with room for 1,000 processes, %j allows %s in total and %s for a task', (pidsLimits, total, task) => {
+    mkdirSync(join(root, 'nomad.slice'));
+    const files = { 'cgroup.controllers': 'cpu memory pids', 'pids.max': '1000', 'nomad.slice/pids.max': '' };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
+    const cgroups = new TaskCgroups({ root, pidsLimits }, { logger: new RecordingLogger() });
+    createCgroup(cgroups.planFor(startOf([])) as CgroupPlan);
+    expect(['', 'share.slice/a.web.scope'].map((path) => textOf('nomad.slice', path, 'pids.max'))).toEqual([
+      total,
+      task,
+    ]);
+  });
+
+  test('keeps the other limits without the pids controller, and warns', () => {
+    withControllers();
+    const logger = new RecordingLogger();
+    expect(new TaskCgroups({ root }, { logger }).planFor(startOf([]))?.folders).toHaveLength(3);
+    expect(logger.messages('warn')).toEqual(['tasks run without a limit on processes']);
+  });
+
   test('tasks run without limits if it has no cgroups, which is logged once', () => {
     const logger = new RecordingLogger();
     const cgroups = new TaskCgroups({ root }, { logger });
@@ -212,7 +236,7 @@ const testWithCores = skipUnless(test, realCores.length > 1, 'needs root and the
 
 describe('real cgroups', () => {
   const clock = new SystemClock();
-  const directories = ['cpu', 'memory', 'freezer', 'cpuset'].flatMap((name) => [
+  const directories = ['cpu', 'memory', 'freezer', 'cpuset', 'pids'].flatMap((name) => [
     `${name}/${TEST_GROUP}/share`,
     `${name}/${TEST_GROUP}/reserve`,
     `${name}/${TEST_GROUP}`,

@@ -5,6 +5,7 @@ import type { TaskStart } from '../drivers/task-driver.js';
 import { prepareCgroups } from './cgroup-hierarchy.js';
 import { cgroupPlan, type CgroupHierarchy, type CgroupPlan, type TaskLimits } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
+import { applyPidsLimits, type PidsLimits } from './pids-limits.js';
 import { shareCores } from './shared-cores.js';
 
 export interface TaskCgroupsOptions {
@@ -12,6 +13,7 @@ export interface TaskCgroupsOptions {
   readonly root?: string;
   /** Name of the parent cgroup of all tasks, with or without `.slice`; default: `nomad`. */
   readonly parent?: string | undefined;
+  readonly pidsLimits?: PidsLimits | undefined;
 }
 
 const nameOf = (parent = ''): string | undefined => parent.replace(/^\/+|\.slice$/g, '') || undefined;
@@ -26,7 +28,10 @@ export function parentCgroup(parent: string | undefined): string | undefined {
 export class TaskCgroups {
   readonly #options: TaskCgroupsOptions;
   readonly #logger: Logger;
-  #place: { readonly place: CgroupHierarchy } | { readonly problem: string } | undefined;
+  #place:
+    | { readonly place: CgroupHierarchy; readonly pids: number | undefined }
+    | { readonly problem: string }
+    | undefined;
   #hasWarned = false;
 
   constructor(options: TaskCgroupsOptions, { logger }: { readonly logger: Logger }) {
@@ -77,14 +82,28 @@ export class TaskCgroups {
       return undefined;
     }
     const { cpu, memoryMb, memoryMaxMb } = resources;
-    return cgroupPlan(found.place, `${allocId}.${taskName}`, { cpu, memoryMb, memoryMaxMb, cores, ...changes });
+    return cgroupPlan(found.place, `${allocId}.${taskName}`, {
+      cpu,
+      memoryMb,
+      memoryMaxMb,
+      cores,
+      pids: found.pids,
+      ...changes,
+    });
   }
 
   #find() {
     if (this.#place !== undefined) return this.#place;
     try {
-      const { root, parent } = this.#options;
-      this.#place = { place: prepareCgroups({ root, parent: nameOf(parent), logger: this.#logger }) };
+      const { root, parent, pidsLimits } = this.#options;
+      const place = prepareCgroups({ root, parent: nameOf(parent), logger: this.#logger });
+      const pids = applyPidsLimits(place, pidsLimits);
+      if (pids === undefined) {
+        this.#logger.warn('tasks run without a limit on processes', {
+          error: `the pids controller in ${place.root} is missing or cannot be written`,
+        });
+      }
+      this.#place = { place, pids };
     } catch (error) {
       this.#place = { problem: errorMessage(error) };
     }

@@ -24,7 +24,8 @@ export function bindDrivers(bind: Bind): void {
   provide(
     bind(TaskCgroups),
     { options: ClientRuntimeOptions, logger: namedLogger('client') },
-    ({ options, logger }) => new TaskCgroupsImpl({ parent: options.cgroupParent }, { logger }),
+    ({ options, logger }) =>
+      new TaskCgroupsImpl({ parent: options.cgroupParent, pidsLimits: options.pidsLimits }, { logger }),
   );
   const shared = { cgroups: TaskCgroups, clock: Clock };
   provide(

@@ -15,3 +15,5 @@ export { HostVolumeManager } from '../volumes/host-volume-manager.js';
 export { UsageSampler } from '../usage/usage-sampler.js';
 export { TaskNameServer } from '../di/task-name-server.js';
 export { DnsGateway } from '../networks/dns-gateway.js';
+export { DEFAULT_PIDS_LIMIT } from '../cgroups/pids-limits.js';
+export { findContainerPidsCgroup, watchRefusedForks } from '../cgroups/refused-forks.js';

@@ -247,6 +247,9 @@ const client = {
   bridge_network_subnet_ipv6: noEffect(string('', { wire: 'BridgeNetworkSubnetIPv6' })),
   bridge_network_hairpin_mode: noEffect(bool()),
   cgroup_parent: string(),
+  // The kernel accepts no higher limits.
+  task_pids_limit: int(0, { min: -1, max: 2 ** 22, wire: false }),
+  total_pids_limit: int(0, { min: -1, max: 2 ** 22, wire: false }),
   bind_wildcard_default_host_network: nullableBool(true),
   nomad_service_discovery: nullableBool(true),
   drain_on_shutdown: free({ ...OPEN, wire: 'Drain', contents: DRAIN_SETTINGS }),

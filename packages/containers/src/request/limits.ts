@@ -1,3 +1,4 @@
+import { DEFAULT_PIDS_LIMIT } from '@steppe/client/internal';
 import type { TaskResources } from '@steppe/domain';
 import { startRefused } from '../errors.js';
 import type { EngineAbilities } from '../fingerprint/engine-abilities.js';
@@ -18,7 +19,6 @@ export interface LimitedTask {
   readonly cores: readonly number[];
 }
 
-const DEFAULT_PIDS_LIMIT = 4_096;
 const MIB = 1_048_576;
 /** Highest value that the kernel accepts. */
 const MAX_SHARES = 262_144;

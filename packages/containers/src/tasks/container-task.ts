@@ -1,5 +1,5 @@
 import type { DriverNetwork, RunningCommand, RunningTask, TaskCommand, TaskExit, TaskUsage } from '@steppe/client';
-import { Backoff, Deferred, sleep, type Clock, type Logger } from '@steppe/runtime';
+import { Backoff, Deferred, sleep, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Container, Engine } from '../engine/engine.js';
@@ -13,6 +13,8 @@ export interface ContainerTaskOptions {
   readonly network: DriverNetwork | undefined;
   /** `undefined` if no output is collected. */
   readonly logs: ContainerLogs | undefined;
+  /** Is cancelled when the container ends or the agent detaches. */
+  readonly forkWatch?: Timer | undefined;
   /** See {@link RunningTask.hasEnded}. */
   readonly hasEnded?: boolean;
 }
@@ -142,6 +144,7 @@ export class ContainerTask implements RunningTask {
   async #follow(): Promise<void> {
     const { exitOf, logger, onEnd } = this.#deps;
     const container = await this.#waitForExit();
+    this.#options.forkWatch?.cancel();
     if (this.#detached.signal.aborted) return;
     const exit = container === undefined ? REMOVED : exitOf(container);
     try {

@@ -39,6 +39,14 @@ export const CLIENT_SECTIONS: readonly Section[] = [
         'Paths of the node that [`exec` tasks](../jobs/exec-driver.md) see, each mapped to its path in the task.',
         'the system directories',
       ],
+      task_pids_limit: [
+        '[Processes and threads](../jobs/resources.md#processes) of a task that is not a container; `-1` for no limit.',
+        '4,096, or half of `total_pids_limit` if that is less',
+      ],
+      total_pids_limit: [
+        'Processes and threads of all such tasks together; `-1` for no limit.',
+        "75 % of the machine's limit",
+      ],
       cgroup_parent: ['Name of the cgroup that contains all tasks.', '`"nomad"`'],
     },
   },

@@ -1,9 +1,10 @@
-import { isSameProcess, type Clock, type ProcessId } from '@steppe/runtime';
+import { isSameProcess, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
 import { raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 import { privateDirectory, recordsDirectory } from '../../alloc-fs/records.js';
+import { pidsCgroup, watchRefusedForks } from '../../cgroups/refused-forks.js';
 import { clientError } from '../../errors.js';
 import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
@@ -43,7 +44,7 @@ type Handle = Pick<RunRecord, 'run' | 'pid' | 'start' | 'boot'>;
 
 /** Values that identify a task on disk. */
 type TaskLocation = Pick<TaskStart, 'taskFolder' | 'before'> &
-  Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord'>>;
+  Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord' | 'report'>>;
 
 const MIB = 1_024 * 1_024;
 /** Kill timeout for tasks without a configured one. */
@@ -130,7 +131,11 @@ export class SupervisedTasks {
     await this.find({ taskFolder: taskDirectory })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
   }
 
-  #superviseTask(task: TaskLocation, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
+  #superviseTask(
+    task: TaskLocation,
+    { run, pid, start, boot, cgroup }: RunRecord,
+    notes?: readonly string[],
+  ): RunningTask {
     const exit = this.#supervisorOf(task).exit(recordsDirectory(task.taskFolder), run);
     return new SupervisedTask(
       { run, pid, start, ...(boot === undefined ? {} : { boot }) },
@@ -138,6 +143,7 @@ export class SupervisedTasks {
         clock: this.#clock,
         exit,
         notes,
+        forkWatch: watchRefusedForks(pidsCgroup(cgroup), { clock: this.#clock, report: task.report }),
         shim: pid,
         mainProcess: () => this.#mainProcess(pid),
       },
@@ -213,6 +219,7 @@ interface SupervisedTaskDeps {
   readonly clock: Clock;
   readonly exit: Promise<TaskExit>;
   readonly notes?: readonly string[] | undefined;
+  readonly forkWatch?: Timer | undefined;
   /** Pid of the shim, which does not count towards the task's usage. */
   readonly shim?: number;
   readonly mainProcess?: () => number | undefined;
@@ -224,12 +231,13 @@ class SupervisedTask implements RunningTask {
   readonly notes: readonly string[];
   readonly #clock: Clock;
   readonly #process: ProcessId;
+  readonly #forkWatch: Timer | undefined;
   readonly #shim: number | undefined;
   readonly #mainProcess: () => number | undefined;
 
   constructor(
     handle: Handle | LegacyRun,
-    { clock, exit, notes = [], shim, mainProcess = () => undefined }: SupervisedTaskDeps,
+    { clock, exit, notes = [], forkWatch, shim, mainProcess = () => undefined }: SupervisedTaskDeps,
   ) {
     this.handle = { ...handle };
     this.notes = notes;
@@ -237,7 +245,8 @@ class SupervisedTask implements RunningTask {
     this.#clock = clock;
     this.#shim = shim;
     this.#mainProcess = mainProcess;
-    this.exit = exit;
+    this.#forkWatch = forkWatch;
+    this.exit = exit.finally(() => forkWatch?.cancel());
   }
 
   /** Its pid may have been reused by then. The supervisor kills what is left of its group. */
@@ -268,6 +277,7 @@ class SupervisedTask implements RunningTask {
 
   async detach(): Promise<void> {
     // The supervisor keeps running on its own.
+    this.#forkWatch?.cancel();
   }
 }
 

@@ -2,6 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
+import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
 import { Watchdog } from './watchdog.js';
@@ -48,13 +49,16 @@ export async function watchRun(
   const drained = Promise.all(streams.map(({ closed }) => closed));
   await raceDeadline({ clock, timeoutMs: DRAIN_MS }, () => drained).catch(() => undefined);
   for (const { close } of streams) close();
-  return { ...last, reason };
+  return { ...last, reason: reason || last.reason };
 }
 
-/** Kills processes that have escaped the process group of a run, and detects an OOM kill. */
+/** Kills processes that have escaped the process group of a run, and detects the limits that it has hit. */
 export async function endLimits({ cgroup }: RunRecord, exit: TaskExit, clock: Clock): Promise<TaskExit> {
+  // A reason would turn a success into a failure.
+  const refusal = exit.exitCode === 0 ? '' : explainRefusedForks(pidsCgroup(cgroup));
   const hasOomKills = cgroup !== undefined && (await endCgroup(cgroup, clock));
-  return { ...exit, oomKilled: exit.oomKilled || (hasOomKills && exit.signal === constants.signals.SIGKILL) };
+  const oomKilled = exit.oomKilled || (hasOomKills && exit.signal === constants.signals.SIGKILL);
+  return { ...exit, oomKilled, reason: exit.reason || (oomKilled ? '' : refusal) };
 }
 
 interface Stream {

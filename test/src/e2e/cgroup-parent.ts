@@ -1,0 +1,13 @@
+import { existsSync, rmdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Removes the cgroups that an agent has made for its `cgroup_parent`, once its tasks have ended. */
+export function removeCgroupParent(parent: string): void {
+  const groups = ['cpuset', 'cpu', 'memory', 'freezer', 'pids'].flatMap((controller) =>
+    ['share', 'reserve', ''].map((group) => join(controller, parent, group)),
+  );
+  const slices = ['share.slice', 'reserve.slice', ''].map((group) => join(`${parent}.slice`, group));
+  for (const path of [...groups, ...slices].map((group) => join('/sys/fs/cgroup', group))) {
+    if (existsSync(path)) rmdirSync(path);
+  }
+}
