@@ -29,7 +29,7 @@ export const artifactsModule = new ContainerModule(({ bind }) => {
     const isRestricted = downloadSettings(config).credentialHosts?.includes('*') === false;
     return {
       name: 'artifact',
-      fingerprint: async () => ({ attributes: isRestricted ? { 'artifact.credentials.restricted': 'true' } : {} }),
+      fingerprint: async () => ({ attributes: { 'artifact.credentials.restricted': String(isRestricted) } }),
     };
   });
 });
