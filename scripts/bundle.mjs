@@ -94,7 +94,7 @@ for (const file of Object.keys(metafile.outputs).filter((name) => name.endsWith(
     throw new Error(`${file} has characters outside Latin-1. V8 would keep its whole source with two bytes for each.`);
   }
 }
-// The preloads of the `node` driver share no chunks, because a sandbox gets only one file.
+// The preloads of the `node` driver share no chunks, so that a task loads only one file of the agent.
 await build({
   entryPoints: {
     'node-task': '@steppe/client/programs/node-task',

@@ -18,6 +18,7 @@ export { createTempDirectory, removeDirectory } from './temp-directory.js';
 export { MockServer } from './mock-server.js';
 export type { MockServerOptions } from './mock-server.js';
 export { groupSpec, jobSpec, taskSpec } from './job-spec.js';
+export { freePort } from './free-port.js';
 export { closedPort } from './closed-port.js';
 export { ownLoopbackHost, ownLoopbackNetwork } from './loopback-host.js';
 export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';

@@ -1,8 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE, jobProblems, parseJobHcl, sameSpecification } from '@steppe/domain';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { eventually, freePort, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -67,11 +66,3 @@ test('the web service responds until it is stopped', async () => {
   expect(said.mock.calls.flat()).toContain('GET /');
   said.mockRestore();
 });
-
-async function freePort(host: string): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, host, resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}

@@ -8,7 +8,6 @@ export interface ModuleTask {
   readonly heartbeatMs: number;
   /** The title of its process in process lists. */
   readonly title?: string;
-  readonly isThread?: boolean;
 }
 
 /** What the driver tells the preload, in the variable `STEPPE_NODE_TASK`. */
@@ -34,6 +33,8 @@ export interface TaskContext {
   };
 }
 
+/** The other versions of Node.js cannot require an ES module, or print a warning. */
+const REQUIRES_ES_MODULES = !/^(?:21|22\.(?:\d|1[0-2])|23\.[0-4])\./.test(process.versions.node);
 const SHORTEST_BEAT_MS = 10;
 /** Node.js timers longer than 24.8 days fire at once. */
 const LONGEST_BEAT_MS = 60_000;
@@ -47,8 +48,7 @@ export function preloadOf(
   const beatMs = Math.min(LONGEST_BEAT_MS, Math.max(SHORTEST_BEAT_MS, heartbeatMs / 4));
   const settings: PreloadSettings = { ...task, beatMs };
   // `--import` changes the order of callbacks in a CommonJS program, but only it runs after the job's own imports.
-  const isRequired =
-    process.features.require_module && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
+  const isRequired = REQUIRES_ES_MODULES && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
   return {
     execArgv: isRequired ? ['--require', preload] : ['--import', pathToFileURL(preload).href],
     env: { ...env, STEPPE_NODE_TASK: JSON.stringify(settings) },

@@ -22,7 +22,7 @@ export function startThread(start: TaskStart, task: ModuleTask, deps: ThreadDeps
   const worker = new Worker(task.module, {
     name: start.taskName,
     argv: [...task.args],
-    ...preloadOf({ ...task, isThread: true }, deps.program, start.env),
+    ...preloadOf(task, deps.program, start.env),
     stdout: true,
     stderr: true,
     resourceLimits: { maxOldGenerationSizeMb: memoryMaxMb || memoryMb },

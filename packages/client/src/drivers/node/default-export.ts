@@ -1,0 +1,128 @@
+import type { Server as HttpServer } from 'node:http';
+import { Server } from 'node:net';
+import { isMainThread } from 'node:worker_threads';
+import type { TaskContext } from './module-task.js';
+
+/** A default export that the driver calls. */
+export type TaskFunction = (context: TaskContext) => unknown;
+
+interface App {
+  listen(port: number): HttpServer;
+}
+
+const IDLE_CHECK_MS = 50;
+const STOP_SIGNALS: readonly NodeJS.Signals[] = isMainThread ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGQUIT'];
+
+let hasListened = false;
+let beforeListen: ((server: Server, address: unknown) => void) | undefined;
+
+/** Whether the program has called `listen` on any server since {@link watchServers}. */
+export const hasServer = (): boolean => hasListened;
+
+/** Observes the calls of `listen`. */
+export function watchServers(): void {
+  // oxlint-disable-next-line typescript/unbound-method -- the proxy passes the server on
+  Server.prototype.listen = new Proxy(Server.prototype.listen, {
+    apply: (listen, server: Server, args: unknown[]): unknown => {
+      hasListened = true;
+      beforeListen?.(server, args[0]);
+      return Reflect.apply(listen, server, args);
+    },
+  });
+}
+
+/** Reads a property of any value, also of a function. */
+export const propertyOf = (value: unknown, name: string): unknown => Reflect.get(new Object(value), name);
+
+/** Whether a value is an Express app. */
+export const isApp = (value: unknown): value is App =>
+  ['listen', 'handle'].every((name) => typeof propertyOf(value, name) === 'function');
+
+/** Calls a default function, and aborts its signal when the task is stopped. */
+export async function callFunction(main: TaskFunction, { endsTask }: { readonly endsTask: boolean }): Promise<void> {
+  const ending = new AbortController();
+  const { signal } = ending;
+  const abort = (name: NodeJS.Signals): void => ending.abort(new Error(`the task was asked to stop: ${name}`));
+  for (const name of STOP_SIGNALS) process.on(name, abort);
+  try {
+    await main(contextOf(signal));
+  } catch (error) {
+    if (!signal.aborted || ![error, propertyOf(error, 'cause')].includes(signal.reason)) throw error;
+  }
+  if (endsTask || signal.aborted) exitAfterOutput();
+  else for (const name of STOP_SIGNALS) process.off(name, abort);
+}
+
+function contextOf(signal: AbortSignal): TaskContext {
+  const { env } = process;
+  return {
+    signal,
+    args: process.argv.slice(2),
+    env,
+    allocation: {
+      id: env['NOMAD_ALLOC_ID'] ?? '',
+      name: env['NOMAD_ALLOC_NAME'] ?? '',
+      index: Number(env['NOMAD_ALLOC_INDEX'] ?? 0),
+      job: env['NOMAD_JOB_ID'] ?? '',
+      group: env['NOMAD_GROUP_NAME'] ?? '',
+      task: env['NOMAD_TASK_NAME'] ?? '',
+      namespace: env['NOMAD_NAMESPACE'] ?? '',
+    },
+  };
+}
+
+/**
+ * Serves an app on the task's port until the task is stopped.
+ * @param mayListen - whether the program has passed the app to other code, which may still serve it
+ */
+export function serveApp(app: App, { mayListen }: { readonly mayListen: boolean }): void {
+  const port = taskPort();
+  if (typeof port === 'string') {
+    process.stderr.write(`The default export is an Express app that does not listen, and ${port}.\n`);
+    if (!mayListen) exitAfterOutput(1);
+    process.once('beforeExit', () => {
+      if (!hasListened) process.exitCode = 1;
+    });
+    return;
+  }
+  const server = app.listen(port);
+  const stop = (signal: NodeJS.Signals): void => {
+    if (!server.listening) return;
+    // A program with a handler of its own decides when it has finished.
+    server.close(process.listenerCount(signal) > 1 ? undefined : () => exitAfterOutput());
+    setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS).unref();
+  };
+  for (const signal of STOP_SIGNALS) process.prependListener(signal, stop);
+  // If the program listens after all, it takes over.
+  beforeListen = (own, address) => {
+    const handlers: unknown[] = own.listeners('request');
+    if (Number(propertyOf(address, 'port') ?? address) !== port && !handlers.includes(app)) return;
+    for (const signal of STOP_SIGNALS) process.off(signal, stop);
+    server.close();
+  };
+}
+
+/** The port of an exported app, or the reason why there is none. */
+function taskPort(): number | string {
+  const { env } = process;
+  const names = env['PORT'] ? ['PORT'] : Object.keys(env).filter((name) => name.startsWith('NOMAD_PORT_'));
+  const [text, ...others] = new Set(names.map((name) => env[name]));
+  if (text === undefined) return 'the task has no port: add one to the network of its group, or set PORT';
+  if (others.length > 0) return `the task has several ports: set PORT to one of ${names.join(', ')}`;
+  const port = Number(text);
+  return Number.isInteger(port) && port > 0 && port < 65_536 ? port : `${names[0]} is not a port: "${text}"`;
+}
+
+/** Ends the task without losing buffered output. */
+export function exitAfterOutput(code?: number): void {
+  const flushed = [process.stdout, process.stderr]
+    .filter((stream) => stream.writable)
+    .map(
+      (stream) =>
+        new Promise((resolve) => {
+          stream.write('', resolve);
+        }),
+    );
+  // Node.js reports unhandled rejections before the next turn.
+  void Promise.all(flushed).then(() => setImmediate(() => process.exit(code ?? process.exitCode)));
+}

@@ -1,0 +1,144 @@
+/** What the top-level code of a main module does, directly or through the functions that it uses. */
+interface ProgramTraits {
+  /** It calls its default export, or checks whether it is the main module. */
+  readonly runsItself: boolean;
+  /** It passes its default export to a function. */
+  readonly passesExport: boolean;
+  readonly listensLater: boolean;
+  readonly startsWork: boolean;
+}
+
+/** A top-level statement of the main module, without comments and literals. */
+interface Statement {
+  readonly code: string;
+  /** The code outside of braces. */
+  readonly outline: string;
+}
+
+/**
+ * Reads the source of a main module, because nothing at run time tells whether it is going to use its default export.
+ * This recognises the usual forms without a parser, whose syntax tree of a bundle would not fit into a small task.
+ * @param exportName - the `name` of the exported function
+ */
+export function analyzeProgram(source: string, exportName: string): ProgramTraits {
+  const statements = splitStatements(source);
+  const running = runningStatements(statements);
+  const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
+  const uses = running
+    // The statement that creates the export may wrap a function of the same name.
+    .filter(({ outline }) => !names.has(ASSIGNMENT.exec(outline)?.[1] ?? '='))
+    .flatMap(usesOf)
+    .filter(({ name }) => names.has(name));
+  return {
+    runsItself: uses.some(({ isCall }) => isCall) || running.some(startsProgram),
+    passesExport: uses.some(({ isCall }) => !isCall),
+    listensLater: running.some(listensLater),
+    startsWork: running.some(startsWork),
+  };
+}
+
+const COMMENT = /\/\/.*|\/\*[^]*?(?:\*\/|$)/;
+const STRING = /"(?:[^"\\\n]|\\[^])*"?|'(?:[^'\\\n]|\\[^])*'?/;
+const REGEXP = /\/(?<=(?:[(,=:[!&|?{;>]|return)\s{0,40}\/)(?:[^/[\\\n]|\\.|\[(?:[^\]\\\n]|\\.)*\]?)*\/?/;
+const TEMPLATE_TEXT = /(?:[^`\\$]|\\[^]|\$(?!\{))*(?:`|\$\{)?/y;
+const EXPORTED_NAME =
+  /^(?:export default|module\.exports ?=|exports\.default ?=) ?([\w$]+);?$|[{, ]([\w$]+) as default\b/;
+const DECLARATION = /^(?:export )?(?:default )?(?:async )?(?:function|class)\b[ *]{0,3}([\w$]*)/;
+const ASSIGNMENT = /^(?:export default|(?:export )?(?:const |let |var )?([\w$.]+)(?::[^=]*| )?=) ?/;
+const FUNCTION = /^(?:async ?)?(?:function\b|(?:\([^()]*\)(?::[^=]*| )?|[\w$]+ ?)=>)/;
+
+function splitStatements(source: string): Statement[] {
+  const tokens = new RegExp(`(${COMMENT.source}|^#!.*|\\s+)|(${STRING.source}|${REGEXP.source})|[\\w$]+|[^]`, 'y');
+  const statements: Statement[] = [];
+  const open: string[] = [];
+  let code: string[] = [];
+  let outline: string[] = [];
+  let last = '';
+  const endStatement = (): void => {
+    statements.push({ code: code.join('').trim(), outline: outline.join('').trim() });
+    [code, outline] = [[], []];
+  };
+  for (let match = tokens.exec(source); match !== null; match = tokens.exec(source)) {
+    if (match[1] !== undefined) {
+      const continues = /[=>,?:&|]/.test(last) || /[{.]/.test(source.charAt(tokens.lastIndex));
+      if (open.length === 0 && match[1].includes('\n') && !continues) endStatement();
+      else for (const text of [code, outline]) if (text.at(-1) !== ' ') text.push(' ');
+      continue;
+    }
+    last = match[2] === undefined ? match[0] : '"';
+    const closed = ')]}'.includes(last) ? open.pop() : undefined;
+    if (last === '`' || closed === '`') {
+      TEMPLATE_TEXT.lastIndex = tokens.lastIndex;
+      if (TEMPLATE_TEXT.exec(source)?.[0].endsWith('${') === true) open.push('`');
+      tokens.lastIndex = TEMPLATE_TEXT.lastIndex;
+      last = '"';
+    }
+    code.push(last);
+    if (!open.includes('{')) outline.push(last);
+    if ('([{'.includes(last)) open.push(last);
+    if (open.length === 0 && ';}'.includes(last)) endStatement();
+  }
+  endStatement();
+  return statements;
+}
+
+/** The statements that do more than define a function, and the definitions that they reach. */
+function runningStatements(statements: readonly Statement[]): Statement[] {
+  const definitions = new Map<string, Statement>();
+  const running = new Set<Statement>();
+  for (const statement of statements) {
+    const { outline } = statement;
+    const isAssigned = FUNCTION.test(outline.replace(ASSIGNMENT, ''));
+    const definition = DECLARATION.exec(outline) ?? (isAssigned ? ASSIGNMENT.exec(outline) : null);
+    if (definition !== null) definitions.set(definition[1] ?? '', statement);
+    // Bundlers wrap each dependency in a function, and label functions with `__name`.
+    else if (!/^(?:export default|(?:module\.)?exports(?:\.default)? ?=|Object\.|__name\()|__commonJS\(/.test(outline))
+      running.add(statement);
+  }
+  for (const statement of running) {
+    for (const { name } of usesOf(statement)) running.add(definitions.get(name) ?? statement);
+  }
+  return [...running];
+}
+
+/** The names that a statement calls, or passes to a function. */
+function usesOf({ code, outline }: Statement): { readonly name: string; readonly isCall: boolean }[] {
+  const calls = /(?<![\w$.]|function )([\w$]+)(?:\.call|\.apply)?\((?![^()]{0,200}\) ?\{)/g;
+  const passes = /(?:[\w$]\(|,) ?([\w$]+)(?= ?\)|,[^(){}[\]]{0,200}[(){])/g;
+  return [calls, passes].flatMap((pattern) => {
+    const namesIn = (text: string): string[] => Array.from(text.matchAll(pattern), ([, name = '']) => name);
+    // Minifiers reuse short names in inner scopes.
+    const names = new Set([
+      ...namesIn(outline.split(/[\w$]\)? ?=>|\bfunction\b/, 1).join('')),
+      ...namesIn(code).filter((name) => name.length > 2),
+    ]);
+    return Array.from(names, (name) => ({ name, isCall: pattern === calls }));
+  });
+}
+
+/** Whether a statement checks for the main module, or calls the CommonJS export. */
+const startsProgram = ({ outline }: Statement): boolean =>
+  /\brequire\.main ?===? ?module|module ?===? ?require\.main|!module\.parent|import\.meta\.main/.test(outline) ||
+  [/argv\[1\]/, /import\.meta|__filename/, /==/].every((part) => part.test(outline)) ||
+  /(?:module\.exports|exports\.default\)?)\(/.test(outline);
+
+/** Whether a statement begins work that may go on after the module has loaded, and that has an end. */
+const startsWork = ({ outline }: Statement): boolean =>
+  /^(?:void )?(?:\(async\b|(?!(?:setInterval|require|if|for|__\w+)\()[\w$]+\()/.test(outline) ||
+  (/^[\w$.]+\(/.test(outline) && outline.includes('.then('));
+
+/** Whether a statement listens in a function, which may not have run yet, or leaves that to workers. */
+const listensLater = ({ code }: Statement): boolean =>
+  /=>|\b(?:function|class)\b/.test(code.slice(0, code.lastIndexOf('.listen(') + 1)) ||
+  /\.fork\(\)|cluster\.fork\(/.test(code);
+
+/** Whether a function takes a property of the context from its first parameter. */
+export function readsContext(source: string): boolean {
+  const [, bare, first = bare] = /^(?:async )?([\w$]+) ?=>|^[^(]*\(\s*([\w$]+|\{[^}]*)/.exec(source) ?? [];
+  if (first === undefined) return false;
+  if (/^(?:ctx|context)$/.test(first)) return true;
+  const pattern = first.startsWith('{') ? first : source.slice(0, source.indexOf(`} = ${first}`) + 1);
+  return ['signal', 'args', 'env', 'allocation'].some(
+    (key) => pattern.includes(key) || source.includes(`${first}.${key}`),
+  );
+}
