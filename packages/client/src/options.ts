@@ -1,6 +1,7 @@
 import type { HostNetwork, HostVolume, ReservedResources } from '@steppe/domain';
 import type { Secret } from '@steppe/values';
 import type { PidsLimits } from './cgroups/pids-limits.js';
+import type { DiskPressureOptions } from './gc/disk-pressure.js';
 import type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 import type { TaskCgroups } from './cgroups/task-cgroups.js';
 import type { BridgeOptions } from './networks/bridge-options.js';
@@ -127,6 +128,8 @@ export interface ClientRuntimeOptions {
    * every minute.
    */
   readonly garbage?: Partial<GarbageCollectorOptions>;
+  /** When the disk is too full for new allocations. Like `client.disk_pressure`, with the same defaults. */
+  readonly diskPressure?: Partial<DiskPressureOptions>;
   /**
    * Whether restarts for changed templates and tokens take turns within their group, default true, and how long they wait
    * for servers that do not answer, default 60 000 milliseconds. Like `client.rolling_restart`.

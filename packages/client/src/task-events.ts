@@ -96,6 +96,11 @@ export const RUNNER_EVENTS = {
   shuttingDown: () => restartSignaled('The node is shutting down'),
   networkReplaced: () => restartSignaled('The network of the group has been replaced'),
   disconnected: () => event(DISCONNECT_STOP_EVENT, 'No contact with the servers for stop_on_client_after'),
+  diskExceeded: (usedMb: number, sizeMb: number) =>
+    event(
+      'Disk Resources Exceeded',
+      `The node is under disk pressure, and the allocation uses ${usedMb} MiB with an ephemeral_disk size of ${sizeMb} MiB`,
+    ),
   poststopLimit: (limitMs: number) =>
     event(
       'Killing',

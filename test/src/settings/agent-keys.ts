@@ -340,6 +340,16 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'gc_interval gc_disk_usage_threshold gc_inode_usage_threshold',
     'with %s, an ended allocation is removed at the next gc_interval',
   ),
+  e2e('disk-pressure.system')(
+    'client.disk_pressure',
+    'enabled min_free_percent min_free_mb min_free_inodes',
+    'with %s, a half-full disk is low on %s',
+  ),
+  e2e('disk-pressure.system')(
+    'client.disk_pressure',
+    'fail_oversized',
+    'fail_oversized fails the allocation that fills the disk, and frees its space',
+  ),
   node('client', 'default_ineligible', 'default_ineligible keeps work from a new node, but not after it was enabled'),
   testedIn('test/src/settings/secret-programs.integration.test.ts')(
     'client',

@@ -35,6 +35,7 @@ export const FEATURES = [
   'new-leaders',
   'slow-commits',
   'forced-gc',
+  'disk-pressure',
 ] as const;
 
 type Feature = (typeof FEATURES)[number];
@@ -102,6 +103,7 @@ class Generator {
     const node = this.#pick(this.#nodes);
     const nth = this.#pick([0, 0, 1, 2]);
     const update: Step = { do: 'run', job, with: this.#edit(file) };
+    const fillDisk: Step = { do: 'configure', node, with: { hasDiskPressure: true } };
     const step = this.#pick<Step>([
       update,
       update,
@@ -131,7 +133,9 @@ class Generator {
       ),
       ...this.#with('new-leaders', { do: 'new-leader', seconds: this.#pick([0, 5, 120, 900]) }),
       ...this.#with('forced-gc', { do: 'gc' }),
+      ...this.#with('disk-pressure', fillDisk),
     ]);
+    if (step === fillDisk) this.#later.push({ do: 'configure', node, with: { hasDiskPressure: false } });
     if (step.do === 'disconnect') this.#later.push({ do: 'reconnect', node });
     if (step.do === 'drain' || step.do === 'disable') this.#later.push({ do: 'enable', node });
     if (step.do === 'stop' || step.do === 'purge') this.#later.push({ do: 'resubmit', job });

@@ -8,6 +8,7 @@ const MACHINE = v.strictObject({
   rack: v.exactOptional(v.string()),
   memory: v.exactOptional(AMOUNT),
   reservesPort: v.exactOptional(v.boolean()),
+  hasDiskPressure: v.exactOptional(v.boolean()),
   hasVolume: v.exactOptional(v.boolean()),
   /** Longest delay of its reports and of its view of the state, in seconds. */
   lag: v.exactOptional(AMOUNT),

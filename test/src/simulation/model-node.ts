@@ -1,5 +1,5 @@
 import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
-import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
+import { DISK_PRESSURE_ATTRIBUTE, DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
@@ -209,7 +209,12 @@ export class ModelNode {
       nodePool: 'default',
       httpAddress: '',
       tlsEnabled: false,
-      attributes: { 'kernel.name': 'linux', 'nomad.version': '2.0.6', 'plugins.host_volume.mkdir.version': '0.0.1' },
+      attributes: {
+        'kernel.name': 'linux',
+        'nomad.version': '2.0.6',
+        'plugins.host_volume.mkdir.version': '0.0.1',
+        ...(this.#machine.hasDiskPressure && { [DISK_PRESSURE_ATTRIBUTE]: 'space' }),
+      },
       meta: { rack },
       drivers: { raw_exec: DRIVER },
       hostVolumes: Object.fromEntries(volumes),

@@ -194,6 +194,7 @@ test.each<[string, string, string, Script]>([
   ['nodes.draining', 'warning', N1, nodes(node('n1', { Drain: true }))],
   ['nodes.resources', 'warning', N1, nodes(node('n1', { ReservedResources: resources(1_000) }))],
   ['nodes.resources', 'warning', N1, nodes(node('n1', { Status: 'initializing', StatusDescription: 'no CPU' }))],
+  ['nodes.resources', 'warning', N1, nodes(node('n1', { StatusDescription: 'Disk pressure: low on space' }))],
   ['nodes.drivers', 'warning', N1, nodes(node('n1', { Drivers: { docker: { Detected: true, Healthy: false } } }))],
   ['nodes.vault', 'warning', 'the region', withVault(...SERVERS)],
   ['nodes.vault', 'warning', N1, withVault(...SERVERS, 'n1', 'n2')],

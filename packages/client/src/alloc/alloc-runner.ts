@@ -229,6 +229,11 @@ export class AllocRunner {
     return this.#stop({ cause: RUNNER_EVENTS.disconnected(), noShutdownDelay: false, poststop: 'run' });
   }
 
+  /** Kills all tasks as failed, regardless of their restart policies. */
+  fail(cause: UntimedEvent): void {
+    this.#machine.dispatch({ kind: 'stop', stop: { cause, isFailure: true, noShutdownDelay: true, poststop: 'run' } });
+  }
+
   /** Stops all tasks, because the servers have deleted the allocation. */
   abandon(): Promise<void> {
     // Servers sign no tokens for a deleted allocation.

@@ -92,6 +92,14 @@ export class FingerprintWatch {
     await this.#saves.settled();
   }
 
+  /** Runs a fingerprinter once more, although it has a result. Never rejects. */
+  async rerun(name: string, signal: AbortSignal): Promise<void> {
+    const source = this.#sources.find(({ fingerprinter }) => fingerprinter.name === name);
+    if (source === undefined) return;
+    source.isDone = false;
+    await this.#attempt(source, signal);
+  }
+
   async #repeat(source: Source, signal: AbortSignal): Promise<void> {
     const backoff = new Backoff(RETRIES);
     const isDue = (): boolean => source.isDone !== true && !signal.aborted;

@@ -24,6 +24,8 @@ export interface HeartbeatLoopDeps {
   readonly prepare: (lifetime: { readonly signal: AbortSignal }) => Promise<void>;
   /** Why the node must not get allocations; `undefined` if it may. */
   readonly whyNotReady?: () => string | undefined;
+  /** A part of the status description that leaves the node ready. */
+  readonly warning?: () => string | undefined;
   /** Is told which servers work, and finds others when none does. */
   readonly discovery?: Pick<ServerDiscovery, 'observe' | 'search'>;
   /** Called with every valid reply. */
@@ -172,8 +174,13 @@ export class HeartbeatLoop {
     const again = this.#registrationState === 'forgotten';
     this.#registrationState = 'registered';
     // A registration leaves the node's status as it is; only a heartbeat changes it.
-    if (this.#deps.whyNotReady?.() !== this.#description) return 0;
+    if (this.#currentDescription() !== this.#description) return 0;
     return delays.afterRegistering({ again, withinMs });
+  }
+
+  #currentDescription(): string | undefined {
+    const { warning, whyNotReady } = this.#deps;
+    return [warning?.(), whyNotReady?.()].filter((part) => part !== undefined).join('; ') || undefined;
   }
 
   /** Continues with the previous registration, because retrying instead of sending heartbeats would lose all allocations. */
@@ -191,11 +198,10 @@ export class HeartbeatLoop {
       heldIdentity: signedIdentity.held,
       ...(this.#failures === 0 && { timeoutMs: FIRST_TRY_MS }),
     };
-    const description = this.#deps.whyNotReady?.();
+    const status = this.#deps.whyNotReady?.() === undefined ? 'ready' : 'initializing';
+    const description = this.#currentDescription();
     const beat = (server: string) =>
-      description === undefined
-        ? link.updateStatus(server, identity, 'ready', options)
-        : link.updateStatus(server, identity, 'initializing', { ...options, description });
+      link.updateStatus(server, identity, status, { ...options, ...(description !== undefined && { description }) });
     const reply = await this.#call(beat, { isHeartbeat: true, signal });
     this.#description = description;
     metrics.incrCounter(CLIENT_METRICS.heartbeat);

@@ -16,6 +16,8 @@ export interface FileSystemUsage {
   readonly usedPercent: number;
   /** 0 if the number of inodes is unlimited. */
   readonly inodesUsedPercent: number;
+  /** Without it, inodes cause no disk pressure. */
+  readonly freeInodes?: number;
 }
 
 /** File systems without storage behind them. */
@@ -84,6 +86,7 @@ async function readUsage({ device, mountpoint }: Mount): Promise<FileSystemUsage
     availableBytes,
     usedPercent: percent(usedBytes, usedBytes + availableBytes),
     inodesUsedPercent: percent(files - ffree, files),
+    freeInodes: ffree,
   };
 }
 

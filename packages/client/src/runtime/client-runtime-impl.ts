@@ -64,7 +64,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   }
 
   async #start({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { allocations, collector, localNode, region, session, shutdown } = this.#parts;
+    const { allocations, collector, diskPressure, localNode, region, session, shutdown } = this.#parts;
     const registration = await localNode.start({ signal });
     await allocations.restore();
     const restored = allocations.list().map(({ allocation }) => allocation);
@@ -72,7 +72,11 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     // All loops of the node listen, and so does each ping of a search for servers.
     setMaxListeners(0, shutdown.signal);
     const lifetime = { signal: shutdown.signal };
-    this.#running = Promise.all([session.run(registration, lifetime), collector.run(lifetime)]);
+    this.#running = Promise.all([
+      session.run(registration, lifetime),
+      collector.run(lifetime),
+      diskPressure.run(lifetime),
+    ]);
   }
 
   /** Tasks keep running, unless this is a development agent or there is no state directory to recover them from. */

@@ -1,4 +1,5 @@
 import type { DriverInfo, NodeRegistration } from '@steppe/domain';
+import { DISK_PRESSURE_ATTRIBUTE } from '@steppe/domain/internal';
 import { collectByKey, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import type { DriverWatch } from '../drivers/driver-watch.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
@@ -9,6 +10,7 @@ import { FingerprintWatch } from '../fingerprint/fingerprint-watch.js';
 import type { Fingerprinter } from '../fingerprint/fingerprinter.js';
 import { nodeRegistration } from '../fingerprint/node-registration.js';
 import { fingerprintProblem, missingSources, type FingerprintProblem } from '../fingerprint/readiness.js';
+import type { DiskPressure } from '../gc/disk-pressure.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../options.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
@@ -26,6 +28,7 @@ export interface LocalNodeDeps {
   readonly enabledDrivers: ReadonlyMap<string, TaskDriver>;
   readonly driverWatch: DriverWatch;
   readonly volumes: HostVolumeManager | undefined;
+  readonly diskPressure: Pick<DiskPressure, 'start' | 'shortage'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -74,7 +77,8 @@ export class LocalNode {
 
   /** Fingerprints the host and the drivers, and restores the volumes. */
   async start({ signal }: { readonly signal: AbortSignal }): Promise<NodeRegistration> {
-    await Promise.all([this.#fingerprints.start(), this.#deps.driverWatch.start(), this.metadata.load()]);
+    const { diskPressure, driverWatch } = this.#deps;
+    await Promise.all([this.#fingerprints.start(), driverWatch.start(), diskPressure.start(), this.metadata.load()]);
     signal.throwIfAborted();
     this.#warnAboutUnknownNames();
     this.#warnAboutDisabledResources();
@@ -96,6 +100,11 @@ export class LocalNode {
     return this.#deps.driverWatch.run(onChange, options);
   }
 
+  /** Measures again how much disk space the node offers. */
+  fingerprintStorage(signal: AbortSignal): Promise<void> {
+    return this.#fingerprints.rerun('storage', signal);
+  }
+
   /** Rebuilds the registration from the latest fingerprints, drivers, volumes and metadata. */
   refresh(): NodeRegistration {
     const { driverWatch, identity, volumes } = this.#deps;
@@ -108,7 +117,12 @@ export class LocalNode {
       ...volumes?.attributes,
       ...ofOptions,
     });
-    const all = { ...found, drivers, attributes: permitted };
+    const { shortage } = this.#deps.diskPressure;
+    const all = {
+      ...found,
+      drivers,
+      attributes: { ...permitted, ...(shortage && { [DISK_PRESSURE_ATTRIBUTE]: shortage }) },
+    };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
     this.#registration = nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all);

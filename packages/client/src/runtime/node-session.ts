@@ -3,6 +3,7 @@ import { Deferred, sleep, type Clock, type Logger, type Metrics, type Random } f
 import { withSignals } from '@steppe/runtime/internal';
 import { AllocWatch } from '../alloc/alloc-watch.js';
 import type { Allocations } from '../alloc/allocations.js';
+import type { DiskPressure } from '../gc/disk-pressure.js';
 import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import { HeartbeatLoop, type Contact, type ContactKind } from '../heartbeat/heartbeat-loop.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
@@ -31,6 +32,7 @@ export interface NodeSessionDeps {
   readonly rebalancer: ServerRebalancer;
   readonly region: RegionGuard;
   readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints' | 'whyNotReady'>;
+  readonly diskPressure?: Pick<DiskPressure, 'description'>;
   readonly allocations: Pick<Allocations, 'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'suspend'>;
   readonly hooks: readonly Pick<AllocationHook, 'onlyDeclaredTokens'>[];
   readonly volumes: HostVolumeManager | undefined;
@@ -73,6 +75,7 @@ export class NodeSession {
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: (lifetime) => discovery.seed(lifetime),
       whyNotReady: () => region.mismatch ?? localNode.whyNotReady,
+      warning: () => deps.diskPressure?.description,
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
     this.#allocWatch =

@@ -5,6 +5,7 @@ import { DNS_SETTINGS, SERVICE_DISCOVERY_SETTINGS } from './discovery-settings.j
 import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
+import { DISK_PRESSURE_SETTINGS } from './disk-pressure-settings.js';
 import { ROLLING_RESTART_SETTINGS } from './rolling-restart-settings.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
 import { VAULT_SETTINGS } from './vault-settings.js';
@@ -228,6 +229,8 @@ const client = {
   gc_inode_usage_threshold: int(70, FRACTIONAL),
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: bool(),
+  /** Steppe only: what the node does when its disk is nearly full. */
+  disk_pressure: block(DISK_PRESSURE_SETTINGS, { wire: false }),
   no_host_uuid: noEffect(nullableBool(true)),
   default_ineligible: bool(),
   disable_remote_exec: bool(),

@@ -9,6 +9,7 @@ export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-caus
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
 export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '../allocation/preemption-visibility.js';
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
+export { DISK_PRESSURE_ATTRIBUTE, DISK_PRESSURE_PREFIX, hasDiskPressure } from '../node/disk-pressure.js';
 export { drainDeadlineMs } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 export { VERSION_TAG_WIRE } from '../job/job.js';

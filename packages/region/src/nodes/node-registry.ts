@@ -7,6 +7,7 @@ import {
   type NodeRegistration,
   type NodeStatus,
 } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import {
   TimeSlicer,
   type Clock,
@@ -139,7 +140,10 @@ export class NodeRegistry implements Startable {
       };
       const isWaiting = !this.#hasPool(tx, node.nodePool);
       const message = isWaiting ? 'Node registered but waiting for node pool to be created' : 'Node registered';
-      putNode(node, known === undefined ? cluster(message) : undefined, { tx, nowMs });
+      // The event for the start of disk pressure comes from the status description.
+      const change =
+        known && hasDiskPressure(known) && !hasDiskPressure(node) ? cluster('Disk pressure has ended') : undefined;
+      putNode(node, known === undefined ? cluster(message) : change, { tx, nowMs });
       return known?.status === 'ready' && affectsFeasibility(known, node) ? this.#evaluations(tx, node) : [];
     });
     if (isNew) this.#deps.logger.info('node registered', { node_id: registration.id, name: registration.name });
@@ -151,7 +155,7 @@ export class NodeRegistry implements Startable {
 
   /**
    * Processes a heartbeat.
-   * @param description - why the node is not ready; stored as the description of its status
+   * @param description - why the node gets no allocations; stored as the description of its status
    * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a
    *   transaction throws
    */

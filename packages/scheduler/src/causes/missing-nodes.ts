@@ -33,10 +33,16 @@ export function unavailableNodes(nodes: Iterable<Node>, job: Job): PlacementCaus
   return unready.length === 0 ? undefined : unavailable(unready, 'Not considered');
 }
 
+function unavailableState({ status, drain, schedulingEligibility }: Node): string {
+  if (status !== 'ready') return status;
+  if (drain !== undefined) return 'draining';
+  return schedulingEligibility === 'ineligible' ? 'ineligible' : 'under disk pressure';
+}
+
 function unavailable(nodes: readonly Node[], lead: string): PlacementCause {
   const counts = new Map<string, number>();
-  for (const { status, drain } of nodes) {
-    const state = status === 'ready' ? (drain === undefined ? 'ineligible' : 'draining') : status;
+  for (const node of nodes) {
+    const state = unavailableState(node);
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   const states = [...counts].map(

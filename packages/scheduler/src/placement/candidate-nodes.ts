@@ -1,4 +1,5 @@
 import type { AllocMetric, Job, Node } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
@@ -8,8 +9,12 @@ export interface CandidateNodes {
   readonly counts: Pick<AllocMetric, 'nodesInPool' | 'nodePool' | 'nodesAvailable'>;
 }
 
-export const isReady = ({ status, drain, schedulingEligibility }: Node): boolean =>
-  status === 'ready' && drain === undefined && schedulingEligibility === 'eligible';
+/** Whether a node takes new allocations. */
+export const isReady = (node: Node): boolean =>
+  node.status === 'ready' &&
+  node.drain === undefined &&
+  node.schedulingEligibility === 'eligible' &&
+  !hasDiskPressure(node);
 
 /** Number of combinations of pool and datacenters that are cached for one list of nodes. */
 const MAX_CACHED = 64;

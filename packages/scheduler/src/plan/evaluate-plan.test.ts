@@ -60,6 +60,7 @@ describe('evaluatePlan', () => {
     ['an unknown', [], undefined, 500, 'node does not exist'],
     ['a full', [allocationOf('x', { cpuShares: 3_900 })], {}, 500, 'cpu'],
     ['a mostly reserved', [], { reserved: { cpuShares: 3_600, memoryMb: 0, diskMb: 0, ports: '' } }, 500, 'cpu'],
+    ['a pressured', [], { attributes: { 'unique.storage.pressure': 'space' } }, 500, 'node is under disk pressure'],
     ['an ineligible', [], { schedulingEligibility: 'ineligible' }, 500, 'node is not eligible'],
     [
       'a draining',

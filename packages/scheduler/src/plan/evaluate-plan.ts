@@ -7,6 +7,7 @@ import {
   type Plan,
   type PlanResult,
 } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -139,6 +140,7 @@ function readyNodeProblem(
   const added = placed.filter(({ id }) => !knownIds.has(id));
   if (added.length === 0) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
+  if (hasDiskPressure(node)) return 'node is under disk pressure';
   const stops = [...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])];
   const gone = new Set(stops.map(({ allocationId }) => allocationId));
   return fitProblem(

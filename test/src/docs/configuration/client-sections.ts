@@ -103,6 +103,19 @@ export const CLIENT_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'client.disk_pressure',
+    opening:
+      'The node is under [disk pressure](../operating/nodes.md#disk-pressure) when both the free share and the free amount of space, or of inodes, are below their thresholds.',
+    keys: {
+      enabled: 'Whether the node watches for disk pressure.',
+      min_free_percent: 'Threshold for the free share of space and of inodes, up to 50.',
+      min_free_mb: 'Threshold for free space, in MiB. With 0, space causes no pressure.',
+      min_free_inodes: 'Threshold for free inodes. With 0, inodes cause no pressure.',
+      fail_oversized:
+        'Whether a shortage of space fails the allocation that is furthest above its `ephemeral_disk` size.',
+    },
+  },
+  {
     block: 'client.drain_on_shutdown',
     opening:
       'With this block, an agent drains its node before it leaves. It requires `leave_on_interrupt` or `leave_on_terminate`.',

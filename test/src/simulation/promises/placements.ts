@@ -1,5 +1,6 @@
 // Promises about each new allocation.
 import type { Allocation } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOf, allocationsOn, deploymentOf, groupIn, isCanary, isLive, jobIn, label } from '../rows.js';
@@ -11,6 +12,8 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
   // The stop may follow the plan in one group commit.
   if ([before, state].every((each) => jobIn(each, placed.jobId)?.stop !== false))
     throw new Violation('a stopped job does not run', label(placed));
+  if ([before, state].map((each) => each.get(NODES, placed.nodeId)).every((node) => node && hasDiskPressure(node)))
+    throw new Violation('a node under disk pressure gets no work', label(placed));
   if (ledger.finished.has(workKey(placed))) throw new Violation('finished work does not run again', label(placed));
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
     throw new Violation('a version is promoted once', label(placed));

@@ -1,5 +1,6 @@
 // Where an allocation may run, by the manual's rules.
 import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import { NODES } from '@steppe/state';
 import { VOLUME } from '../job-file.js';
 import { allocationsOf, allocationsOn, groupIn, hasEnded, isLive } from '../rows.js';
@@ -16,7 +17,8 @@ export function specOf({ ledger }: View, allocation: Allocation): Spec {
   return { job, group: groupIn(job, allocation.taskGroup) as TaskGroup };
 }
 
-export const isOpen = (node: Node): boolean => node.status === 'ready' && node.schedulingEligibility === 'eligible';
+export const isOpen = (node: Node): boolean =>
+  node.status === 'ready' && node.schedulingEligibility === 'eligible' && !hasDiskPressure(node);
 
 export const hasStickyVolume = (group: TaskGroup): boolean => group.volumes[VOLUME]?.sticky === true;
 

@@ -6,7 +6,7 @@ export const LOST_NODES = 'Status == "down" or Status == "disconnected"';
 /** Selects the nodes for which {@link nodeProblem} finds something. A draining node is ineligible. */
 export const TROUBLED_NODES = [
   LOST_NODES,
-  '(Status == "initializing" and StatusDescription != "")',
+  'StatusDescription != ""',
   'SchedulingEligibility == "ineligible"',
   '(any Drivers as name, driver { driver.Detected == true and driver.Healthy == false })',
 ].join(' or ');
@@ -41,6 +41,10 @@ function ofDrain({ Drain, LastDrain }: NodeListStub, details?: NodeDetails): Fin
   };
 }
 
+/** A node that is ready has a description under disk pressure. */
+const ofDescription = ({ StatusDescription }: NodeListStub): Finding | undefined =>
+  StatusDescription ? { status: 'unhealthy', cause: shortened(StatusDescription, MAX_TEXT), sinceMs: 0 } : undefined;
+
 function ofDrivers({ Drivers }: NodeListStub): Finding | undefined {
   const [first, ...others] = Object.entries(Drivers ?? {}).filter(([, { Detected, Healthy }]) => Detected && !Healthy);
   if (first === undefined) return undefined;
@@ -59,6 +63,11 @@ function ofEligibility({ SchedulingEligibility, LastDrain }: NodeListStub, detai
 
 /** The first thing that keeps a node from full service, in the order in which the servers count nodes. */
 export function nodeProblem(node: NodeListStub, details?: NodeDetails): Problem | undefined {
-  const found = ofStatus(node, details) ?? ofDrain(node, details) ?? ofEligibility(node, details) ?? ofDrivers(node);
+  const found =
+    ofStatus(node, details) ??
+    ofDrain(node, details) ??
+    ofEligibility(node, details) ??
+    ofDescription(node) ??
+    ofDrivers(node);
   return found && { kind: 'node', key: node.ID, subject: node.Name, href: `/clients/${node.ID}`, ...found };
 }

@@ -1,5 +1,6 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
+import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import { nodeSubject } from '../facts/region-facts.js';
 import { given, type Check, type Finding } from './check.js';
@@ -65,6 +66,11 @@ function resourceProblems({
   NodeResources: all,
   ReservedResources: reserved,
 }: NodeListStub): readonly Problem[] {
+  if (StatusDescription.startsWith(DISK_PRESSURE_PREFIX)) {
+    const remedy =
+      'Free space on the disk of its allocations, or stop the largest. `steppe node status NODE_ID` shows their jobs. The node resumes by itself.';
+    return [{ severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}`, remedy }];
+  }
   if (Status === 'initializing') {
     const remedy = '`steppe node status -verbose NODE_ID` and the log of its agent show what it waits for.';
     return StatusDescription === ''

@@ -12,7 +12,7 @@ const ENTRY_BYTES = 4096;
 
 type Space = Pick<StatsFs, 'bsize' | 'blocks' | 'bavail' | 'files' | 'ffree'>;
 
-/** Keeps another node from filling this one's disk. The `size` of an ephemeral disk is not a limit, as nothing enforces it. */
+/** Keeps another node from filling this one's disk. The `size` of an ephemeral disk is not a quota. */
 export class SpaceGuard {
   readonly #read: () => Space;
   #entries = 0;

@@ -5,6 +5,8 @@ import { DriverWatch } from '../../drivers/driver-watch.js';
 import type { GroupNetworks } from '../../drivers/group-networks.js';
 import type { TaskDriver } from '../../drivers/task-driver.js';
 import type { Fingerprinter } from '../../fingerprint/fingerprinter.js';
+import { DiskPressure } from '../../gc/disk-pressure.js';
+import { measureDiskUsers } from '../../gc/disk-users.js';
 import { GarbageCollector, type GarbageCollectorOptions } from '../../gc/garbage-collector.js';
 import type { AllocationHook } from '../../hooks/allocation-hook.js';
 import { HostMeterImpl, type HostMeter } from '../../host/host-meter.js';
@@ -67,6 +69,7 @@ export interface RuntimeParts {
   readonly hostMeter: HostMeter;
   readonly allocations: Allocations;
   readonly collector: GarbageCollector;
+  readonly diskPressure: DiskPressure;
   readonly session: NodeSession;
   /** Aborted when the client stops. */
   readonly shutdown: AbortController;
@@ -103,7 +106,20 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
       plugins: [new MkdirPlugin(storage.volumesRoot)],
       file: storage.statePath('volumes.json'),
     });
-  const localNode = new LocalNode(options, { ...shared, drivers, enabledDrivers, driverWatch, volumes });
+  const disk = {
+    usage: () => hostMeter.allocDisk(),
+    collectOldest: (): Promise<boolean> => allocations.collectOldest(),
+    clock,
+    logger,
+  };
+  const diskPressure: DiskPressure = new DiskPressure(options.diskPressure ?? {}, {
+    ...disk,
+    measureUsers: (signal) => measureDiskUsers(allocations.ids(), storage.directories, signal),
+    runners: () => allocations.runners(),
+    fingerprintStorage: (signal) => localNode.fingerprintStorage(signal),
+    onChange: () => session.refresh(),
+  });
+  const localNode = new LocalNode(options, { ...shared, drivers, enabledDrivers, driverWatch, volumes, diskPressure });
 
   const allocations = createAllocations({
     ...shared,
@@ -115,11 +131,16 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     enabledDrivers,
     groupNetworks,
   });
-  const collector = new GarbageCollector(
-    { ...DEFAULT_GC, ...options.garbage },
-    { usage: () => hostMeter.allocDisk(), collectOldest: () => allocations.collectOldest(), clock, logger },
-  );
-  const session = new NodeSession(options, { ...shared, discovery, rebalancer, localNode, allocations, volumes });
+  const collector = new GarbageCollector({ ...DEFAULT_GC, ...options.garbage }, disk);
+  const session = new NodeSession(options, {
+    ...shared,
+    discovery,
+    rebalancer,
+    localNode,
+    allocations,
+    volumes,
+    diskPressure,
+  });
   return {
     options,
     identity,
@@ -130,6 +151,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     hostMeter,
     allocations,
     collector,
+    diskPressure,
     session,
     shutdown,
     clock,
