@@ -16,10 +16,8 @@ skipUnless(
 )('a node on a small disk', () => {
   const cluster = new Cluster();
   const server = cluster.addServer({ name: 'server' });
-  const configOf = (settings: string): string => `
-    plugin "raw_exec" { config { enabled = true } }
-    client { gc_interval = "1h" disk_pressure { ${settings} } }`;
-  const worker = cluster.addWorker({ name: 'worker', servers: [server.host], config: configOf('') });
+  const config = 'plugin "raw_exec" { config { enabled = true } }\nclient { gc_interval = "1h" }';
+  const worker = cluster.addWorker({ name: 'worker', servers: [server.host], config });
   const directoryOf = ({ ID }: RunningAlloc): string => join(worker.dataDir, 'alloc', ID);
   const allocationsOf = (job: string): Promise<RunningAlloc[]> => server.json(`/v1/job/${job}/allocations`);
   const readNode = async (): Promise<Node> =>
@@ -37,7 +35,9 @@ skipUnless(
   });
 
   async function submit(ID: string, Type: string, script = 'exec sleep 600'): Promise<void> {
-    const Tasks = [shellTask('main', script, { LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } })];
+    // Files in a tmpfs count as memory of the task that writes them.
+    const Resources = { CPU: 1, MemoryMB: 150 };
+    const Tasks = [shellTask('main', script, { Resources, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } })];
     const policy = Type === 'batch' && { ReschedulePolicy: { Attempts: 0, Unlimited: false } };
     await server.put('/v1/jobs', {
       Job: { ID, Type, TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 10 }, Tasks, ...policy }] },
@@ -54,7 +54,7 @@ skipUnless(
   /** @returns the shortage in the first registration */
   async function restartWith(settings: string): Promise<string | undefined> {
     await worker.stop();
-    await worker.start({ config: `${configOf(settings)}\nclient { meta { settings = "(${settings})" } }` });
+    await worker.start({ config: `client { disk_pressure { ${settings} } meta { settings = "(${settings})" } }` });
     return eventually(async () => {
       const { Meta, Attributes } = await readNode();
       expect(Meta?.['settings']).toBe(`(${settings})`);

@@ -81,7 +81,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
           enabled: client.rollingRestart.enabled ?? true,
           unreachableTimeoutMs: client.rollingRestart.unreachableTimeoutMs,
         },
-        diskPressure: { ...client.diskPressure, enabled: client.diskPressure.enabled ?? true },
+        diskPressure: { ...client.diskPressure, enabled: client.diskPressure?.enabled ?? true },
         garbage: {
           intervalMs: client.gcIntervalMs,
           maxDiskPercent: client.gcDiskUsageThreshold,

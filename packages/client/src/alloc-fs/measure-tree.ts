@@ -63,5 +63,5 @@ export async function measureTree(path: string, { maxEntries, signal }: MeasureO
 /** The device alone does not reveal a bind mount from the same file system. */
 function readMountId({ pinnedPath, stats }: Entry): string {
   const info = process.platform === 'linux' ? readFileSync(pinnedPath.replace('/fd/', '/fdinfo/'), 'latin1') : '';
-  return `${stats.dev} ${/^mnt_id:\t(\d+)/m.exec(info)?.[1] ?? ''}`;
+  return /^mnt_id:\t\d+/m.exec(info)?.[0] ?? `${stats.dev}`;
 }
