@@ -1,5 +1,5 @@
 import { wildcardMatcher } from '@steppe/values/internal';
-import type { Environment } from './user-directories.js';
+import type { Environment } from '@steppe/runtime/internal';
 
 /** These describe the machine: its programs, locale, proxies, CAs and container engine. */
 const isKept = anyOf(`
